@@ -73,7 +73,7 @@ internal sealed class BenchStore : IAsyncDisposable
     {
         var keeper = new TreeKeeper(
             Engine, Writer, Leaves, new LiveTables(_table), NewHorizons(), TimeProvider.System, options, counters, NullLogger<TreeKeeper>.Instance);
-        keeper.Start();
+        keeper.Start(TimeProvider.System, Console.Error.WriteLine);
         return keeper;
     }
 

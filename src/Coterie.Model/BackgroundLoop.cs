@@ -1,8 +1,14 @@
 namespace Coterie.Model;
 
 /// <summary>Something that is done again and again beside everything else, from <see cref="Start"/> until it is disposed of.</summary>
+/// <remarks>
+/// A loop that throws is reported and starts again after a pause. Without it the node would look healthy and, say, never move a range again. Stopping the node
+/// instead would stop all nodes in turn, since they run the same loops on the same metadata.
+/// </remarks>
 public abstract class BackgroundLoop : IAsyncDisposable
 {
+    public static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(5);
+
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
 
@@ -12,7 +18,8 @@ public abstract class BackgroundLoop : IAsyncDisposable
     protected CancellationToken Stopping { get; }
 
     /// <summary>On the caller's scheduler.</summary>
-    public void Start() => _running = RunToTheEndAsync();
+    /// <param name="failed">Called each time that the loop throws.</param>
+    public void Start(TimeProvider time, Action<Exception> failed) => _running = SuperviseAsync(time, failed);
 
     /// <summary>Completes when it has ended.</summary>
     public async ValueTask DisposeAsync()
@@ -26,15 +33,24 @@ public abstract class BackgroundLoop : IAsyncDisposable
     /// <summary>All of it: ends by itself, or when <see cref="Stopping"/> throws.</summary>
     protected abstract Task RunAsync();
 
-    private async Task RunToTheEndAsync()
+    private async Task SuperviseAsync(TimeProvider time, Action<Exception> failed)
     {
-        try
+        for (var pause = TimeSpan.Zero; ; pause = RestartPause)
         {
-            await RunAsync();
-        }
-        catch (OperationCanceledException)
-        {
-            // Stopped.
+            try
+            {
+                await Task.Delay(pause, time, Stopping);
+                await RunAsync();
+                return;
+            }
+            catch (OperationCanceledException) when (Stopping.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception exception)
+            {
+                failed(exception);
+            }
         }
     }
 }

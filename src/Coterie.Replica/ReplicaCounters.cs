@@ -12,6 +12,9 @@ public sealed class ReplicaCounters
 
     public Counter Reads { get; } = new();
 
+    /// <summary>Reads and mutations together.</summary>
+    public long Served => Reads.Value + MutationsApplied.Value;
+
     /// <summary>Reads that were not answered from the cache at once but went to the I/O pool.</summary>
     public Counter ReadsScheduled { get; } = new();
 

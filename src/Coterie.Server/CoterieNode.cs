@@ -145,7 +145,11 @@ public sealed class CoterieNode : IAsyncDisposable
         _context.Leaves.Load();
         _context.Stamps.Load();
         _context.Writer.Start();
-        _sync?.Start();
+        if (_sync is not null)
+        {
+            _context.Start(_sync);
+        }
+
         Id = await _losses.IdentityAsync();
         var clock = new HybridClock(_context.Time, _context.State.ClockCeiling());
         _clockKeeper = new ClockKeeper(clock, _context.State, _context.Time, _context.Log);
@@ -159,9 +163,9 @@ public sealed class CoterieNode : IAsyncDisposable
         await replica.Counting.LoadAsync(_context.Parts.Ids);
         _coordinator = await CoordinatorRuntime.StartAsync(_context, cluster, replica, clock, linked.Token);
         replica.Start();
-        cluster.Formats.Start();
-        cluster.Ring.Start();
-        cluster.Drops.Start();
+        _context.Start(cluster.Formats);
+        _context.Start(cluster.Ring);
+        _context.Start(cluster.Drops);
         await cluster.SettleInAsync(linked.Token);
         _frontend = new CqlFrontend(_context, cluster, _coordinator, replica, clock, _stopping.Token);
         await _frontend.StartAsync(linked.Token);
@@ -169,6 +173,9 @@ public sealed class CoterieNode : IAsyncDisposable
         _context.Log.Serving(Id);
         _lossWatch = new LossWatch(_context, CountIncomplete);
     }
+
+    /// <summary>Starts a loop of the host, whose failures are handled like those of the node's own loops. The caller disposes of it.</summary>
+    public void Supervise(BackgroundLoop loop) => _context.Start(loop);
 
     /// <summary>
     /// Stops: takes no more clients, answers what is in flight, leaves the cluster's conversation, and lets the writer store what it has taken.

@@ -35,7 +35,7 @@ internal sealed class TestReplica : IAsyncDisposable
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(metadata);
-        _trees = new TreeHandler(Engine, Leaves, _tables, time, Counters, NullLogger<TreeHandler>.Instance);
+        _trees = new TreeHandler(Engine, Leaves, _tables, time, new ClientsFirst(time, static () => 0), Counters, NullLogger<TreeHandler>.Instance);
         _horizons = new Horizons(
             default, Engine, _writer, metadata, new ReplicaMaps(metadata, "dc1"), time, new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
         _repairs = new TreeRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<TreeRepairHandler>.Instance);
@@ -87,7 +87,7 @@ internal sealed class TestReplica : IAsyncDisposable
     {
         await using var keeper = new TreeKeeper(
             Engine, _writer, Leaves, _tables, _horizons, _time, new TreeOptions(), Counters, NullLogger<TreeKeeper>.Instance);
-        keeper.Start();
+        keeper.Start(_time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; Leaves.Survey.Tables().Any(table => Leaves.Survey.Describe(table).Dirty > 0); turn++)
         {
             Assert.True(turn < 1_000_000, "the leaves are not clean yet");

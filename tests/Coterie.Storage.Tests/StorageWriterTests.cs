@@ -183,7 +183,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
         var time = new FakeTimeProvider();
         await using var lax = new LaxWriter(SyncMode.Periodic, _engine);
         await using var periodic = new PeriodicSync(lax.Writer, TimeSpan.FromSeconds(1), time);
-        periodic.Start();
+        periodic.Start(time, static error => Assert.Fail(error.ToString()));
         for (var interval = 0; interval < 3; interval++)
         {
             var write = new Write(10, area: StorageArea.Data);

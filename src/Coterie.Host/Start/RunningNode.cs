@@ -134,8 +134,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
             answers?.Invoke();
             await running._node.StartAsync(stop);
             running._mark.Started(options.Sync);
-            running._scrubber.Start();
-            running._firstRole.Start();
+            running._node.Supervise(running._scrubber);
+            running._node.Supervise(running._firstRole);
             running._telemetry?.Start(options);
             return running;
         }

@@ -11,22 +11,24 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Trees;
 
-/// <summary>Answers the requests by which two replicas compare what they hold. Everything that reads goes to the engine's I/O pool.</summary>
+/// <summary>Answers the requests by which two replicas compare what they hold. Everything that reads goes to the engine's I/O pool, and yields to clients.</summary>
 public sealed class TreeHandler : IRequestHandler
 {
     private readonly IStorageEngine _engine;
     private readonly LiveTables _tables;
     private readonly TimeProvider _time;
+    private readonly ClientsFirst _clientsFirst;
     private readonly TreeCounters _counters;
     private readonly ILogger _logger;
     private readonly TreeAnswers _answers;
 
     public TreeHandler(
-        IStorageEngine engine, TreeLeaves leaves, LiveTables tables, TimeProvider time, TreeCounters counters, ILogger<TreeHandler> logger)
+        IStorageEngine engine, TreeLeaves leaves, LiveTables tables, TimeProvider time, ClientsFirst clientsFirst, TreeCounters counters, ILogger<TreeHandler> logger)
     {
         _engine = engine;
         _tables = tables;
         _time = time;
+        _clientsFirst = clientsFirst;
         _counters = counters;
         _logger = logger;
         _answers = new TreeAnswers(engine, leaves);
@@ -55,6 +57,7 @@ public sealed class TreeHandler : IRequestHandler
             return;
         }
 
+        var work = _clientsFirst.Begin();
         var status = ReplyStatus.Ok;
         var destination = new ArrayBufferWriter<byte>();
         try
@@ -79,7 +82,13 @@ public sealed class TreeHandler : IRequestHandler
             status = ReplyStatus.Failed;
         }
 
-        reply.Send(status, status == ReplyStatus.Ok ? destination.WrittenSpan : []);
+        _ = ReplyAsync(reply, status, status == ReplyStatus.Ok ? destination.WrittenMemory : default, _clientsFirst.End(work));
+    }
+
+    private async Task ReplyAsync(ReplyTo reply, ReplyStatus status, ReadOnlyMemory<byte> body, TimeSpan rest)
+    {
+        await Task.Delay(rest, _time);
+        reply.Send(status, body.Span);
     }
 
     private void Write(Verb verb, byte[] body, ArrayBufferWriter<byte> destination)

@@ -26,7 +26,8 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _cluster = cluster;
         _random = node.NextRandom();
         var (messenger, counters) = (cluster.Messenger, node.Counters.Trees);
-        var answers = new TreeHandler(node.Engine, node.Leaves, tables, node.Time, counters, node.CreateLogger<TreeHandler>());
+        var clientsFirst = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
+        var answers = new TreeHandler(node.Engine, node.Leaves, tables, node.Time, clientsFirst, counters, node.CreateLogger<TreeHandler>());
         messenger.Register(answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowFetch, Verb.RowScan);
         _sweep = new LeafSweep(new Sweeper(node.Engine, node.Writer, node.Leaves, horizons), node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
@@ -47,9 +48,9 @@ internal sealed class AntiEntropy : IAsyncDisposable
     /// <summary>When the node is a member.</summary>
     public void Start(GroupMembers groups)
     {
-        _keeper.Start();
+        _node.Start(_keeper);
         _groupSweeps = new GroupSweeps(groups, _sweep, GroupSweepsParts(), _node.CreateLogger<GroupSweeps>());
-        _groupSweeps.Start();
+        _node.Start(_groupSweeps);
         Repair = new RepairService(new RepairParts
         {
             Self = _cluster.Self,

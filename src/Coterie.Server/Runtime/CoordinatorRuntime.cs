@@ -83,10 +83,10 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         cancellationToken.ThrowIfCancellationRequested();
         var runtime = new CoordinatorRuntime(node, cluster, replica, clock, hints);
         runtime._hintReplayer.Start();
-        runtime._hintHandover.Start();
+        node.Start(runtime._hintHandover);
         runtime._batchReplayer.Start();
         runtime._agreements.Start();
-        runtime._handover.Start();
+        node.Start(runtime._handover);
         return runtime;
     }
 

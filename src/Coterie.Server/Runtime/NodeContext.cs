@@ -1,3 +1,4 @@
+using Coterie.Model;
 using Coterie.Model.Rows;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
@@ -59,6 +60,19 @@ internal sealed class NodeContext
     public TimeSpan ClockSkewMax => Options.Transport.ClockSkewMax ?? TimeSpan.Zero;
 
     public ILogger<T> CreateLogger<T>() => Parts.Logging.CreateLogger<T>();
+
+    /// <summary>A loop that throws is logged and starts again, unless it has found an invariant broken: that stops the node.</summary>
+    public void Start(BackgroundLoop loop) => loop.Start(Time, error =>
+    {
+        if (error is BrokenInvariantException)
+        {
+            Fail(error);
+        }
+        else
+        {
+            Log.LoopFailed(loop.GetType().Name, error);
+        }
+    });
 
     /// <summary>A source of its own for one part, so that what one part draws changes nothing for another.</summary>
     public Random NextRandom() => new(Parts.Random.Next());

@@ -7,6 +7,9 @@ internal static partial class NodeLog
     [LoggerMessage(40, LogLevel.Critical, "The node stops: going on would be worse.")]
     public static partial void Fatal(this ILogger log, Exception error);
 
+    [LoggerMessage(52, LogLevel.Error, "{Loop} has failed, and starts again in a few seconds.")]
+    public static partial void LoopFailed(this ILogger log, string loop, Exception error);
+
     [LoggerMessage(41, LogLevel.Warning, "The clock's ceiling could not be kept: {Reason}")]
     public static partial void CeilingNotKept(this ILogger log, string reason);
 

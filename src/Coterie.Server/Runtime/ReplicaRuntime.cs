@@ -109,14 +109,14 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     /// <summary>When the node is a member.</summary>
     public void Start()
     {
-        Indexes.Start();
-        DroppedColumns.Start();
+        _node.Start(Indexes);
+        _node.Start(DroppedColumns);
         AntiEntropy.Start(Groups);
         Groups.Start();
-        _recall.Start();
-        _sizes.Start();
-        _ranges.Start();
-        _seats.Start();
+        _node.Start(_recall);
+        _node.Start(_sizes);
+        _node.Start(_ranges);
+        _node.Start(_seats);
     }
 
     public async ValueTask DisposeAsync()

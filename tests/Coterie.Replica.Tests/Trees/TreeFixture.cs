@@ -45,7 +45,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(this);
-        _trees = new TreeHandler(Engine, Leaves, _tables, Time, Counters, NullLogger<TreeHandler>.Instance);
+        _trees = new TreeHandler(Engine, Leaves, _tables, Time, new ClientsFirst(Time, () => Served()), Counters, NullLogger<TreeHandler>.Instance);
         _horizons = new Horizons(default, Engine, _writer, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions());
         _repairs = new TreeRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<TreeRepairHandler>.Instance);
     }
@@ -99,6 +99,9 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public TreeCounters Counters { get; } = new();
 
+    /// <summary>How many requests of clients the replica has served. Asked before and after each piece of work for a peer.</summary>
+    public Func<long> Served { get; set; } = static () => 0;
+
     public static byte[] Key(int id, uint table = 7)
     {
         var partitionKey = new byte[4];
@@ -143,6 +146,13 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public (ReplyStatus Status, byte[] Body) Ask(Verb verb, byte[] body, long deadline = long.MaxValue)
     {
+        var replied = AskAsync(verb, body, deadline);
+        Assert.True(replied.Wait(TimeSpan.FromSeconds(30)), "no reply");
+        return replied.Result;
+    }
+
+    public Task<(ReplyStatus Status, byte[] Body)> AskAsync(Verb verb, byte[] body, long deadline = long.MaxValue)
+    {
         var answer = new Answer();
         var request = new Request(new NodeId(new Guid(1, 2, 3, new byte[8])), verb, body, deadline, new ReplyTo(answer, 1));
         if (verb == Verb.TreeRepair)
@@ -154,8 +164,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
             _trees.Handle(request);
         }
 
-        Assert.True(answer.Replied.Wait(TimeSpan.FromSeconds(30)), "no reply");
-        return answer.Replied.Result;
+        return answer.Replied;
     }
 
     public RangeHash Hash(KeyRange? range = null)
@@ -198,7 +207,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     public async Task KeepUntilAsync(Func<bool> isSo)
     {
         await using var keeper = new TreeKeeper(Engine, _writer, Leaves, _tables, _horizons, Time, new TreeOptions(), Counters, NullLogger<TreeKeeper>.Instance);
-        keeper.Start();
+        keeper.Start(Time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; !isSo(); turn++)
         {
             Assert.True(turn < 1_000_000, "the keeper does not get there");

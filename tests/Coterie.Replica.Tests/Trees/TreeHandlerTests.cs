@@ -34,6 +34,36 @@ public sealed class TreeHandlerTests : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(Verbs))]
+    public async Task An_answer_waits_for_the_rest_that_its_work_has_earned_beside_clients(Verb verb)
+    {
+        var (began, served) = (_replica.Time.GetTimestamp(), 0);
+        var worked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _replica.Served = () =>
+        {
+            _replica.Time.Advance(TimeSpan.FromMilliseconds(100));
+            if (++served == 2)
+            {
+                worked.SetResult();
+            }
+
+            return served;
+        };
+
+        var replied = _replica.AskAsync(verb, Whole(verb));
+        await worked.Task;
+        for (var turn = 0; !replied.IsCompleted; turn++)
+        {
+            Assert.True(turn < 10_000_000, "no reply");
+            _replica.Time.Advance(TimeSpan.FromMilliseconds(1));
+            await Task.Yield();
+        }
+
+        Assert.Equal(ReplyStatus.Ok, (await replied).Status);
+        Assert.True(_replica.Time.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(800));
+    }
+
+    [Theory]
+    [MemberData(nameof(Verbs))]
     public void A_table_that_is_gone_is_said_to_be(Verb verb)
     {
         _replica.Truncate();

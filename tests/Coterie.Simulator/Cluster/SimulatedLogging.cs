@@ -1,4 +1,5 @@
 using Coterie.Simulator.Kernel;
+using Coterie.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Simulator.Cluster;
@@ -29,10 +30,18 @@ internal sealed class SimulatedLogging(Simulation simulation, SimulatedLog log, 
                 owner.Hit(eventId.Name);
                 owner.Add($"{logLevel} {category}: {formatter(state, exception)} {exception}");
             }
+
+            // A node whose disk has failed stops anyway.
+            if (eventId.Name == "LoopFailed" && exception is not StorageFailedException)
+            {
+                owner.Fail($"{formatter(state, exception)} {exception}");
+            }
         }
     }
 
     private void Hit(string? name) => probes.Hit($"log {name}");
+
+    private void Fail(string what) => simulation.Fail($"{process}: {what}");
 
     private void Add(string line) => log.Add($"{simulation.Now} {process} {line}");
 }
