@@ -296,7 +296,8 @@ public abstract class EngineContract : IAsyncLifetime
             await CommitAsync(batch => batch.Put(StorageArea.Data, key, value));
         }
 
-        Assert.InRange(Engine.ApproximateBytes(StorageArea.Data, [10], [30]), 100_000, 300_000);
+        // Eight entries: RocksDB counts up to nine in its memtable, and estimates more from a random sample.
+        Assert.InRange(Engine.ApproximateBytes(StorageArea.Data, [10], [18]), 40_000, 120_000);
         Assert.Equal(0, Engine.ApproximateBytes(StorageArea.Data, [60], [70]));
     }
 

@@ -1,4 +1,6 @@
 using Coterie.Cluster.Transport;
+using Coterie.Model;
+using Coterie.Model.Wire;
 using static Coterie.Repair.Tests.TestRows;
 
 namespace Coterie.Repair.Tests;
@@ -170,16 +172,30 @@ public sealed class ExchangeTests : IAsyncDisposable
     public async Task The_next_page_is_read_while_one_is_written_and_written_after_it()
     {
         await _pair.Peer.WriteAsync(Enumerable.Range(0, 20_000).Select(static id => (Key(id), Value(1, $"v{id}"))));
-        var (written, inFlight, ahead) = (0, 0, 0);
+        var (written, inFlight, ahead, scans, lastPage) = (0, 0, 0, 0, 0);
         _pair.Before = (_, verb) =>
         {
             Assert.True(verb != Verb.TreeRepair || inFlight++ == 0, "two pages are written at a time");
-            ahead += verb == Verb.RowScan && inFlight > 0 ? 1 : 0;
+            if (verb == Verb.RowScan)
+            {
+                ahead += inFlight > 0 ? 1 : 0;
+                Interlocked.Increment(ref scans);
+            }
+        };
+        _pair.Lie = (verb, answer) =>
+        {
+            lastPage = verb == Verb.RowScan && new ByteReader(answer).ReadBlock(Limits.DataKeyBytesMax, "next key").IsEmpty ? scans : lastPage;
+            return answer;
         };
         _pair.Answered = (_, verb, _) =>
         {
-            inFlight -= verb == Verb.TreeRepair ? 1 : 0;
-            written += verb == Verb.TreeRepair ? 1 : 0;
+            if (verb == Verb.TreeRepair)
+            {
+                // A disk so slow that no write ends before the next page is asked for, if there is one.
+                written++;
+                SpinWait.SpinUntil(() => written == lastPage || Volatile.Read(ref scans) > written, TimeSpan.FromSeconds(10));
+                inFlight--;
+            }
         };
 
         await _pair.CompareAsync(withRecent: true);
