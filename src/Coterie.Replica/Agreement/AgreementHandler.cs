@@ -102,11 +102,16 @@ public sealed class AgreementHandler : IRequestHandler
         return replicas.Count(Parts.Liveness.IsAlive) >= ReplicaCounts.Majority(replicas.Count);
     }
 
-    /// <summary>False: not all others have said what they remember.</summary>
+    /// <summary>False: not all others have said what they remember. What only a removed node knew is given up with it.</summary>
     internal async Task<bool> TryRecallAsync(Partition partition)
     {
         var body = partition.Key.AsMemory(PartitionStates.PrefixBytes);
-        var others = Parts.Horizons.ReplicasOf(body.Span).Where(node => node != Parts.Self).ToList();
+        if (Parts.Horizons.GroupOf(body.Span) is not { } group)
+        {
+            return false;
+        }
+
+        var others = group.Nodes.Remove(Parts.Self).Except(group.Gone).OrderBy(group.Joining.Contains).ToList();
         var asked = others.ConvertAll(node => Parts.Messenger.AskAsync(node, Verb.PartitionRecall, body.Span, RecallTimeout, CancellationToken.None));
         var states = new List<PartitionState>();
         foreach (var one in asked)
@@ -118,12 +123,12 @@ public sealed class AgreementHandler : IRequestHandler
             }
         }
 
-        if (states.Count < others.Count || states.Count == 0)
+        if (states.Count < others.Count)
         {
-            return others.Count == 0;
+            return false;
         }
 
-        var write = new RecallWrite(this, partition, states);
+        var write = new RecallWrite(this, partition, PartitionState.Recalled(states, present: others.Count(node => !group.Joining.Contains(node))));
         return Parts.Writer.TryEnqueue(write) && await write.Done == WriteResult.Durable;
     }
 

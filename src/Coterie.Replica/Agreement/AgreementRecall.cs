@@ -10,7 +10,7 @@ namespace Coterie.Replica.Agreement;
 /// Gets back what a replica that has lost its store remembered: asks each of the others of which partitions it remembers something, and of each of these all others what. When that is done the replica
 /// knows of every partition what it may have promised and accepted together with another, and needs none of them any more to take part. Begins when it has its rows back, for which all others are needed too.
 /// </summary>
-/// <param name="others">All other members.</param>
+/// <param name="others">All other members, but for those that were removed for good.</param>
 /// <param name="lastLoss">Of this node.</param>
 public sealed class AgreementRecall(AgreementHandler handler, AgreementParts parts, Func<IEnumerable<NodeId>> others, long lastLoss) : BackgroundLoop
 {

@@ -7,7 +7,7 @@ namespace Coterie.Replica.Agreement;
 /// <summary>
 /// What the others remember of a partition, where this replica has lost its store: unless it has heard of it meanwhile. With the rows of the last decree, which may have been decided since it got its rows back.
 /// </summary>
-internal sealed class RecallWrite(AgreementHandler owner, Partition partition, IReadOnlyList<PartitionState> others) : AwaitedWrite
+internal sealed class RecallWrite(AgreementHandler owner, Partition partition, PartitionState recalled) : AwaitedWrite
 {
     private PartitionState _state = PartitionState.Initial;
 
@@ -15,7 +15,7 @@ internal sealed class RecallWrite(AgreementHandler owner, Partition partition, I
 
     public override void AppendTo(StorageBatch batch)
     {
-        _state = partition.IsUnknown ? PartitionState.Recalled(others) : partition.State;
+        _state = partition.IsUnknown ? recalled : partition.State;
         if (_state.Settled is { } decree)
         {
             owner.AddRows(batch, decree, wasAccepted: false);

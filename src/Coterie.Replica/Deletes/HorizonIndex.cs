@@ -163,10 +163,13 @@ public sealed class HorizonIndex
     internal bool IsLive(StorageId table) => RefreshSnapshot().Tables.ContainsKey(table.Value);
 
     /// <param name="partition">Its key, as keys of its data begin.</param>
-    internal IReadOnlyList<NodeId> ReplicasOf(ReadOnlySpan<byte> partition)
+    internal IReadOnlyList<NodeId> ReplicasOf(ReadOnlySpan<byte> partition) => GroupOf(partition)?.Nodes ?? [];
+
+    /// <inheritdoc cref="ReplicasOf"/>
+    internal ReplicaGroup? GroupOf(ReadOnlySpan<byte> partition)
     {
         DataKey.Read(partition, out var table, out var token, new System.Buffers.ArrayBufferWriter<byte>());
-        return Of(table, token)?.Group.Nodes ?? [];
+        return Of(table, token)?.Group;
     }
 
     /// <summary>Null before formation.</summary>

@@ -173,7 +173,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(agreement, Verb.PartitionPrepare, Verb.PartitionAccept, Verb.PartitionSettle, Verb.PartitionSettleAccepted);
         _cluster.Messenger.Register(new AgreementReview(agreement, parts), Verb.PartitionReview);
         _cluster.Messenger.Register(new MemoryHandler(agreement, parts), Verb.PartitionRecall, Verb.PartitionNames);
-        recall = new AgreementRecall(agreement, parts, () => _cluster.Metadata.Current.Nodes.Keys.Where(node => node != _cluster.Self), Deletes.LastLoss);
+        recall = new AgreementRecall(agreement, parts, () => _cluster.Metadata.Current.Nodes.Keys.Except([_cluster.Self, .. _cluster.Metadata.Current.Ring.Gone]), Deletes.LastLoss);
         return agreement.Accepted;
     }
 

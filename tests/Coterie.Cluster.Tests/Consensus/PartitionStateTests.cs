@@ -65,6 +65,14 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
+    public void What_all_present_replicas_have_accepted_is_recalled_although_one_that_joins_has_not()
+    {
+        var accepted = Accepted(At(5), Decrees.Of(0, 1));
+        Assert.Equal(1, PartitionState.Recalled([accepted, accepted, PartitionState.Initial], present: 2).InDoubt?.Stamp);
+        Assert.Null(PartitionState.Recalled([accepted, accepted, PartitionState.Initial], present: 3).InDoubt);
+    }
+
+    [Fact]
     public void What_all_have_accepted_without_promises_is_proposed_again_and_before_it_what_was_accepted_with_them()
     {
         var (one, two) = (Accepted(At(5), Decrees.Of(0, 1)), Accepted(At(7), Decrees.Of(0, 2, Other)));

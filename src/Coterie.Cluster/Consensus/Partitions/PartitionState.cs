@@ -101,16 +101,23 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
     /// What a replica goes by that has lost what it remembered: the last decree that any of the others knows, the greatest promise that it may have given together with one of them, and what it may have
     /// accepted with them. Without that it would say that not all had accepted a decree that all have, and whose client has been told.
     /// </summary>
-    public static PartitionState Recalled(IReadOnlyList<PartitionState> others)
+    /// <param name="others">Empty: nobody is left to ask.</param>
+    /// <param name="present">So many of them, from the first on, keep the range now. The others are to come, and were never asked to accept without promises.</param>
+    public static PartitionState Recalled(IReadOnlyList<PartitionState> others, int present = int.MaxValue)
     {
-        var newest = others.MaxBy(static state => state.SettledStamp)!;
+        if (others.MaxBy(static state => state.SettledStamp) is not { } newest)
+        {
+            return Initial;
+        }
+
         var recalled = new PartitionState(new AcceptorState(others.Max(static state => state.Next.Promised), Ballot.None, default), newest.Settled, newest.Earlier)
         {
             Written = others.Max(static state => state.Written),
         };
 
         // What one accepted that is behind has come to its end.
-        return FastBallots.InDoubt([.. others.Select(state => state.SettledStamp == newest.SettledStamp ? state : state.WithoutDoubt)]) is { } doubt
+        List<PartitionState> current = [.. others.Select(state => state.SettledStamp == newest.SettledStamp ? state : state.WithoutDoubt)];
+        return FastBallots.InDoubt(current, [.. current.Take(present)]) is { } doubt
             ? recalled.WithDoubt(doubt.Next.Accepted, doubt.Next.Value)
             : recalled;
     }
