@@ -26,7 +26,7 @@ internal static class ClusterReports
                 node.CqlAddress.ToString(),
                 node.AdminAddress.ToString(),
                 liveness.IsAlive(node.Id),
-                HintsFor(node.Id, hints, now)) { Membership = Membership.Of(node, metadata) })
+                HintsFor(node.Id, hints, now)) { Membership = Membership.Of(node, metadata), Removed = metadata.Ring.Gone.Contains(node.Id) })
             .ToList();
         return new StatusReport(
             metadata.ClusterName,

@@ -26,7 +26,7 @@ public static class MovingRanges
         };
     }
 
-    private static string Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up).Select(static node => node.CqlAddress).ToList() is { Count: > 0 } down
+    private static string Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.CqlAddress).ToList() is { Count: > 0 } down
         ? $"what needs {string.Join(" and ", down)} waits until it is back, or removed"
         : "ranges begin to move in a moment";
 

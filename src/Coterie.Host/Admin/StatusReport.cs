@@ -37,6 +37,9 @@ public sealed record PeerReport(string Id, string Datacenter, string Rack, strin
 {
     /// <summary>One of <see cref="Membership"/>.</summary>
     public string Membership { get; init; } = Admin.Membership.Member;
+
+    /// <summary>It was removed for good, and is a member only until others have made its copies.</summary>
+    public bool Removed { get; init; }
 }
 
 /// <summary>Ranges on their way between nodes, as the reporting node sees it.</summary>

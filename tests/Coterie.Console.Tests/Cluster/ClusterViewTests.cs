@@ -69,15 +69,17 @@ public sealed class ClusterViewTests
         };
     }
 
-    [Fact]
-    public void What_ranges_wait_for_has_a_name()
+    [Theory]
+    [InlineData(false, "what needs 127.0.0.3:9042 waits until it is back, or removed")]
+    [InlineData(true, "ranges begin to move in a moment")]
+    public void What_ranges_wait_for_has_a_name_unless_it_was_removed(bool isRemoved, string expected)
     {
         var report = ClusterView.Of(Moments.Of(Waiting(1), Waiting(2), Moments.Silent(3)));
-        Assert.Equal("what needs 127.0.0.3:9042 waits until it is back, or removed", report.Moving);
+        Assert.Equal(expected, report.Moving);
 
-        static NodeAnswer Waiting(int number) => Moments.Answer(number) with
+        NodeAnswer Waiting(int number) => Moments.Answer(number) with
         {
-            Status = Moments.Status(number) with { Moving = new MovingReport("None", 0, 0), Nodes = [Moments.Peer(1, true), Moments.Peer(2, true), Moments.Peer(3, false)] },
+            Status = Moments.Status(number) with { Moving = new MovingReport("None", 0, 0), Nodes = [Moments.Peer(1, true), Moments.Peer(2, true), Moments.Peer(3, false) with { Removed = isRemoved }] },
         };
     }
 
