@@ -19,7 +19,7 @@ namespace Coterie.Coordinator.Leaders;
 /// </summary>
 /// <remarks>
 /// A node that is a member itself goes by what it has heard: it learns of an election when it happens, and asks nobody meanwhile, since who led before may
-/// take a write and never answer. Other nodes ask around, beginning with who led the last time. Meanwhile other nodes may come into the group, and this one or all that were in it go.
+/// take a write and never answer. Other nodes, and a member that leaves the group, ask around, beginning with who led the last time. Meanwhile other nodes may come into the group, and this one or all that were in it go.
 /// </remarks>
 /// <param name="membersOf">Of a group as it is now; null: it keeps nothing any more.</param>
 internal sealed class LeaderRequests(
@@ -70,7 +70,8 @@ internal sealed class LeaderRequests(
 
     /// <summary>Who leads, as far as this node knows.</summary>
     public NodeId? LeaderOf(ReplicaSet members) =>
-        members.Contains(self) ? leaders.LeaderOf(members.Group)
+        HearsOfElections(members) ? leaders.LeaderOf(members.Group)
+        : members.Contains(self) && leaders.LeaderOf(members.Group) is { } heard ? heard
         : _leaders.TryGetValue(members.Group, out var known) ? known
         : null;
 
@@ -106,7 +107,7 @@ internal sealed class LeaderRequests(
         var tried = 0;
         var hint = LeaderOf(members);
         var mayBeDone = false;
-        long? firstAsked = null;
+        var firstAsked = began;
         for (var attempt = 0; ; attempt++)
         {
             members = attempt == 0 ? members : Now(members);
@@ -132,8 +133,9 @@ internal sealed class LeaderRequests(
             hint = null;
             if (repeat == Repeat.Once)
             {
-                firstAsked ??= time.GetTimestamp();
-                SetAsked(body, time.GetElapsedTime(firstAsked.Value) + left, mayBeDone);
+                // Members that have refused it have not done it: a leader need not remember the log of that time.
+                firstAsked = mayBeDone ? firstAsked : time.GetTimestamp();
+                SetAsked(body, time.GetElapsedTime(firstAsked) + left, mayBeDone);
             }
 
             var patience = repeat == Repeat.Freely && left > options.QuestionPatience ? options.QuestionPatience : left;
@@ -212,7 +214,7 @@ internal sealed class LeaderRequests(
             }
             catch (TimeoutException)
             {
-                if (members.Contains(self) ? LeaderOf(members) != target : waited >= options.QuestionPatience)
+                if (HearsOfElections(members) ? LeaderOf(members) != target : waited >= options.QuestionPatience)
                 {
                     return false;
                 }
@@ -232,6 +234,8 @@ internal sealed class LeaderRequests(
         }
     }
 
+    private bool HearsOfElections(ReplicaSet members) => members.Contains(self) && !leaders.IsLeaving(members.Group);
+
     private int CountAlive(ReplicaSet members)
     {
         var alive = 0;
@@ -243,7 +247,7 @@ internal sealed class LeaderRequests(
         return alive;
     }
 
-    /// <summary>Who was named, if it lives; then, unless this node is a member itself, the others in turn. Null: nobody is left to ask.</summary>
+    /// <summary>Who was named, if it lives; then, unless this node hears of elections itself, the others in turn. Null: nobody is left to ask.</summary>
     private NodeId? Next(ReplicaSet members, NodeId? hint, int tried)
     {
         if (tried > members.Count)
@@ -257,7 +261,7 @@ internal sealed class LeaderRequests(
             return named;
         }
 
-        if (members.Contains(self))
+        if (HearsOfElections(members))
         {
             return null;
         }

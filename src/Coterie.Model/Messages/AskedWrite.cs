@@ -9,7 +9,7 @@ namespace Coterie.Model.Messages;
 /// Format: docs/formats.md.
 /// </summary>
 /// <param name="Id">Of the write, the same each time.</param>
-/// <param name="Span">From when it was asked for first until nobody waits any more.</param>
+/// <param name="Span">From when it was first asked of a member that may have done it, or else from now, until nobody waits any more.</param>
 /// <param name="IsAskedAgain">Who was asked before may have done it.</param>
 public readonly record struct AskedWrite(Guid Id, TimeSpan Span, bool IsAskedAgain)
 {

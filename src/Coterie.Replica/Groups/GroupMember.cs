@@ -62,6 +62,9 @@ internal sealed class GroupMember : IAsyncDisposable
     /// <inheritdoc cref="MemberContext.Seat"/>
     public int Seat => _context.Seat;
 
+    /// <summary>The metadata want the group without this member.</summary>
+    public bool IsLeaving => (_context.Group.Seats.Wanted >> Seat & 1) == 0;
+
     /// <summary>The rows that the group's log has made here.</summary>
     public GroupStateMachine State { get; }
 

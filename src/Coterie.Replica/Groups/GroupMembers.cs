@@ -55,6 +55,8 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 
     public NodeId? LeaderOf(GroupId group) => Find(group)?.Leader;
 
+    public bool IsLeaving(GroupId group) => Find(group)?.IsLeaving ?? false;
+
     public async ValueTask DisposeAsync()
     {
         _metadata.Changed -= Follow;

@@ -85,6 +85,9 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         if (position is { } restored)
         {
             member.Core.Restored(restored);
+
+            // The gap in the ids ends now. Noticed later, it would cover writes that come in between.
+            member.WriteIds.Follow();
             SweepPermits.Restored(restored.Index);
             requests.Applied(Applied);
         }

@@ -11,6 +11,7 @@ namespace Coterie.Replica.Groups;
 internal sealed class Seating(MemberContext member, StampKeeper stamps)
 {
     private (Epoch Epoch, long Term) _divided;
+    private long _handedOverInTerm;
 
     /// <summary>Groups have a part of this one's ranges as of this epoch, and have not begun: they do where the log says so. Null: there are none.</summary>
     public Epoch? DividedAt { get; set; }
@@ -33,11 +34,28 @@ internal sealed class Seating(MemberContext member, StampKeeper stamps)
             }
         }
 
-        if (member.Core.Role == RaftRole.Leader && Next() is { } change)
+        if (member.Core.Role == RaftRole.Leader && Next() is { } change && !(change.Seat == member.Seat && TryHandOver()))
         {
             // Busy: the change before it is under way, or who learns has not caught up. It is tried again.
             member.Core.ChangeMember(change.Seat, change.Role, out _);
         }
+    }
+
+    /// <summary>
+    /// A leader that is to go hands over first, and its successor removes it: a transfer waits until the successor has the whole log, so that it wins at once. Tried once in a term;
+    /// if it comes to nothing, the leader removes itself, and writes may wait for an election.
+    /// </summary>
+    private bool TryHandOver()
+    {
+        var core = member.Core;
+        if (_handedOverInTerm == core.Term || core.Log.Membership.Voters.FirstOrDefault(seat => seat != member.Seat && core.IsCaughtUp(seat), -1) is not (>= 0 and var successor))
+        {
+            return false;
+        }
+
+        _handedOverInTerm = core.Term;
+        core.TransferLeadership(successor);
+        return true;
     }
 
     private (int Seat, MemberRole Role)? Next()
@@ -53,7 +71,7 @@ internal sealed class Seating(MemberContext member, StampKeeper stamps)
             }
         }
 
-        // The leader goes last: another takes over when it is gone.
+        // The leader goes last.
         return (from seat in now.Everyone where (wanted >> seat & 1) == 0 orderby seat == member.Seat select ((int, MemberRole)?)(seat, MemberRole.None)).FirstOrDefault();
     }
 }

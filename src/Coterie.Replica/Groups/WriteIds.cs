@@ -3,7 +3,7 @@ using Coterie.Raft;
 namespace Coterie.Replica.Groups;
 
 /// <summary>A write that more than one leader may have been asked for.</summary>
-/// <param name="Since">When it was asked for first: a timestamp of this node's provider.</param>
+/// <param name="Since">When it was first asked of a member that may have done it, or else of this one: a timestamp of this node's provider.</param>
 /// <param name="IsAskedAgain">Who was asked before may have done it.</param>
 internal readonly record struct OnceWrite(Guid Id, long Since, bool IsAskedAgain);
 

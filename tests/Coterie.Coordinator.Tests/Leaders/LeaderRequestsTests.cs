@@ -24,6 +24,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     private readonly List<TimeSpan> _patience = [];
     private readonly List<AskedWrite> _writes = [];
     private NodeId? _heardOf;
+    private bool _isLeaving;
     private ReplicaSet _members = Members;
 
     public event Action<NodeId, bool>? Changed
@@ -151,6 +152,28 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
+    public async Task A_member_that_gives_up_its_seat_asks_around_instead_of_waiting_for_news()
+    {
+        _isLeaving = true;
+        Expect(1, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader));
+        Expect(2, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
+
+        Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(2)), await EndAsync(WriteAsync()));
+    }
+
+    /// <summary>The next leader may have fetched its rows a moment ago. It knows nothing of the time before, and need not.</summary>
+    [Fact]
+    public async Task A_write_that_was_only_refused_so_far_is_new_to_the_next_leader()
+    {
+        _heardOf = Node(2);
+        Expect(2, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader, Node(3)), before: () => _time.Advance(TimeSpan.FromMilliseconds(50)));
+        Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
+
+        Assert.Equal(RequestResult.Success, (await EndAsync(WriteOnceAsync())).Result);
+        Assert.Equal((_patience[1], false), (_writes[1].Span, _writes[1].IsAskedAgain));
+    }
+
+    [Fact]
     public async Task Who_has_come_for_all_that_were_in_the_group_is_asked()
     {
         _heardOf = Node(2);
@@ -204,6 +227,8 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     bool ILiveness.IsAlive(NodeId node) => true;
 
     NodeId? ILeaderView.LeaderOf(GroupId group) => group == Members.Group ? _heardOf : null;
+
+    bool ILeaderView.IsLeaving(GroupId group) => _isLeaving;
 
     void IMessenger.Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot)
     {

@@ -13,6 +13,9 @@ public sealed record LeaderRun : ClusterRun
 {
     private static readonly TimeSpan ComparedEvery = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The keyspace has been made by then, and its groups have elected their first leaders.</summary>
+    private static readonly TimeSpan FirstElection = TimeSpan.FromSeconds(2);
+
     public LeaderRun()
     {
         var apart = TimeSpan.FromHours(1);
@@ -38,6 +41,9 @@ public sealed record LeaderRun : ClusterRun
     /// <summary>How long a healed cluster may take until a write succeeds.</summary>
     public TimeSpan WriteLimit { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long any write may take, where nothing is done that gives it a reason to wait; null: as long as it takes.</summary>
+    public TimeSpan? WaitMax { get; init; }
+
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
         var workload = new RegisterWorkload(cluster.Simulation, cluster.CqlAddresses, Workload);
@@ -50,7 +56,7 @@ public sealed record LeaderRun : ClusterRun
         workload.WriteAll(WriteLimit);
         workload.ReadBack(RegisterWorkloadOptions.Quorum, HealLimit);
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
-        report.Wrong = cluster.BrokenGroup ?? workload.Check(RegisterRule.Full) ?? AwaitEqual(cluster);
+        report.Wrong = cluster.BrokenGroup ?? workload.Check(RegisterRule.Full) ?? SlowWrite(workload) ?? AwaitEqual(cluster);
     }
 
     public LeaderRun WithLogs(long bytes)
@@ -66,6 +72,12 @@ public sealed record LeaderRun : ClusterRun
         var run = new LeaderRun();
         return run with { Cluster = run.Cluster with { Nodes = nodes }, Workload = run.Workload with { Keys = 8, Clients = 8 } };
     }
+
+    private string? SlowWrite(RegisterWorkload workload) => (
+        from history in workload.Histories
+        from write in history.Writes
+        where write.Invoked > FirstElection.Ticks && write.Acknowledged - write.Invoked > WaitMax?.Ticks
+        select $"a write through {write.Coordinator} at {new TimeSpan(write.Invoked)} took {new TimeSpan(write.Acknowledged!.Value - write.Invoked)}").FirstOrDefault();
 
     /// <summary>Followers learn with the next heartbeats what is committed.</summary>
     private string? AwaitEqual(SimulatedCluster cluster)
