@@ -36,11 +36,7 @@ class Node:
         self.index = index
         self.program = program
         self.directory = directory
-        configuration = json.loads((directory / "coterie.json").read_text())
-        self.address, port = configuration["Cql"]["Address"].rsplit(":", 1)
-        self.port = int(port)
-        self.datacenter = configuration["Datacenter"]
-        self.admin = "http://" + configuration["Admin"]["Address"]
+        self._read_configuration()
         self._process = None
         self._output = None
         self._killed_pids = set()
@@ -79,7 +75,15 @@ class Node:
         self._end()
         path = self.directory / "coterie.json"
         path.write_text(json.dumps(json.loads(path.read_text()) | settings))
+        self._read_configuration()
         self.start()
+
+    def move(self, address):
+        """The same at another address, with the same ports."""
+        configuration = json.loads((self.directory / "coterie.json").read_text())
+        moved = at_address(configuration, address)
+        initial = [moved["Peer"]["Address"] if peer == configuration["Peer"]["Address"] else peer for peer in configuration["InitialNodes"]]
+        self.configure(**moved, InitialNodes=initial)
 
     def leave(self):
         """Has others take what it keeps, and waits until its process has ended."""
@@ -129,6 +133,13 @@ class Node:
             self._process.wait()
         self._process = None
         self._output.close()
+
+    def _read_configuration(self):
+        configuration = json.loads((self.directory / "coterie.json").read_text())
+        self.address, port = configuration["Cql"]["Address"].rsplit(":", 1)
+        self.port = int(port)
+        self.datacenter = configuration["Datacenter"]
+        self.admin = "http://" + configuration["Admin"]["Address"]
 
     def _end(self):
         self._killed_pids.add(self.pid)
@@ -238,10 +249,7 @@ class Cluster:
         directory.mkdir()
         members = configuration.pop("InitialNodes")
         first = ipaddress.ip_address(configuration["Cql"]["Address"].rsplit(":", 1)[0])
-        for part in ("Cql", "Peer", "Admin"):
-            port = configuration[part]["Address"].rsplit(":", 1)[1]
-            configuration[part]["Address"] = f"{first + index - 1}:{port}"
-        configuration |= {"Join": members, "DataDirectory": str(directory), **settings}
+        configuration |= at_address(configuration, first + index - 1) | {"Join": members, "DataDirectory": str(directory), **settings}
         (directory / "coterie.json").write_text(json.dumps(configuration))
         return Node(index, directory, self.nodes[0].program)
 
@@ -270,6 +278,11 @@ class Cluster:
                 self._process.kill()
                 self._process.wait()
         self._log.close()
+
+
+def at_address(configuration, address):
+    """The parts of a node's configuration that have addresses, with this one and their own ports."""
+    return {part: configuration[part] | {"Address": f"{address}:{configuration[part]['Address'].rsplit(':', 1)[1]}"} for part in ("Cql", "Peer", "Admin")}
 
 
 def wait_until(condition, seconds, complaint):

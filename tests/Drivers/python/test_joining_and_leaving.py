@@ -1,5 +1,6 @@
 """A cluster that grows and shrinks, and a keyspace with more copies and fewer, under load."""
 
+import ipaddress
 import json
 
 import pytest
@@ -79,6 +80,23 @@ def test_a_second_data_centre_gets_copies_and_a_node_goes_to_another_rack_and_no
         load.report("a second data centre got two copies, and one of its nodes went to another rack")
         load.check_nothing_failed()
         load.check_everything_acknowledged_is_there(connect(joined[0].address).connect())
+
+
+def test_a_node_starts_again_at_another_address_and_no_request_fails(connect):
+    with Cluster() as cluster, Load([node.address for node in cluster.nodes]) as load:
+        wait_until(lambda: load.requests >= 200, 60, "no load")
+        moved = cluster.nodes[2]
+        moved.move(ipaddress.ip_address(moved.address) + 10)
+        finds(load.driver, cluster.nodes)
+        requests = load.requests
+        wait_until(lambda: load.requests >= requests + 200, 60, "no load")
+        load.stop()
+        load.report("a node started again at another address")
+        load.check_nothing_failed()
+
+        # It counts as the replica that it was: without it there would be no quorum now.
+        cluster.nodes[0].kill()
+        load.check_everything_acknowledged_is_there(connect(moved.address).connect())
 
 
 def finds(driver, nodes):
