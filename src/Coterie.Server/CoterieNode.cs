@@ -172,6 +172,7 @@ public sealed class CoterieNode : IAsyncDisposable
         IsServing = true;
         _context.Log.Serving(Id);
         _lossWatch = new LossWatch(_context, CountIncomplete);
+        _context.Start(_lossWatch);
     }
 
     /// <summary>Starts a loop of the host, whose failures are handled like those of the node's own loops. The caller disposes of it.</summary>

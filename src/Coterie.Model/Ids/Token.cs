@@ -10,5 +10,19 @@ public readonly record struct Token(long Value) : IComparable<Token>
 
     public int CompareTo(Token other) => Value.CompareTo(other.Value);
 
+    /// <summary>The index of the range that has this token: the first that ends at it or later. The number of ranges, if all end before it.</summary>
+    /// <param name="ranges">In the order of their ends.</param>
+    public int FindRange<T>(ReadOnlySpan<T> ranges, Func<T, Token> endOf)
+    {
+        var (low, high) = (0, ranges.Length);
+        while (low < high)
+        {
+            var middle = (low + high) >>> 1;
+            (low, high) = endOf(ranges[middle]).Value < Value ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
     public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
 }

@@ -37,24 +37,7 @@ public sealed class Placement
     public ImmutableArray<(Token Token, NodeInfo Node)> Ring { get; }
 
     /// <summary>The index in <see cref="Ring"/> of the place that owns the token.</summary>
-    public int PlaceOf(Token token)
-    {
-        int low = 0, high = Ring.Length;
-        while (low < high)
-        {
-            var middle = (low + high) >>> 1;
-            if (Ring[middle].Token.CompareTo(token) < 0)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low == Ring.Length ? 0 : low;
-    }
+    public int PlaceOf(Token token) => token.FindRange(Ring.AsSpan(), static place => place.Token) is var at && at < Ring.Length ? at : 0;
 
     /// <summary>The replicas of the arc that ends at a place of the ring, in placement order.</summary>
     public List<NodeInfo> ReplicasAt(int place) => _strategy switch

@@ -14,24 +14,7 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
     /// <summary>The tenures of ranges that were held back when others moved.</summary>
     public IEnumerable<Tenure> HeldBack => Spans.Select(static span => span.Tenure).Where(static tenure => tenure.HeldBack is not null);
 
-    public Tenure Of(Token token)
-    {
-        int low = 0, high = Spans.Length;
-        while (low < high)
-        {
-            var middle = (low + high) >>> 1;
-            if (Spans[middle].End.CompareTo(token) < 0)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low == Spans.Length ? Tenure.First : Spans[low].Tenure;
-    }
+    public Tenure Of(Token token) => token.FindRange(Spans.AsSpan(), static span => span.End) is var at && at < Spans.Length ? Spans[at].Tenure : Tenure.First;
 
     public bool Equals(TenureMap? other) => other is not null && Spans.SequenceEqual(other.Spans);
 
