@@ -16,7 +16,7 @@ public static class MovingRanges
 
         var who = string.Join(" and ", new[] { Count(newest, Membership.Joining, "joins", "join"), Count(newest, Membership.Leaving, "leaves", "leave") }.OfType<string>());
         var (ready, total) = (all.Sum(static report => report.Moving?.Ready ?? 0), all.Sum(static report => report.Moving?.All ?? 0));
-        var progress = total == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"; {ready} of {total} tables and groups of replicas are ready");
+        var progress = total == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"; {ready} of {total} tables and groups of replicas are ready{Straggler(all)}");
         return (who.Length > 0 ? $"{who}: " : "") + moving.Step switch
         {
             "Filling" => $"step 1 of 2, others are given what is to move{progress}",
@@ -25,6 +25,12 @@ public static class MovingRanges
             _ => Waiting(newest),
         };
     }
+
+    /// <summary>Names the node whose log says why, if all others are ready.</summary>
+    private static string Straggler(List<StatusReport> reports) =>
+        reports.FindAll(static report => report.Moving?.Ready < report.Moving?.All) is [var last] && last.Nodes.FirstOrDefault(node => node.Id == last.Node) is { } own
+            ? $", the rest is up to {own.CqlAddress}"
+            : "";
 
     private static string Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.CqlAddress).ToList() is { Count: > 0 } down
         ? $"what needs {string.Join(" and ", down)} waits until it is back, or removed"

@@ -56,6 +56,7 @@ public sealed class ClusterViewTests
 
         Assert.Equal("node3 is joining. node1 is leaving.", report.Sentence);
         Assert.Equal("1 node joins and 1 node leaves: step 1 of 2, others are given what is to move; 7 of 12 tables and groups of replicas are ready", report.Moving);
+        Assert.EndsWith("10 of 12 tables and groups of replicas are ready, the rest is up to 127.0.0.3:9042", ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 6), Moving(3, 4))).Moving, StringComparison.Ordinal);
         Assert.Null(ClusterView.Of(Moments.Calm()).Moving);
 
         static NodeAnswer Moving(int number, int ready) => Moments.Answer(number) with
