@@ -32,6 +32,21 @@ public sealed record DroppedThing(DroppedName Name, DateTimeOffset DroppedAt, bo
             : things.LastOrDefault(thing => thing.Name.Table is null && IsMeant(name, thing.Name.Keyspace));
     }
 
+    /// <summary>What somebody may mean by a name that <see cref="Find"/> does not know: the tables of a keyspace, a table without its keyspace, or one with another case or epoch. The last first.</summary>
+    public static IReadOnlyList<DroppedName> Like(ClusterMetadata metadata, string name)
+    {
+        var parts = name.Split('.', 2);
+        return
+        [
+            .. AllOf(metadata).Reverse()
+                .SelectMany(thing => parts.Length == 1 && IsLike(name, thing.Name.Keyspace) ? [thing]
+                    : thing.Each().Where(one => IsLike(parts[^1], one.Name.Table!) && (parts.Length == 1 || IsLike(parts[0], one.Name.Keyspace))))
+                .Select(static thing => thing.Name),
+        ];
+    }
+
+    private static bool IsLike(string name, string dropped) => DroppedNames.Original(name).Equals(DroppedNames.Original(dropped), StringComparison.OrdinalIgnoreCase);
+
     private static bool IsMeant(string name, string dropped) => name == dropped || name == DroppedNames.Original(dropped);
 
     /// <summary>Its tables, each by itself.</summary>

@@ -14,6 +14,8 @@ namespace Coterie.Host.Admin.Drops;
 /// <param name="keepFor">How long it can come back.</param>
 internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSpan keepFor)
 {
+    private const int NamedMax = 5;
+
     public AdminAnswer List()
     {
         var things = DroppedThing.AllOf(node.Metadata).Reverse().Select(Describe).ToList();
@@ -37,6 +39,7 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         {
             return Text(404, metadata.FormatLevel < MembershipChange.Since
                 ? $"nothing that is dropped can come back before format level {MembershipChange.Since}, and the cluster uses {metadata.FormatLevel}: it rises when all nodes run {MembershipChange.Since.FirstVersion} or later"
+                : DroppedThing.Like(metadata, request.Name) is { Count: > 0 } like ? WhatToType(request, like)
                 : $"nothing named {request.Name} was dropped or truncated in the last {Duration.Format(keepFor)}; what was dropped before is gone, and so is all of it where a disk has run full");
         }
 
@@ -62,6 +65,13 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         var parts = (to ?? DroppedNames.Original(table)).Split('.', 2);
         var (toKeyspace, name) = parts is [var other, var last] ? (other, last) : (keyspace, parts[0]);
         return (new UndropTable(dropped, toKeyspace, name, id), $"{toKeyspace}.{name}");
+    }
+
+    /// <summary>Nothing is guessed: what is forgotten is gone for good.</summary>
+    private static string WhatToType(UndropRequest request, IReadOnlyList<DroppedName> like)
+    {
+        var commands = like.Take(NamedMax).Select(name => $"coterie undrop {name}{(request.Forget ? " --forget" : "")}");
+        return $"the list has no {request.Name}; say what is meant: {string.Join(", or ", commands)}{(like.Count > NamedMax ? $", or one of {like.Count - NamedMax} more that coterie undrop lists" : "")}";
     }
 
     private static async Task<AdminAnswer> ChangeAsync(IMetadataChanger changer, DroppedThing thing, DropChange change, string? name)
