@@ -4,11 +4,11 @@ using Coterie.Model.Types;
 
 namespace Coterie.Model.Drops;
 
-/// <summary>The user-defined types of a table that comes back: those of its keyspace, which may have changed since. Pure.</summary>
-internal static class DroppedTypes
+/// <summary>The user-defined types of a table that comes back, from a drop or from a backup: those of its keyspace, which may have changed since. Pure.</summary>
+public static class DroppedTypes
 {
-    /// <returns>The table with the types as they are now, or why its rows cannot be read with them.</returns>
-    public static (TableSchema Current, string? Problem) Current(KeyspaceSchema keyspace, TableSchema table)
+    /// <summary>Why the table's rows cannot be read with the keyspace's types, nested ones included; null: they can.</summary>
+    public static string? Problem(KeyspaceSchema keyspace, TableSchema table)
     {
         foreach (var column in table.Columns)
         {
@@ -17,17 +17,17 @@ internal static class DroppedTypes
             {
                 if (!keyspace.Types.TryGetValue(type.Name, out var now))
                 {
-                    return (table, $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which was dropped. Make it again first: CREATE TYPE {keyspace.Name}.{CqlText.Name(type.Name)} ({FieldsOf(type)})");
+                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which was dropped. Make it again first: CREATE TYPE {keyspace.Name}.{CqlText.Name(type.Name)} ({FieldsOf(type)})";
                 }
 
                 if (!Reads(now, type, isKey || TypeChanges.IsInElementKey(column.Type, type.Name)))
                 {
-                    return (table, $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which is another one now. The rows were written with ({FieldsOf(type)})");
+                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which is another one now. The rows were written with ({FieldsOf(type)})";
                 }
             }
         }
 
-        return (TypeChanges.Current(keyspace, table), null);
+        return null;
     }
 
     /// <summary>Fields are only ever added at the end; where the bytes are those of a key, not even that.</summary>

@@ -52,7 +52,7 @@ internal static class UndropTransition
             return Refused(before, ChangeRefusal.TableExists, $"Table '{name}.{undrop.To}' already exists");
         }
 
-        var (current, problem) = DroppedTypes.Current(keyspace, found.Table);
+        var (current, problem) = (TypeChanges.Current(keyspace, found.Table), DroppedTypes.Problem(keyspace, found.Table));
         return (SchemaNames.TableProblem(undrop.To, metadata.FormatLevel) ?? problem) is { } why
             ? Refused(before, ChangeRefusal.Invalid, why)
             : WithinLimit(before, 1) ?? Done(With(metadata, keyspace with { Dropped = keyspace.Dropped.Remove(table) }, current.WithName(name, undrop.To).WithId(undrop.Id)));
