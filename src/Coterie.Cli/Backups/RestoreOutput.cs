@@ -52,6 +52,11 @@ internal sealed class RestoreOutput(bool json)
             Console.WriteLine(Describe(table));
         }
 
+        foreach (var note in restore.Notes)
+        {
+            Console.WriteLine($"note: {note}");
+        }
+
         if (restore.Failure is not null)
         {
             Console.Error.WriteLine($"coterie: {restore.Failure}");

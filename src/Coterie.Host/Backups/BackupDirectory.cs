@@ -75,8 +75,9 @@ internal sealed class BackupDirectory(string root, string node)
     }
 
     /// <summary>The parts of the backup in this directory, or of the latest one in it.</summary>
+    /// <param name="name">Of the one that is meant among several; null: any.</param>
     /// <exception cref="BackupException">There is none, or it is damaged.</exception>
-    public static List<BackupPart> Read(string path)
+    public static List<BackupPart> Read(string path, string? name = null)
     {
         if (!Directory.Exists(path))
         {
@@ -88,7 +89,8 @@ internal sealed class BackupDirectory(string root, string node)
             var parts = PartsIn(path).ToList();
             if (parts.Count == 0)
             {
-                parts = Directory.EnumerateDirectories(path).Select(static backup => PartsIn(backup).ToList()).Where(static found => found.Count > 0)
+                parts = Directory.EnumerateDirectories(path).Select(static backup => PartsIn(backup).ToList())
+                    .Where(found => found.Count > 0 && (name is null || BackupPart.DescriptionOf(found[0]).Backup == name))
                     .MaxBy(static found => BackupPart.DescriptionOf(found[0]).Taken) ?? throw new BackupException($"there is no backup in {path}");
             }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
 using Coterie.Storage.Files;
 
 namespace Coterie.Host.Backups;
@@ -30,6 +31,7 @@ public sealed record LackingRange(string Keyspace, string? Table, long After, lo
 /// <param name="FormatLevel">Of the cluster.</param>
 /// <param name="FirstVersion">The first released version that reads it; null: not known to the one that wrote it.</param>
 /// <param name="Nodes">The members of the cluster: CQL addresses by id.</param>
+/// <param name="Restoring">The ids of tables that a restore had not finished when the part was begun. The metadata is from a moment later.</param>
 internal sealed record PartDescription(
     int Version,
     string Backup,
@@ -41,7 +43,8 @@ internal sealed record PartDescription(
     int FormatLevel,
     string? FirstVersion,
     IReadOnlyDictionary<string, string> Nodes,
-    IReadOnlyList<LackingRange> Lacks);
+    IReadOnlyList<LackingRange> Lacks,
+    IReadOnlyList<Guid>? Restoring = null);
 
 /// <summary>What one node has put into a backup: its store as it was, closed, with what there is to know of it.</summary>
 /// <param name="Path">The part's directory.</param>
@@ -65,9 +68,13 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
     public bool IsWhole(string keyspace, string table, Token token) =>
         Kept.Has(Node, keyspace, token) && !Description.Lacks.Any(lacking => lacking.Has(keyspace, table, token));
 
+    /// <summary>Whether it may lack rows that a restore was yet to write into the table.</summary>
+    public bool IsBeforeRestored(TableSchema table) => Description.Restoring?.Contains(table.Id) == true || RestoreMark.WasUnfinished(table, Metadata);
+
     /// <summary>Everything beside the store, durably. Roles stay out of it: a table is restored without those who may read it.</summary>
+    /// <param name="before">The metadata before the store was copied.</param>
     /// <exception cref="IOException">It cannot be written.</exception>
-    public static void Describe(string path, string backup, NodeId node, ClusterMetadata metadata, DateTimeOffset taken, IReadOnlyList<LackingRange> lacks)
+    public static void Describe(string path, string backup, NodeId node, ClusterMetadata before, ClusterMetadata metadata, DateTimeOffset taken, IReadOnlyList<LackingRange> lacks)
     {
         var description = new PartDescription(
             Version,
@@ -80,7 +87,8 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
             metadata.FormatLevel.Number,
             metadata.FormatLevel.FirstVersion,
             metadata.Nodes.Values.ToDictionary(static one => one.Id.ToString(), static one => one.CqlAddress.ToString()),
-            lacks);
+            lacks,
+            [.. RestoreMark.TablesOf(metadata).Where(table => RestoreMark.WasUnfinished(table, before)).Select(static table => table.Id)]);
         DurableFile.Write(System.IO.Path.Combine(path, MetadataName), MetadataCodec.Encode(metadata with { Roles = metadata.Roles.Clear() }));
         DurableFile.Write(System.IO.Path.Combine(path, DescriptionName), JsonSerializer.SerializeToUtf8Bytes(description, PartJson.Default.PartDescription));
     }

@@ -38,7 +38,9 @@ public sealed record RestoreRequest(string From, IReadOnlyList<string> Tables, s
 /// <param name="Backup">Its name.</param>
 /// <param name="Done">It has ended.</param>
 /// <param name="Failure">Why it could not be done; null: nothing has failed.</param>
-public sealed record RestoreProgress(string Backup, bool Done, string? Failure, IReadOnlyList<TableProgress> Tables);
+/// <param name="Tables">Those that are left to do.</param>
+/// <param name="Notes">What the operator may not expect, in words.</param>
+public sealed record RestoreProgress(string Backup, bool Done, string? Failure, IReadOnlyList<TableProgress> Tables, IReadOnlyList<string> Notes);
 
 /// <param name="Table">As <c>keyspace.table</c>: where the rows go.</param>
 /// <param name="Fraction">Of its tokens.</param>

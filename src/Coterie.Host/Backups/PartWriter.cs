@@ -26,6 +26,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         try
         {
             // Before the moment of which the store is kept: what is whole by then may be missing something here, never the other way round.
+            var before = node.Metadata;
             var (doubtful, behind) = (InDoubtAsync(node.Metadata, cancellationToken), BehindAsync(node.Metadata));
             var lacks = Incomplete(node.Metadata).Concat(await doubtful).Concat(await behind).ToList();
             using var lent = await engine.LendAsync();
@@ -36,7 +37,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
             }
 
             sweeps.Release();
-            await Task.Factory.StartNew(() => Copy(lent.Path, metadata, taken, lacks, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            await Task.Factory.StartNew(() => Copy(lent.Path, before, metadata, taken, lacks, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         catch (Exception exception)
         {
@@ -46,7 +47,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         }
     }
 
-    private void Copy(string store, ClusterMetadata metadata, DateTimeOffset taken, List<LackingRange> lacks, CancellationToken cancellationToken)
+    private void Copy(string store, ClusterMetadata before, ClusterMetadata metadata, DateTimeOffset taken, List<LackingRange> lacks, CancellationToken cancellationToken)
     {
         try
         {
@@ -54,7 +55,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
             var path = directory.Begin(name);
             var copy = new StoreCopy(earlier is null ? null : BackupPart.StoreIn(earlier), FreeBytesMin);
             copy.Make(store, BackupPart.StoreIn(path), cancellationToken);
-            BackupPart.Describe(path, name, node.Id, metadata, taken, lacks);
+            BackupPart.Describe(path, name, node.Id, before, metadata, taken, lacks);
             directory.Finish(name);
             _progress = new PartProgress(true, null, copy.BytesLinked, copy.BytesCopied, lacks);
         }

@@ -22,4 +22,8 @@ internal static class ReplicationFit
         var wanted = factors.Count > 0 ? factors : [.. nodes.Keys.Select(name => KeyValuePair.Create(name, most))];
         return new NetworkTopologyStrategy(wanted.ToImmutableSortedDictionary(static pair => pair.Key, pair => Math.Min(pair.Value, nodes[pair.Key]), StringComparer.Ordinal));
     }
+
+    public static string Describe(ReplicationStrategy strategy) => strategy is SimpleStrategy simple
+        ? $"replication factor {simple.ReplicationFactor}"
+        : $"replication {{{string.Join(", ", strategy.FactorsSeenFrom("").Select(static pair => $"'{pair.Key}': {pair.Value}"))}}}";
 }

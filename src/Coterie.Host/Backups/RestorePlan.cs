@@ -9,32 +9,44 @@ namespace Coterie.Host.Backups;
 /// <param name="metadata">The latest of theirs.</param>
 internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
 {
-    private const int NamedMax = 10;
-
     private readonly Dictionary<NodeId, BackupPart> _parts = parts.ToDictionary(static part => part.Node);
     private readonly List<KeptRanges> _moments = [.. parts.Select(static part => part.Kept).DistinctBy(static moment => moment.Epoch).OrderBy(static moment => moment.Epoch)];
 
-    /// <summary>Of the table beside the one that it will replace, until it has all rows.</summary>
-    private const string BesideSuffix = "_restored";
+    /// <summary>As the backup has them, and the names that they get.</summary>
+    public IReadOnlyList<RestoredTable> Tables { get; } = Chosen(request, parts, metadata);
 
-    /// <summary>As the backup has them, the names under which their rows are restored, and those that they have in the end.</summary>
-    public IReadOnlyList<RestoredTable> Tables { get; } = Chosen(request, metadata);
+    public IReadOnlyList<BackupPart> Parts => parts;
 
-    /// <summary>That all is there, and nothing in the way.</summary>
-    /// <exception cref="BackupException">It is not; the message says what to do.</exception>
-    public void Check(RestoredSchema schema)
+    public ClusterMetadata Metadata => metadata;
+
+    /// <summary>Its name.</summary>
+    public string Backup => parts[0].Description.Backup;
+
+    public bool Replaces => request.Replace;
+
+    /// <summary>Of tables that the backup has only in part.</summary>
+    public IEnumerable<string> Notes =>
+        from table in RestoreMark.TablesOf(metadata)
+        let isChosen = Tables.Any(chosen => chosen.Schema == table)
+        where (isChosen || request.Tables.Count == 0) && IsHalf(parts, table)
+        select $"{WasHalf(table)}: {(isChosen ? "rows may be missing" : "it is left out")}";
+
+    /// <summary>That no table which was itself being restored passes for a whole one, or ever takes the place of another.</summary>
+    /// <exception cref="BackupException">One would; the message says what to do.</exception>
+    public void CheckTables()
     {
-        if (request.Replace && !schema.CanReplace)
+        if ((!request.Incomplete || request.Replace) && Tables.FirstOrDefault(table => IsHalf(parts, table.Schema))?.Schema is { } half)
         {
-            throw new BackupException("--replace needs format level 7: coterie format says what keeps the cluster below it");
+            throw new BackupException(
+                $"{WasHalf(half)}, so rows may be missing: take it from {(RestoreMark.Of(half) is { } mark ? $"the backup {mark.Backup}, or from a later one that has it whole" : "another backup")} (--from DIR/NAME). "
+                + (request.Tables.Count == 0 ? "The other tables are restored with --incomplete" : "What this one has is restored with --incomplete, but never with --replace"));
         }
+    }
 
-        var taken = Tables.Where(table => schema.IsTaken(table.Schema.Keyspace, table.Target)).Select(static table => $"{table.Schema.Keyspace}.{table.Target}").ToList();
-        if (taken.Count > 0)
-        {
-            throw new BackupException($"there is {string.Join(", ", taken.Take(NamedMax))} already{(taken.Count > NamedMax ? $", and {taken.Count - NamedMax} more" : "")}: have it replaced (--replace), or restore one table under another name (--as)");
-        }
-
+    /// <summary>That all parts are there.</summary>
+    /// <exception cref="BackupException">They are not; the message says what to do.</exception>
+    public void CheckParts()
+    {
         // Who was only joining kept nothing.
         var absent = metadata.Nodes.Values.Where(member => !member.Tokens.IsEmpty && !_parts.ContainsKey(member.Id)).ToList();
         var gaps = BackupCoverage.GapsOf(_moments, metadata, Tables.Select(static table => table.Schema), (member, table, end) => IsThere(member, table, end));
@@ -82,18 +94,31 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     private bool IsThere(NodeId member, TableSchema table, Token end) => _parts.TryGetValue(member, out var part) && part.IsWhole(table.Keyspace, table.Name, end);
 
-    private static List<RestoredTable> Chosen(RestoreRequest request, ClusterMetadata metadata)
+    private string WasHalf(TableSchema table) => $"{table.Keyspace}.{table.Name} was still being restored when the backup {Backup} was taken";
+
+    /// <summary>The parts are of different moments: one that was made before a restore ended is enough.</summary>
+    private static bool IsHalf(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
+
+    private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
     {
-        var all = metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).ToList();
-        var chosen = request.Tables.Count == 0 ? all : request.Tables.Distinct().Select(name =>
+        var all = RestoreMark.TablesOf(metadata).ToList();
+        var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsLeftOut(table)) : request.Tables.Distinct().Select(name =>
             all.Find(table => $"{table.Keyspace}.{table.Name}" == name) ?? throw new BackupException($"the backup has no table {name}")).ToList();
-        return request.As is null ? chosen.ConvertAll(table => new RestoredTable(table, request.Replace ? table.Name + BesideSuffix : table.Name, table.Name))
-            : chosen.Count == 1 ? [new RestoredTable(chosen[0], request.As, request.As)]
+        return request.As is null || chosen.Count == 1
+            ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
             : throw new BackupException("one table gets another name: say which with --table");
+
+        // Nobody misses one that was to replace another: the backup has that other one.
+        bool IsLeftOut(TableSchema table) => IsHalf(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
+
+        string CommentOf(TableSchema table) => IsHalf(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}" : RestoreMark.Of(table) is null ? table.Options.Comment : "";
     }
 }
 
 /// <param name="Schema">As the backup has it.</param>
-/// <param name="Target">The name of the table that the rows go into.</param>
-/// <param name="Name">The name that it has when it has all of them.</param>
-internal sealed record RestoredTable(TableSchema Schema, string Target, string Name);
+/// <param name="Name">The name that it has when it has all rows.</param>
+/// <param name="Comment">The comment that it has then.</param>
+internal sealed record RestoredTable(TableSchema Schema, string Name, string Comment)
+{
+    public string FullName => $"{Schema.Keyspace}.{Name}";
+}

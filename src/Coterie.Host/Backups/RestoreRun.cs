@@ -27,6 +27,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
     private readonly Lock _lock = new();
     private readonly List<TableProgress> _tables = [];
     private string _backup = "";
+    private IReadOnlyList<string> _notes = [];
     private string? _failure;
     private bool _isDone;
 
@@ -36,7 +37,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
         {
             lock (_lock)
             {
-                return new RestoreProgress(_backup, _isDone, _failure, [.. _tables]);
+                return new RestoreProgress(_backup, _isDone, _failure, [.. _tables], _notes);
             }
         }
     }
@@ -63,33 +64,32 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
 
     private async Task RestoreAsync(CancellationToken cancellationToken)
     {
-        var parts = BackupDirectory.Read(request.From);
-        var latest = parts.MaxBy(static part => part.Metadata.Epoch)!;
+        var changer = node.MetadataChanger ?? throw new BackupException("this node is not yet a member of its cluster");
+        var steps = RestoreSteps.Of(request, node.Metadata, name => BackupDirectory.Read(request.From, name));
+        var plan = steps.Plan;
         lock (_lock)
         {
-            _backup = latest.Description.Backup;
+            _backup = plan.Backup;
         }
 
-        var plan = new RestorePlan(request, parts, latest.Metadata);
-        var schema = new RestoredSchema(node.MetadataChanger ?? throw new BackupException("this node is not yet a member of its cluster"), () => node.Metadata, _backup, latest.Metadata);
-        plan.Check(schema);
+        steps.Check();
+        var notes = steps.Notes;
         lock (_lock)
         {
-            _tables.AddRange(plan.Tables.Select(static table => new TableProgress($"{table.Schema.Keyspace}.{table.Name}", 0, 0, Done: false)));
+            _notes = notes;
+            _tables.AddRange(steps.Left.Select(static step => new TableProgress(step.Table.FullName, 0, 0, Done: false)));
         }
 
         var stores = new Dictionary<NodeId, ClosedStore>();
         try
         {
-            foreach (var part in parts)
+            foreach (var part in plan.Parts)
             {
                 stores.Add(part.Node, Open(part));
             }
 
-            for (var i = 0; i < plan.Tables.Count; i++)
-            {
-                await RestoreAsync(i, plan, schema, stores, cancellationToken);
-            }
+            var schema = new RestoredSchema(changer, () => node.Metadata, plan.Metadata);
+            await steps.RunAsync(schema, (place, created) => FillAsync(place, steps, created, stores, cancellationToken), Finish, cancellationToken);
         }
         finally
         {
@@ -112,17 +112,19 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
         }
     }
 
-    private async Task RestoreAsync(int place, RestorePlan plan, RestoredSchema schema, Dictionary<NodeId, ClosedStore> stores, CancellationToken cancellationToken)
+    private async Task FillAsync(int place, RestoreSteps steps, TableSchema created, Dictionary<NodeId, ClosedStore> stores, CancellationToken cancellationToken)
     {
-        var (table, target, name) = plan.Tables[place];
-        var created = await schema.CreateAsync(table, target, cancellationToken);
+        var table = steps.Left[place].Table.Schema;
         var keyspace = node.Metadata.Keyspaces[table.Keyspace];
-        using var rows = new MergedRows([.. plan.SourcesOf(table).Select(source => new StoredRows(stores[source.Node], table.StorageId, source.Ranges))]);
+        using var rows = new MergedRows([.. steps.Plan.SourcesOf(table).Select(source => new StoredRows(stores[source.Node], table.StorageId, source.Ranges))]);
         var now = new FormationTime(time.GetUtcNow().ToUnixTimeMilliseconds());
         var living = new LivingRows(rows, RowContent.Of(table, Counted(table), keyspace.IsLeaderBased ? now : null), created.StorageId, now, keyspace.IsLeaderBased ? LeaderRowBytesMax : RowBytesMax);
         var writer = new RestoreWriter(node, datacenter, keyspace, created, time, written => Advance(place, written));
         await writer.WriteAsync(living.Next, cancellationToken);
-        await schema.FinishAsync(table, target, name, cancellationToken);
+    }
+
+    private void Finish(int place)
+    {
         lock (_lock)
         {
             _tables[place] = _tables[place] with { Fraction = 1, Done = true };

@@ -1,30 +1,26 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
 namespace Coterie.Host.Backups;
 
 /// <summary>Makes the tables that rows are restored into, with what they need that is not there.</summary>
-/// <remarks>A table says in its comment that it is being restored, until it is: so the same command goes on with it after a failure, and no other table is taken for one.</remarks>
-/// <param name="backup">Its name.</param>
 /// <param name="from">The metadata of the backup.</param>
-internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetadata> metadata, string backup, ClusterMetadata from)
+internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetadata> metadata, ClusterMetadata from)
 {
-    private string Mark => $"being restored from the backup {backup}";
-
-    /// <summary>Whether the table is there, and is none that this backup is being restored into.</summary>
-    public bool IsTaken(string keyspace, string name) => metadata().Table(keyspace, name) is { } table && table.Options.Comment != Mark;
-
     /// <summary>As it is in the cluster then.</summary>
     /// <exception cref="BackupException">The cluster refuses it.</exception>
-    public async Task<TableSchema> CreateAsync(TableSchema table, string name, CancellationToken cancellationToken)
+    public async Task<TableSchema> CreateAsync(RestoreStep step, CancellationToken cancellationToken)
     {
+        var (table, name) = (step.Table.Schema, step.Target);
         await CreateKeyspaceAsync(from.Keyspaces[table.Keyspace], cancellationToken);
-        var options = CanMark ? table.Options with { Comment = Mark } : table.Options;
-        var created = new TableSchema(table.Keyspace, name, Guid.NewGuid(), default, table.Columns, options);
-        await ChangeAsync(new CreateTable(created, IfNotExists: true), cancellationToken);
+        var options = table.Options with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment };
+        await ChangeAsync(new CreateTable(new TableSchema(table.Keyspace, name, step.Id, default, table.Columns, options), IfNotExists: true), cancellationToken);
+
+        // The plan was checked long ago, if other tables came first.
+        Current(step);
+        RestoreSteps.CheckTypes(metadata().Keyspaces[table.Keyspace], table);
         foreach (var index in table.Indexes.Values)
         {
             // Names of indexes are those of the keyspace: where the old table is still there it has them.
@@ -37,30 +33,37 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
             }
         }
 
-        return metadata().Table(table.Keyspace, name) ?? throw new BackupException($"{table.Keyspace}.{name} was dropped meanwhile");
+        return Current(step);
     }
 
-    /// <summary>All rows are there.</summary>
-    /// <param name="target">The table that has them.</param>
-    /// <param name="name">What it is called from now on: if another table has that name, it takes its place in the same moment.</param>
+    /// <summary>All rows are there. The table gets its name: if another has that, it takes its place in the same moment.</summary>
+    /// <param name="filled">The table that they were written to; null: an earlier command has put it in its place.</param>
     /// <exception cref="BackupException">The cluster refuses it.</exception>
-    public async Task FinishAsync(TableSchema table, string target, string name, CancellationToken cancellationToken)
+    public async Task FinishAsync(RestoreStep step, TableSchema? filled, CancellationToken cancellationToken)
     {
-        if (name != target)
+        var (table, name, comment) = step.Table;
+        if (filled is not null && Current(step).StorageId != filled.StorageId)
         {
-            await ChangeAsync(new ReplaceTable(table.Keyspace, name, target), cancellationToken);
+            throw new BackupException($"{table.Keyspace}.{step.Target} was truncated meanwhile; the same command fills it again");
+        }
+
+        if (name != step.Target)
+        {
+            await ChangeAsync(new ReplaceTable(table.Keyspace, name, step.Target), cancellationToken);
         }
 
         if (CanMark)
         {
-            await ChangeAsync(new AlterTable(table.Keyspace, name, IfExists: false, new SetTableOptions(table.Options, GivenOptions.Comment)), cancellationToken);
+            await ChangeAsync(new AlterTable(table.Keyspace, name, IfExists: false, new SetTableOptions(table.Options with { Comment = comment }, GivenOptions.Comment)), cancellationToken);
         }
     }
 
-    /// <summary>Whether a table can take the place of another.</summary>
-    public bool CanReplace => metadata().FormatLevel >= MembershipChange.Since;
-
     private bool CanMark => metadata().FormatLevel >= AlterTable.Since;
+
+    /// <exception cref="BackupException">The table of that name is not the step's.</exception>
+    private TableSchema Current(RestoreStep step) => metadata().Table(step.Table.Schema.Keyspace, step.Target) is { } table && table.Id == step.Id
+        ? table
+        : throw new BackupException($"{step.Table.Schema.Keyspace}.{step.Target} was dropped or made by somebody else meanwhile");
 
     private async Task CreateKeyspaceAsync(KeyspaceSchema keyspace, CancellationToken cancellationToken)
     {

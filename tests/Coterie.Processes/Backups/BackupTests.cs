@@ -80,6 +80,7 @@ public sealed class BackupTests : IDisposable
             await using var cluster = await StartedCluster.StartAsync(others);
             var restored = await RunAsync("restore", others[^1], "--from", Backups);
             Assert.True(restored.ExitCode == 0, restored.ToString());
+            Assert.Equal(size == 1, restored.Output.Contains("note: keyspace shop has replication factor 1 here, and had replication factor 3", StringComparison.Ordinal));
             await using var client = await Client.ConnectAsync(others[0].Cql);
             Assert.Equal(expected, await AnswersAsync(client));
             var there = (await client.AllRowsAsync("SELECT id FROM shop.cart")).Select(static row => Client.Int(row[0])).ToHashSet();

@@ -1,0 +1,253 @@
+using System.Collections.Immutable;
+using Coterie.Cluster.Metadata;
+using Coterie.Host.Backups;
+using Coterie.Model;
+using Coterie.Model.Formats;
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+using Coterie.Model.Types;
+
+namespace Coterie.Host.Tests.Backups;
+
+/// <summary>What a restore does to the schema, when it is broken off and when backups are taken meanwhile.</summary>
+public sealed class RestoreStepsTests
+{
+    private static readonly ClusterMetadata Empty = Members.Of(Members.Node(1)) with { FormatLevel = FormatLevel.Newest };
+    private static readonly ClusterMetadata Shop = With("a", "b", "c");
+    private static readonly RestoreRequest All = new("/backups", []);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Wherever_it_is_broken_off_the_same_command_does_the_rest_and_no_more(bool replace)
+    {
+        var request = All with { Replace = replace };
+        for (var steps = 1; ; steps++)
+        {
+            var cluster = new MadeUpCluster(replace ? Shop : Empty, Part("one", Shop)) { StepsLeft = steps };
+            if (await Record.ExceptionAsync(() => cluster.RestoreAsync(request)) is not { } broken)
+            {
+                Assert.True(steps > 8);
+                return;
+            }
+
+            Assert.IsType<OperationCanceledException>(broken);
+            var made = RestoreMark.TablesOf(cluster.Metadata).Where(static table => table.Id.Version == 8).ToList();
+            var inUse = made.Where(static table => !RestoreMark.IsFilling(table)).ToList();
+            if (made.Count > 0)
+            {
+                cluster.Backups.Add([Part("two", cluster.Metadata)]);
+            }
+
+            cluster.StepsLeft = int.MaxValue;
+            cluster.Filled.Clear();
+
+            Assert.Equal("one", (await cluster.RestoreAsync(request)).Plan.Backup);
+            Assert.Equal(["a", "b", "c"], inUse.Select(static table => table.Name).Concat(cluster.Filled));
+            Assert.Equal(["a: of a", "b: of b", "c: of c"], Comments(cluster));
+            Assert.All(inUse, table => Assert.Equal(table.StorageId, cluster.Metadata.Table("shop", table.Name)!.StorageId));
+        }
+    }
+
+    [Fact]
+    public async Task Tables_of_an_earlier_restore_are_replaced_like_any_others()
+    {
+        var cluster = new MadeUpCluster(Empty, Part("one", Shop));
+        await cluster.RestoreAsync(All);
+        await cluster.BreakOffAsync(All with { Replace = true }, steps: 1);
+
+        await cluster.RestoreAsync(All with { Replace = true });
+
+        Assert.Equal(["a", "b", "c"], cluster.Filled);
+    }
+
+    [Theory]
+    [InlineData(false, "shop.a")]
+    [InlineData(true, "shop.a_restored")]
+    public async Task Another_backup_does_not_stand_in_for_one_that_is_gone(bool replace, string half)
+    {
+        var cluster = new MadeUpCluster(Empty, Part("one", Shop));
+        await cluster.BreakOffAsync(All with { Replace = replace }, steps: 2);
+        cluster.Backups[0] = [Part("two", Shop)];
+
+        Assert.StartsWith($"{half} is half restored from the backup one", await cluster.RefusalAsync(All with { Replace = replace }), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Rows_of_another_table_do_not_go_into_a_half_restored_one()
+    {
+        var cluster = new MadeUpCluster(Shop, Part("one", Shop));
+        await cluster.BreakOffAsync(All with { Tables = ["shop.a"], As = "x" }, steps: 1);
+
+        Assert.StartsWith("shop.x is half restored", await cluster.RefusalAsync(All with { Tables = ["shop.b"], As = "x" }), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_mark_of_another_restore_does_not_choose_the_backup()
+    {
+        var cluster = new MadeUpCluster(Shop, Part("one", Shop));
+        await cluster.BreakOffAsync(All with { Tables = ["shop.a"], As = "x" }, steps: 1);
+        cluster.Backups.Add([Part("two", Shop)]);
+
+        Assert.Equal("two", (await cluster.RestoreAsync(All with { Replace = true })).Plan.Backup);
+    }
+
+    [Fact]
+    public async Task A_table_is_whole_only_if_it_was_finished_before_every_part()
+    {
+        var request = All with { Tables = ["shop.a"] };
+        var source = new MadeUpCluster(Empty, Part("one", Shop));
+        await source.BreakOffAsync(request, steps: 2);
+        var filling = source.Metadata;
+        await source.RestoreAsync(request);
+        var whole = Part("two", source.Metadata);
+        var overtaken = whole with { Description = whole.Description with { Restoring = [source.Metadata.Table("shop", "a")!.Id] } };
+
+        foreach (var parts in new BackupPart[][] { [Part("two", filling)], [whole, Part("two", filling, node: 2)], [whole, Part("two", Empty, node: 2)], [overtaken] })
+        {
+            Assert.StartsWith("shop.a was still being restored when the backup two was taken", await new MadeUpCluster(Empty, parts).RefusalAsync(request), StringComparison.Ordinal);
+        }
+
+        await new MadeUpCluster(Empty, whole).RestoreAsync(request);
+    }
+
+    [Fact]
+    public async Task Half_a_table_is_restored_only_when_asked_for_and_says_so()
+    {
+        var source = new MadeUpCluster(Shop, Part("one", Shop));
+        await source.BreakOffAsync(All with { Tables = ["shop.a"], As = "x" }, steps: 1);
+        var cluster = new MadeUpCluster(Empty, Part("two", source.Metadata));
+        var half = All with { Tables = ["shop.x"], Incomplete = true };
+
+        Assert.EndsWith("The other tables are restored with --incomplete", await cluster.RefusalAsync(All), StringComparison.Ordinal);
+        Assert.EndsWith("never with --replace", await cluster.RefusalAsync(half with { Replace = true }), StringComparison.Ordinal);
+        Assert.EndsWith("it is left out", Assert.Single((await cluster.RestoreAsync(All with { Incomplete = true })).Notes), StringComparison.Ordinal);
+        Assert.EndsWith("rows may be missing", Assert.Single((await cluster.RestoreAsync(half)).Notes), StringComparison.Ordinal);
+        Assert.Equal(["a: of a", "b: of b", "c: of c", "x: restored in part from the backup two"], Comments(cluster));
+    }
+
+    [Fact]
+    public async Task What_was_to_replace_a_table_is_left_out()
+    {
+        var source = new MadeUpCluster(Shop, Part("one", Shop));
+        await source.BreakOffAsync(All with { Replace = true }, steps: 1);
+        var cluster = new MadeUpCluster(Empty, Part("two", source.Metadata));
+
+        await cluster.RestoreAsync(All);
+
+        Assert.Equal(["a: of a", "b: of b", "c: of c"], Comments(cluster));
+    }
+
+    [Fact]
+    public async Task The_table_beside_has_a_name_that_is_free_and_short_enough()
+    {
+        string[] names = ["a", "a_restored", new('z', Limits.TableNameLengthMax - 1), new('z', Limits.TableNameLengthMax)];
+        var cluster = new MadeUpCluster(With("a"), Part("one", With(names)));
+
+        var steps = await cluster.RestoreAsync(All with { Replace = true });
+
+        Assert.Equal("a_restored2", steps.Left[0].Target);
+        Assert.Equal(names.Select(static name => $"{name}: of {name}"), Comments(cluster));
+    }
+
+    [Fact]
+    public async Task A_table_that_somebody_makes_meanwhile_gets_no_rows()
+    {
+        var cluster = new MadeUpCluster(Empty, Part("one", Shop)) { Meanwhile = new CreateTable(Table("b"), IfNotExists: true) };
+
+        Assert.StartsWith("shop.b was dropped or made by somebody else", await cluster.RefusalAsync(All), StringComparison.Ordinal);
+        Assert.Equal(["a"], cluster.Filled);
+    }
+
+    [Fact]
+    public async Task A_table_that_is_truncated_meanwhile_is_not_finished()
+    {
+        var cluster = new MadeUpCluster(Empty, Part("one", Shop)) { Meanwhile = new TruncateTable("shop", "a") };
+
+        Assert.StartsWith("shop.a was truncated meanwhile", await cluster.RefusalAsync(All), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_operator_is_told_of_data_centres_that_are_left_out()
+    {
+        var topology = new NetworkTopologyStrategy(ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal).Add("dc1", 3).Add("dc2", 2));
+        var wide = Shop with { Keyspaces = Shop.Keyspaces.SetItem("shop", new KeyspaceSchema("shop", topology) { Tables = Shop.Keyspaces["shop"].Tables }) };
+
+        Assert.StartsWith(
+            "keyspace shop has replication {'dc1': 1} here, and had replication {'dc1': 3, 'dc2': 2}", Assert.Single(RestoreSteps.Of(All, Empty, _ => [Part("one", wide)]).Notes), StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> Comments(MadeUpCluster cluster) => RestoreMark.TablesOf(cluster.Metadata).Select(static table => $"{table.Name}: {table.Options.Comment}");
+
+    private static TableSchema Table(string name) =>
+        new("shop", name, Guid.NewGuid(), default, [new ColumnSchema("k", ColumnKind.PartitionKey, NativeType.Text, 0, false, new ColumnId(0))], new TableOptions { Comment = $"of {name}" });
+
+    private static ClusterMetadata With(params string[] tables) => tables.Aggregate(
+        MetadataTransition.Apply(Empty, new CreateKeyspace(new KeyspaceSchema("shop", new SimpleStrategy(1)), IfNotExists: false)).Metadata,
+        static (metadata, name) => MetadataTransition.Apply(metadata, new CreateTable(Table(name), IfNotExists: false)).Metadata);
+
+    private static BackupPart Part(string backup, ClusterMetadata metadata, int node = 1) => new(
+        $"/backups/{backup}/{node}",
+        Members.Id(node),
+        new PartDescription(1, backup, "", "", Members.Id(node).ToString(), DateTimeOffset.UnixEpoch, 1, 7, null, new Dictionary<string, string>(), []),
+        metadata);
+
+    /// <summary>Has a schema and no rows. A step is a change of the schema, or the filling of a table.</summary>
+    private sealed class MadeUpCluster(ClusterMetadata metadata, params BackupPart[] backup) : IMetadataChanger
+    {
+        public ClusterMetadata Metadata { get; private set; } = metadata;
+
+        /// <summary>The latest last.</summary>
+        public List<BackupPart[]> Backups { get; } = [backup];
+
+        public List<string> Filled { get; } = [];
+
+        public int StepsLeft { get; set; } = int.MaxValue;
+
+        /// <summary>What a client does while a table is filled.</summary>
+        public MetadataChange? Meanwhile { get; init; }
+
+        public async Task<RestoreSteps> RestoreAsync(RestoreRequest request)
+        {
+            var steps = RestoreSteps.Of(request, Metadata, name => Backups.FindLast(parts => name is null || parts[0].Description.Backup == name) ?? throw new BackupException("there is no backup"));
+            steps.Check();
+            await steps.RunAsync(new RestoredSchema(this, () => Metadata, steps.Plan.Metadata), (place, _) => FillAsync(steps.Left[place]), static _ => { }, CancellationToken.None);
+            return steps;
+        }
+
+        public async Task<string> RefusalAsync(RestoreRequest request) => (await Assert.ThrowsAsync<BackupException>(() => RestoreAsync(request))).Message;
+
+        public async Task BreakOffAsync(RestoreRequest request, int steps)
+        {
+            StepsLeft = steps;
+            await Assert.ThrowsAsync<OperationCanceledException>(() => RestoreAsync(request));
+            StepsLeft = int.MaxValue;
+            Filled.Clear();
+        }
+
+        public Task<ChangeResult> ChangeAsync(MetadataChange change, CancellationToken cancellationToken)
+        {
+            Step();
+            var outcome = MetadataTransition.Apply(Metadata, change);
+            Metadata = outcome.Metadata;
+            return Task.FromResult(new ChangeResult(outcome, null));
+        }
+
+        private Task FillAsync(RestoreStep step)
+        {
+            Step();
+            Filled.Add(step.Table.Name);
+            Metadata = Meanwhile is null ? Metadata : MetadataTransition.Apply(Metadata, Meanwhile).Metadata;
+            return Task.CompletedTask;
+        }
+
+        private void Step()
+        {
+            if (StepsLeft-- == 0)
+            {
+                throw new OperationCanceledException();
+            }
+        }
+    }
+}

@@ -1,0 +1,173 @@
+using System.Net;
+using System.Text.Json;
+using Coterie.Clients.Cql;
+using Coterie.Host.Admin;
+using Coterie.Host.Backups;
+using Coterie.Processes.Fixtures;
+using Coterie.Testing;
+
+namespace Coterie.Host.Tests.Backups;
+
+/// <summary>Restores on one node, with real files. <c>RestoreStepsTests</c> breaks them off at every step.</summary>
+public sealed class RestoreTests : IAsyncLifetime
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-restore-");
+    private readonly AdminClient _admin = new(TimeSpan.FromSeconds(30));
+    private CoterieCluster _cluster = null!;
+    private CqlClientConnection _client = null!;
+
+    private string Backups => Path.Combine(_directory.FullName, "backups");
+
+    private IPEndPoint Admin => _cluster.Nodes[0].AdminAddress;
+
+    public async ValueTask InitializeAsync()
+    {
+        Directory.CreateDirectory(Backups);
+        _cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, Settings = new Dictionary<string, string> { ["DataDirectory"] = Path.Combine(_directory.FullName, "data") } });
+        _client = await Client.ConnectAsync(_cluster.Nodes[0].ContactPoint);
+        await RunAsync(
+            "CREATE KEYSPACE s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
+            "CREATE TABLE s.a (k int PRIMARY KEY)",
+            "CREATE TABLE s.b (k int PRIMARY KEY)",
+            "INSERT INTO s.a (k) VALUES (1)",
+            "INSERT INTO s.b (k) VALUES (1)",
+            "INSERT INTO s.b (k) VALUES (2)");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _admin.Dispose();
+        await _client.DisposeAsync();
+        await _cluster.DisposeAsync();
+        _directory.Delete(recursive: true);
+    }
+
+    [Theory]
+    [InlineData("frozen<addr>", "zip int, street text")]
+    [InlineData("frozen<addr>", "street text")]
+    [InlineData("list<frozen<home>>", "zip int, street text")]
+    [InlineData("set<frozen<addr>>", "street text, zip int, town text")]
+    public async Task Rows_are_not_restored_into_another_type_of_the_same_name(string column, string fields)
+    {
+        await RunAsync("CREATE TYPE s.addr (street text, zip int)", "CREATE TYPE s.home (at frozen<addr>)", $"CREATE TABLE s.u (k int PRIMARY KEY, a {column})");
+        await BackUpAsync("one");
+        await RunAsync("DROP TABLE s.a", "DROP TABLE s.u", "DROP TYPE s.home", "DROP TYPE s.addr", $"CREATE TYPE s.addr ({fields})");
+
+        var refused = await RestoreAsync(new RestoreRequest(Backups, ["s.a", "s.u"]));
+
+        Assert.Contains("addr, which is another one now. The rows were written with (street text, zip int)", refused.Failure, StringComparison.Ordinal);
+        Assert.Equal(["b"], await TablesAsync());
+    }
+
+    [Fact]
+    public async Task A_type_may_have_gained_fields()
+    {
+        await RunAsync("CREATE TYPE s.addr (street text, zip int)", "CREATE TABLE s.u (k int PRIMARY KEY, a frozen<addr>)", "INSERT INTO s.u (k, a) VALUES (1, {street: 'Main', zip: 7})");
+        await BackUpAsync("one");
+        await RunAsync("DROP TABLE s.u", "ALTER TYPE s.addr ADD town text");
+
+        Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.u"]))).Failure);
+        Assert.Equal(7, Client.Int(Assert.Single((await _client.AskAsync("SELECT a.zip FROM s.u")).Rows)[0]));
+    }
+
+    [Fact]
+    public async Task The_same_command_goes_on_and_leaves_finished_tables_alone()
+    {
+        var request = await BreakOffAsync("s.a", "s.b");
+        await RunAsync("TRUNCATE s.a");
+
+        Assert.Null((await RestoreAsync(request)).Failure);
+        Assert.Equal((0, 2), (await CountAsync("s.a"), await CountAsync("s.b")));
+        Assert.Contains("there is s.a, s.b already", (await RestoreAsync(request)).Failure, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_same_command_goes_on_with_the_backup_that_it_began_with()
+    {
+        var request = await BreakOffAsync("s.b");
+        await BackUpAsync("two");
+
+        var restored = await RestoreAsync(request);
+
+        Assert.Equal(("one", null), (restored.Backup, restored.Failure));
+        Assert.Equal(2, await CountAsync("s.b"));
+    }
+
+    [Fact]
+    public async Task A_table_that_was_half_restored_in_a_backup_is_not_taken_for_whole()
+    {
+        var request = await BreakOffAsync("s.b");
+        await BackUpAsync("two");
+
+        Assert.Contains("s.b was still being restored", (await RestoreAsync(request with { Replace = true })).Failure, StringComparison.Ordinal);
+        await RunAsync("DROP TABLE s.b");
+        Assert.Contains("s.b was still being restored", (await RestoreAsync(request)).Failure, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_table_is_replaced_whatever_the_others_are_called()
+    {
+        await BackUpAsync("one");
+        Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.a"], As: "a_restored"))).Failure);
+        await RunAsync("TRUNCATE s.a", "INSERT INTO s.a_restored (k) VALUES (2)");
+
+        Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.a"], Replace: true))).Failure);
+        Assert.Equal((1, 2), (await CountAsync("s.a"), await CountAsync("s.a_restored")));
+        Assert.Equal(["a", "a_restored", "b"], await TablesAsync());
+    }
+
+    [Fact]
+    public async Task The_operator_is_told_of_fewer_copies()
+    {
+        await RunAsync("CREATE KEYSPACE wide WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}", "CREATE TABLE wide.t (k int PRIMARY KEY)");
+        await BackUpAsync("one");
+        await RunAsync("DROP KEYSPACE wide");
+
+        var restored = await RestoreAsync(new RestoreRequest(Backups, ["wide.t"]));
+
+        Assert.Null(restored.Failure);
+        Assert.Contains("keyspace wide has replication factor 1 here, and had replication factor 3", JsonSerializer.Serialize(restored, BackupJson.Default.RestoreProgress), StringComparison.Ordinal);
+    }
+
+    /// <summary>Leaves the tables as a restore from the backup <c>one</c> does that is broken off while it fills <c>s.b</c>.</summary>
+    private async Task<RestoreRequest> BreakOffAsync(params string[] tables)
+    {
+        await BackUpAsync("one");
+        await RunAsync("DROP TABLE s.a", "DROP TABLE s.b");
+        var request = new RestoreRequest(Backups, tables);
+        Assert.Null((await RestoreAsync(request)).Failure);
+        await RunAsync("TRUNCATE s.b", "INSERT INTO s.b (k) VALUES (1)", "ALTER TABLE s.b WITH comment = 'being restored from the backup one'");
+        return request;
+    }
+
+    private async Task RunAsync(params string[] statements)
+    {
+        foreach (var statement in statements)
+        {
+            await _client.AskAsync(statement);
+        }
+    }
+
+    private async Task<int> CountAsync(string table) => (await _client.AskAsync($"SELECT k FROM {table}")).Rows.Count;
+
+    private async Task<IEnumerable<string>> TablesAsync() =>
+        (await _client.AskAsync("SELECT table_name FROM system_schema.tables WHERE keyspace_name = 's'")).Rows.Select(static row => Client.Text(row[0]));
+
+    private async Task BackUpAsync(string name)
+    {
+        var begun = await _admin.PostAsync(Admin, "/backup", new BackupRequest(Backups, name), BackupJson.Default.BackupRequest, BackupJson.Default.RunBegun, Cancel);
+        BackupProgress? progress = null;
+        await Until.TrueAsync("the backup has ended", async () => (progress = await _admin.GetAsync(Admin, $"/backup/{begun.Id}", BackupJson.Default.BackupProgress, Cancel)).Done);
+        Assert.Null(Assert.Single(progress!.Nodes).Problem);
+    }
+
+    private async Task<RestoreProgress> RestoreAsync(RestoreRequest request)
+    {
+        var begun = await _admin.PostAsync(Admin, "/restore", request, BackupJson.Default.RestoreRequest, BackupJson.Default.RunBegun, Cancel);
+        RestoreProgress? progress = null;
+        await Until.TrueAsync("the restore has ended", async () => (progress = await _admin.GetAsync(Admin, $"/restore/{begun.Id}", BackupJson.Default.RestoreProgress, Cancel)).Done);
+        return progress!;
+    }
+}
