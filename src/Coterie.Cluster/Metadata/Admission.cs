@@ -63,9 +63,11 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
 
     private async Task AnswerAsync(NodeInfo node, string replaced, ReplyTo reply)
     {
-        var (gone, problem, isFinal) = await ReplacedAsync(node, replaced);
+        string? problem;
+        var isFinal = false;
         try
         {
+            (var gone, problem, isFinal) = await ReplacedAsync(node, replaced);
             if (problem is null && MetadataTransition.Apply(metadata.Current, new AddNode(node, gone)) is { Changed: false, Refusal: ChangeRefusal.None })
             {
                 // It has been taken in and asks again. Deciding that once more would use up an epoch.
@@ -98,8 +100,15 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
     }
 
     /// <summary>The member whose place the node takes, or why it cannot; neither: it comes in addition, or has been taken in already and asks again, because the answer was lost.</summary>
+    /// <exception cref="MetadataUnavailableException">This node knows no such member, and cannot find out whether it is behind.</exception>
     private async Task<(NodeId? Gone, string? Problem, bool IsFinal)> ReplacedAsync(NodeInfo node, string named)
     {
+        if (named.Length > 0 && !metadata.Current.Nodes.ContainsKey(node.Id) && metadata.Current.MemberNamed(named) is null)
+        {
+            // This node may be behind, and a final refusal ends the new one. An entry that changes nothing is decided after all earlier ones, so this node then knows those.
+            await metadata.ChangeAsync(new KeepNode(default), CancellationToken.None);
+        }
+
         var current = metadata.Current;
         return named.Length == 0 || current.Nodes.ContainsKey(node.Id) ? (null, null, false)
             : current.MemberNamed(named) is not { } gone
