@@ -5,7 +5,7 @@ namespace Coterie.Coordinator.Batches;
 
 /// <summary>
 /// Who else keeps a logged batch, besides the node that coordinates it: a live node of the same data centre, in another rack if there is one, so that one
-/// failure does not take both. Pure.
+/// failure does not take both. A node that leaves comes last. Pure.
 /// </summary>
 internal static class BatchHolders
 {
@@ -21,8 +21,15 @@ internal static class BatchHolders
         var others = metadata.Nodes.Values.Where(node => node.Id != self && isAlive(node.Id)).ToList();
         var turn = others.Count == 0 ? 0 : (int)((uint)seed % (uint)others.Count);
         return [.. others.Select((node, i) => (Node: node, Turn: (i + others.Count - turn) % others.Count))
-            .OrderBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];
+            .OrderBy(one => metadata.Ring.Leaving.Contains(one.Node.Id)).ThenBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];
     }
+
+    /// <summary>Who can take what a node keeps that leaves: members that stay and are alive. Each node that leaves begins with another.</summary>
+    public static List<NodeId> Heirs(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive) =>
+    [
+        .. metadata.Nodes.Values.Where(node => node.Id != self && !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id) && isAlive(node.Id))
+            .Select(static node => node.Id).OrderBy(node => node.CompareTo(self) < 0).ThenBy(static node => node),
+    ];
 
     private static int Distance(NodeInfo own, NodeInfo other) =>
         !string.Equals(own.Datacenter, other.Datacenter, StringComparison.Ordinal) ? 2

@@ -7,6 +7,7 @@ using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
+using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Batches;
@@ -15,11 +16,15 @@ namespace Coterie.Coordinator.Batches;
 /// Finishes the batches that this node keeps and that nobody has had forgotten for longer than a write may take: sends each mutation, as it was formed, to all
 /// of its replicas, leaves hints for those that do not answer, and then has the batch forgotten by all that keep it.
 /// </summary>
-/// <remarks>Two nodes may finish the same batch at the same time, or one that has been finished: a mutation that arrives twice changes nothing.</remarks>
+/// <remarks>
+/// Two nodes may finish the same batch at the same time, or one that has been finished: a mutation that arrives twice changes nothing. A node that leaves the cluster gives another member
+/// the batches that it cannot finish, and in the end all that it still keeps.
+/// </remarks>
 public sealed class BatchReplayer : IAsyncDisposable
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandOverPause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
     /// How old a batch must be that all replicas refuse, before it is given up: no deletion is kept for longer by default, so replicas have reason to
@@ -31,6 +36,7 @@ public sealed class BatchReplayer : IAsyncDisposable
     private const int MutationsAtATime = 16;
 
     private readonly IMessenger _messenger;
+    private readonly IMetadataView _metadata;
     private readonly ReplicaMaps _maps;
     private readonly ILiveness _liveness;
     private readonly HintKeeper _hints;
@@ -46,6 +52,7 @@ public sealed class BatchReplayer : IAsyncDisposable
         IMessenger messenger, IMetadataView metadata, ReplicaMaps maps, ILiveness liveness, HintKeeper hints, TimeProvider time, NodeId self, TimeSpan writeTimeout, ILogger<BatchReplayer> logger)
     {
         _messenger = messenger;
+        _metadata = metadata;
         _maps = maps;
         _liveness = liveness;
         _hints = hints;
@@ -62,31 +69,56 @@ public sealed class BatchReplayer : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _work.DisposeAsync();
 
-    private async Task FinishDueAsync()
+    /// <summary>This node is no member any more. Completes when others keep its batches, or after some seconds in which nobody took them.</summary>
+    public async Task HandOverAsync()
     {
-        var age = new byte[4];
-        System.Buffers.Binary.BinaryPrimitives.WriteUInt32BigEndian(age, (uint)Math.Min(uint.MaxValue, _age.TotalMilliseconds));
-        var (_, status, body) = await _messenger.AskAsync(_self, Verb.BatchRead, age, ReplyTimeout, CancellationToken.None);
-        if (status != ReplyStatus.Ok)
+        var progressed = _time.GetTimestamp();
+        while (_time.GetElapsedTime(progressed) < ReplyTimeout && await ReadAsync(TimeSpan.Zero) is var kept and not { Count: 0 })
         {
-            return;
-        }
-
-        foreach (var stored in HintChunk.Read(body).Hints)
-        {
-            if (!_work.IsStopping)
+            var given = 0;
+            foreach (var batch in kept ?? [])
             {
-                await FinishAsync(stored.Record);
+                if (!await TryGiveAsync(batch))
+                {
+                    break;
+                }
+
+                given++;
+                progressed = _time.GetTimestamp();
+            }
+
+            if (given != kept?.Count)
+            {
+                await Task.Delay(HandOverPause, _time);
             }
         }
     }
 
-    private async Task FinishAsync(ReadOnlyMemory<byte> stored)
+    private async Task FinishDueAsync()
     {
-        BatchRecord batch;
+        foreach (var batch in await ReadAsync(_age) ?? [])
+        {
+            if (!_work.IsStopping)
+            {
+                await FinishAsync(batch);
+            }
+        }
+    }
+
+    /// <summary>Some of the batches that have been kept for so long; those that are damaged are dropped. Null: the store does not tell.</summary>
+    private async Task<List<BatchRecord>?> ReadAsync(TimeSpan keptFor)
+    {
+        var age = new byte[4];
+        System.Buffers.Binary.BinaryPrimitives.WriteUInt32BigEndian(age, (uint)Math.Min(uint.MaxValue, keptFor.TotalMilliseconds));
+        var (_, status, body) = await _messenger.AskAsync(_self, Verb.BatchRead, age, ReplyTimeout, CancellationToken.None);
+        return status == ReplyStatus.Ok ? [.. HintChunk.Read(body).Hints.Select(stored => ReadOrDrop(stored.Record)).OfType<BatchRecord>()] : null;
+    }
+
+    private BatchRecord? ReadOrDrop(ReadOnlyMemory<byte> stored)
+    {
         try
         {
-            batch = BatchRecord.Read(stored);
+            return BatchRecord.Read(stored);
         }
         catch (MalformedDataException exception)
         {
@@ -97,17 +129,37 @@ public sealed class BatchReplayer : IAsyncDisposable
                 Forget(BatchRecord.IdOf(stored.Span), [_self]);
             }
 
-            return;
+            return null;
         }
+    }
 
+    private async Task FinishAsync(BatchRecord batch)
+    {
         var end = await ReplayAllAsync(batch);
-        if (!end.IsOver)
+        if (end.IsOver)
         {
-            return;
+            Count(batch, end);
+            Forget(batch.Id, batch.Holders.Contains(_self) ? batch.Holders : [.. batch.Holders, _self]);
+        }
+        else if (_metadata.Current.Ring.Leaving.Contains(_self))
+        {
+            await TryGiveAsync(batch);
+        }
+    }
+
+    /// <summary>Has a member keep the batch in this node's place: one that does not have it yet, if there is one. False: this node keeps it still.</summary>
+    private async Task<bool> TryGiveAsync(BatchRecord batch)
+    {
+        foreach (var heir in BatchHolders.Heirs(_metadata.Current, _self, _liveness.IsAlive).OrderBy(batch.Holders.Contains))
+        {
+            var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != _self && holder != heir).Take(1), heir] };
+            if ((await _messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
+            {
+                return (await _messenger.AskAsync(_self, Verb.BatchForget, batch.Id.ToByteArray(bigEndian: true), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok;
+            }
         }
 
-        Count(batch, end);
-        Forget(batch.Id, batch.Holders.Contains(_self) ? batch.Holders : [.. batch.Holders, _self]);
+        return false;
     }
 
     private void Count(BatchRecord batch, in BatchEnd end)

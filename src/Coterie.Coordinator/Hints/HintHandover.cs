@@ -1,6 +1,7 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Batches;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
@@ -89,7 +90,7 @@ public sealed class HintHandover(IMessenger messenger, IMetadataView metadata, I
     private async Task<bool> TryGiveAsync(List<ReadOnlyMemory<byte>> mutations)
     {
         var id = ids.NextGuid();
-        foreach (var node in Others())
+        foreach (var node in BatchHolders.Heirs(metadata.Current, self, liveness.IsAlive))
         {
             var (_, status, _) = await messenger.AskAsync(node, Verb.BatchStore, new BatchRecord(id, [node], mutations).ToBytes(), Patience, Stopping);
             if (status == ReplyStatus.Ok)
@@ -99,17 +100,6 @@ public sealed class HintHandover(IMessenger messenger, IMetadataView metadata, I
         }
 
         return false;
-    }
-
-    /// <summary>Members that stay and are alive. Each node that leaves begins with another.</summary>
-    private List<NodeId> Others()
-    {
-        var current = metadata.Current;
-        return
-        [
-            .. current.Nodes.Values.Where(node => node.Id != self && !node.Tokens.IsEmpty && !current.Ring.Leaving.Contains(node.Id) && liveness.IsAlive(node.Id))
-                .Select(static node => node.Id).OrderBy(node => node.CompareTo(self) < 0).ThenBy(static node => node),
-        ];
     }
 
     /// <summary>Nobody would take it otherwise.</summary>

@@ -91,7 +91,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
     }
 
     /// <summary>This node is no member any more: others have what it keeps for them, if they take it soon.</summary>
-    public Task HandOverAsync() => _hintHandover.EndAsync();
+    public Task HandOverAsync() => Task.WhenAll(_hintHandover.EndAsync(), _batchReplayer.HandOverAsync());
 
     public async ValueTask DisposeAsync()
     {

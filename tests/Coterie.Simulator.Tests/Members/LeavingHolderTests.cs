@@ -1,0 +1,52 @@
+using System.Net;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Workloads;
+
+namespace Coterie.Simulator.Tests.Members;
+
+/// <summary>A logged batch is applied whole, even if those who keep it leave the cluster before they can finish it.</summary>
+public sealed class LeavingHolderTests
+{
+    private const int Keys = 30;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    /// <summary>The only replica of some partitions is down, and no hints are kept: the batch is all that there is of these writes.</summary>
+    [Fact]
+    public void A_batch_outlives_the_nodes_that_keep_it() => SeedRuns.All(nameof(A_batch_outlives_the_nodes_that_keep_it), 2, seed =>
+    {
+        var cluster = new SimulatedCluster(seed, new() { Nodes = 5, Configure = static options => options with { Hints = options.Hints with { Window = TimeSpan.Zero } } });
+        var simulation = cluster.Simulation;
+        var client = new SimulatedMachine(simulation, "client", 100, new IPAddress([10, 0, 1, 1]), new SimulatedClock()).Start();
+        cluster.Start(Patience);
+        Ask($"CREATE KEYSPACE s WITH replication = {new Replication(1)}");
+        Ask("CREATE TABLE s.kv (k int PRIMARY KEY, v text)");
+        Assert.True(cluster.AwaitAgreement(Patience));
+
+        var down = cluster.Nodes[1];
+        down.Crash(silent: true);
+        var connection = new CqlClient(client, cluster.Nodes[^1].Cql);
+        var batch = $"BEGIN BATCH {string.Concat(Enumerable.Range(0, Keys).Select(static key => $"UPDATE s.kv SET v = 'v' WHERE k = {key}; "))}APPLY BATCH";
+        simulation.Run(client, () => connection.QueryAsync(new CqlRequest(batch, RegisterWorkloadOptions.One), Patience), Patience);
+        var holders = cluster.Nodes.Where(static node => node.Node?.BatchesHeld > 0).ToList();
+        Assert.Equal(2, holders.Count);
+
+        Assert.True(holders.TrueForAll(cluster.Leave));
+        Assert.True(simulation.RunUntil(() => !cluster.Nodes.Intersect(holders).Any(), Patience), cluster.DescribeRing());
+        down.Start();
+        cluster.AwaitServing(Patience);
+        Assert.True(cluster.AwaitHandedOff(Patience));
+        Assert.Equal(Keys, Ask("SELECT k FROM s.kv").Rows!.Count);
+        return simulation;
+
+        CqlAnswer Ask(string statement)
+        {
+            var answer = simulation.Insist(client, cluster.CqlAddresses, new CqlRequest(statement, RegisterWorkloadOptions.One), Patience);
+            Assert.True(answer.Outcome == CqlOutcome.Ok, answer.Text);
+            return answer;
+        }
+    });
+}
