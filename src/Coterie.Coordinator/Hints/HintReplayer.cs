@@ -7,6 +7,7 @@ using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
@@ -29,6 +30,7 @@ public sealed class HintReplayer : IAsyncDisposable
     private static readonly TimeSpan EmptyPause = TimeSpan.FromMilliseconds(100);
 
     private readonly IMessenger _messenger;
+    private readonly IMetadataView _metadata;
     private readonly ILiveness _liveness;
     private readonly HintKeeper _keeper;
     private readonly TimeProvider _time;
@@ -49,6 +51,7 @@ public sealed class HintReplayer : IAsyncDisposable
     {
         _maps = maps;
         _messenger = messenger;
+        _metadata = metadata;
         _liveness = liveness;
         _keeper = keeper;
         _time = time;
@@ -60,6 +63,7 @@ public sealed class HintReplayer : IAsyncDisposable
         _begun = time.GetTimestamp();
         _keeper.Work += _wakeUp.Signal;
         liveness.Changed += OnLiveness;
+        metadata.Changed += OnMetadata;
     }
 
     private TimeSpan Now => _time.GetElapsedTime(_begun);
@@ -76,12 +80,22 @@ public sealed class HintReplayer : IAsyncDisposable
         _stopping = true;
         _keeper.Work -= _wakeUp.Signal;
         _liveness.Changed -= OnLiveness;
+        _metadata.Changed -= OnMetadata;
         _wakeUp.Signal();
         await (_loop ?? Task.CompletedTask);
         _wakeUp.Dispose();
     }
 
     private void OnLiveness(NodeId node, bool alive) => _wakeUp.Signal();
+
+    /// <summary>A dead member that the ring lets go stays dead, so liveness does not tell that its hints are due.</summary>
+    private void OnMetadata(ClusterMetadata before, ClusterMetadata after)
+    {
+        if (!ReferenceEquals(before.Nodes, after.Nodes) && !before.Nodes.Keys.All(after.Nodes.ContainsKey))
+        {
+            _wakeUp.Signal();
+        }
+    }
 
     private async Task RunAsync()
     {

@@ -78,7 +78,7 @@ internal static class ScenarioViews
 
     private readonly record struct Newest(long Timestamp, string Value);
 
-    /// <summary>What this node keeps for others that missed it: <c>n2=1 n3=4</c>.</summary>
+    /// <summary>What this node keeps for others that missed it: <c>n2=1 n3=4</c>; <c>gone=2</c> for one that is no member any more.</summary>
     private static string Hints(SimulatedCluster cluster, SimulatedNode node)
     {
         if (node.Node is not { } running)
@@ -87,9 +87,9 @@ internal static class ScenarioViews
         }
 
         var waiting = running.HintsWaiting.Where(static hints => hints.Count > 0)
-            .Select(hints => (Node: cluster.Nodes.First(other => running.Metadata.Nodes[hints.Target].PeerAddress.Equals(other.Peer)), hints.Count))
-            .OrderBy(static hints => hints.Node.Number)
-            .Select(static hints => string.Create(CultureInfo.InvariantCulture, $"{hints.Node.Machine.Name}={hints.Count}"));
+            .Select(hints => (Node: cluster.Nodes.FirstOrDefault(other => running.Metadata.MemberAt(other.Peer) == hints.Target), hints.Count))
+            .OrderBy(static hints => hints.Node?.Number)
+            .Select(static hints => string.Create(CultureInfo.InvariantCulture, $"{hints.Node?.Machine.Name ?? "gone"}={hints.Count}"));
         return string.Join(' ', waiting) is { Length: > 0 } text ? text : "none";
     }
 
