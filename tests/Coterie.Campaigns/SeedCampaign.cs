@@ -100,6 +100,7 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
             new SortedDictionary<string, long>(
                 hits.Where(static hit => hit.Key.StartsWith(FaultPrefix, StringComparison.Ordinal)).ToDictionary(static hit => hit.Key[FaultPrefix.Length..], static hit => hit.Value),
                 StringComparer.Ordinal),
+            new SortedDictionary<string, long>(hits.Where(static hit => !hit.Key.StartsWith(FaultPrefix, StringComparison.Ordinal)).ToDictionary(), StringComparer.Ordinal),
             [.. _failures.OrderBy(static failure => failure.Seed)]);
     }
 
@@ -137,6 +138,7 @@ internal sealed record CampaignSummary(
     int Faults,
     int FaultsMedian,
     SortedDictionary<string, long> FaultsByKind,
+    SortedDictionary<string, long> SituationsMet,
     IReadOnlyList<FoundFailure> Failures);
 
 internal sealed record FoundFailure(string Workload, ulong Seed, string What, string Again);

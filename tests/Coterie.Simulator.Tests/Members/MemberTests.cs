@@ -6,6 +6,8 @@ namespace Coterie.Simulator.Tests.Members;
 /// <summary>Nodes join and leave, and keyspaces get more copies and fewer, while clients go on: what is promised where the members stay is promised here, too.</summary>
 public sealed class MemberTests
 {
+    private static readonly TimeSpan Short = TimeSpan.FromSeconds(30);
+
     /// <summary>Nothing else is done to the cluster, so nobody has a reason to fail.</summary>
     [Fact]
     public void No_request_fails_because_ranges_move() => MemberRuns.Steady.MustSucceed(nameof(No_request_fails_because_ranges_move), 3, 500);
@@ -20,7 +22,24 @@ public sealed class MemberTests
 
     [Fact]
     public void Reads_meet_the_latest_write_while_dead_nodes_are_removed_and_replaced() =>
-        MemberRuns.Removals.MustHold(nameof(Reads_meet_the_latest_write_while_dead_nodes_are_removed_and_replaced), 3, "fault: replaced");
+        MemberRuns.Removals.MustHold(nameof(Reads_meet_the_latest_write_while_dead_nodes_are_removed_and_replaced), 3, "fault: replaced", "given up while ranges move", "given up while another is down");
+
+    [Fact]
+    public void Reads_meet_the_latest_write_while_two_of_five_replicas_are_removed() =>
+        (MemberRuns.DoubleRemovals with { Span = Short }).MustHold(nameof(Reads_meet_the_latest_write_while_two_of_five_replicas_are_removed), 1, "given up as the second replica of a range");
+
+    [Fact]
+    public void Scans_see_every_stable_row_once_while_dead_nodes_are_removed() =>
+        MemberRuns.RowRemovals.MustHold(nameof(Scans_see_every_stable_row_once_while_dead_nodes_are_removed), 1, "given up while ranges move", "scan of several pages");
+
+    [Fact]
+    public void Batches_are_whole_while_dead_nodes_are_removed() =>
+        MemberRuns.BatchRemovals.MustHold(nameof(Batches_are_whole_while_dead_nodes_are_removed), 2, "given up while ranges move", "batch replayed");
+
+    [Fact]
+    public void Groups_with_a_leader_go_on_while_dead_members_are_removed() =>
+        (MemberRuns.LeaderRemovals with { Span = Short, Faults = MemberRuns.LeaderRemovals.Faults with { Remove = 24 } })
+            .MustHold(nameof(Groups_with_a_leader_go_on_while_dead_members_are_removed), 1, "given up while another is removed", "given up while another joins", "log Seated");
 
     [Fact]
     public void Who_was_removed_and_who_was_never_told_are_no_quorum() =>

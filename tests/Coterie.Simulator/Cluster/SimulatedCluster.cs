@@ -22,11 +22,11 @@ public sealed class SimulatedCluster
     private readonly HorizonWatch? _horizons;
     private readonly GroupWatch _groups = new();
 
+    private readonly List<SimulatedNode> _givenUp = [];
+
     private readonly bool _needsLogin;
     private int _last;
-
-    // Those that are off, and not back yet.
-    private int _givenUp;
+    private ClusterMetadata _newest = ClusterMetadata.Empty;
 
     public SimulatedCluster(ulong seed, SimulatedClusterOptions options)
     {
@@ -52,6 +52,12 @@ public sealed class SimulatedCluster
     public Probes Probes { get; } = new();
 
     public IReadOnlyList<SimulatedNode> Nodes => _nodes;
+
+    /// <summary>Nodes that are off for good, and whose machines have not come back yet.</summary>
+    public IReadOnlyList<SimulatedNode> GivenUp => _givenUp;
+
+    /// <summary>The latest metadata that any node has, or had when it went down.</summary>
+    public ClusterMetadata Newest => _newest = _nodes.Concat(_givenUp).Select(static node => node.LastMetadata).Prepend(_newest).MaxBy(static metadata => metadata.Epoch.Value)!;
 
     /// <summary>How many copies there are of what clients have written, which one keyspace keeps.</summary>
     public int Copies => _nodes[0].Node!.Metadata.Keyspaces.Values.Single().Replication switch
@@ -94,45 +100,44 @@ public sealed class SimulatedCluster
         return isTold;
     }
 
-    /// <summary>Whether all others have everything, and nothing moves: then nothing is lost with this member.</summary>
-    public bool CanMiss(SimulatedNode member) =>
-        _givenUp == 0 && _nodes.TrueForAll(other => other == member || (other.IsWhole && IsAtRest(other) && other.Node!.Metadata.MemberAt(member.Peer) is not null));
-
-    /// <summary>Removes a node that is down or hangs, or has another take its place, as an operator does who asks again until it is so. Then its machine comes back all the same.</summary>
-    public void GiveUp(SimulatedNode gone, bool isReplaced, TimeSpan comesBackAfter)
+    /// <summary>Removes a member that is down or hangs, or has another take its place, as an operator does who asks again until it is so. Then its machine comes back all the same.</summary>
+    /// <param name="noticedAfter">How long the operator takes to begin.</param>
+    /// <param name="comesBackAfter">Counted from the removal.</param>
+    public void GiveUp(SimulatedNode gone, bool isReplaced, TimeSpan noticedAfter, TimeSpan comesBackAfter)
     {
         _nodes.Remove(gone);
-        _givenUp++;
-        if (isReplaced)
-        {
-            Join(gone);
-        }
-
-        Insist();
+        _givenUp.Add(gone);
+        gone.WasGivenUp = true;
+        SimulatedNode? successor = null;
+        Simulation.Network.After(noticedAfter, Insist);
 
         void Insist()
         {
-            if (_nodes.Find(static node => node.IsServing) is not { Node.Metadata: var metadata } by)
+            var metadata = Newest;
+            if (metadata.MemberAt(gone.Peer) is not { } id || metadata.Ring.Gone.Contains(id))
             {
-                Simulation.Network.After(OperatorPause, Insist);
-            }
-            else if (metadata.MemberAt(gone.Peer) is not { } id || metadata.Ring.Gone.Contains(id))
-            {
-                Simulation.Network.After(comesBackAfter, () => ComeBack(gone));
-            }
-            else
-            {
-                var removal = new RemoveNode(id, IsGone: true);
-                if (!isReplaced && MetadataTransition.Apply(metadata, removal).Refusal != ChangeRefusal.None)
+                if (successor is not null && metadata.MemberAt(successor.Peer) is null && _nodes.Contains(successor))
                 {
-                    // Without another one there would be too few nodes.
-                    isReplaced = true;
-                    Join(gone);
+                    // The node has left by itself meanwhile, so the new one comes in addition.
+                    successor.Crash(silent: false);
+                    (successor.Replaces, successor.MayBeRefused) = (null, false);
+                    successor.Start();
                 }
 
-                _ = isReplaced || TryChange(by, removal);
-                Simulation.Network.After(OperatorPause, Insist);
+                Simulation.Network.After(comesBackAfter, () => ComeBack(gone));
+                return;
             }
+
+            // Without another one there may be too few nodes.
+            var removal = new RemoveNode(id, IsGone: true);
+            if (successor is null && (isReplaced || MetadataTransition.Apply(metadata, removal).Refusal != ChangeRefusal.None))
+            {
+                successor = Join(gone);
+                successor.MayBeRefused = gone.WasToldToLeave;
+            }
+
+            _ = successor is not null || TryChange(_nodes.Find(static node => node.IsServing), removal);
+            Simulation.Network.After(OperatorPause, Insist);
         }
     }
 
@@ -147,7 +152,7 @@ public sealed class SimulatedCluster
     public bool Alter(int copies) =>
         _nodes.Find(static node => node.IsServing) is { Node.Metadata.Keyspaces: { } keyspaces } node
         && keyspaces.Values.ToList() is { Count: > 0 } altered
-        && Math.Min(copies, _nodes.Count(one => !one.WasToldToLeave && node.Node.Metadata.MemberAt(one.Peer) is not null)) is var possible
+        && Math.Min(copies, _nodes.Count(one => !one.WasToldToLeave && node.Node.Metadata.MemberAt(one.Peer) is not null && !one.WasGivenUp)) is var possible
         && altered.TrueForAll(keyspace => TryChange(node, new AlterKeyspace(keyspace.Name, IfExists: true, new SimpleStrategy(possible), null, null)));
 
     private static bool TryChange(SimulatedNode? by, MetadataChange change)
@@ -176,7 +181,7 @@ public sealed class SimulatedCluster
     /// <exception cref="SimulationViolationException">Not all of them serve clients in time.</exception>
     public void AwaitServing(TimeSpan limit)
     {
-        if (!Simulation.RunUntil(() => _givenUp == 0 && _nodes.TrueForAll(IsAtRest), limit))
+        if (!Simulation.RunUntil(() => _givenUp.Count == 0 && _nodes.TrueForAll(IsAtRest), limit))
         {
             var missing = string.Join(", ", _nodes.Where(static node => !node.IsServing).Select(static node => node.Machine.Name));
             throw new SimulationViolationException($"{missing} did not serve clients within {limit} (seed {Simulation.Seed}).\n{DescribeRing()}\n{Log.Tail(60)}");
@@ -195,11 +200,21 @@ public sealed class SimulatedCluster
 
     private void ComeBack(SimulatedNode gone)
     {
-        _givenUp--;
+        _givenUp.Remove(gone);
         if (gone.StoresLost > 0)
         {
             // It would not know that it was a member.
             return;
+        }
+
+        if (gone.Replaces is not null)
+        {
+            // If it has not heard that it was taken in, it asks again; and the node that it was to replace is gone.
+            (gone.Replaces, gone.MayBeRefused) = (null, false);
+            if (!gone.LastMetadata.IsFormed && gone.Machine.Process is not null)
+            {
+                gone.Crash(silent: false);
+            }
         }
 
         _nodes.Add(gone);

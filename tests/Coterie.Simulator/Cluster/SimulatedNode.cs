@@ -2,6 +2,7 @@ using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Model;
 using Coterie.Model.Formats;
+using Coterie.Model.Metadata;
 using Coterie.Server;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;
@@ -28,6 +29,7 @@ public sealed class SimulatedNode
     private SyncMark? _mark;
     private int _boot;
     private bool _hasForeignDisk;
+    private ClusterMetadata _lastMetadata = ClusterMetadata.Empty;
 
     // Null: all nodes where they were at first.
     private IReadOnlyList<IPEndPoint>? _initialNodes;
@@ -70,10 +72,16 @@ public sealed class SimulatedNode
     public string Rack { get; set; }
 
     /// <summary>The peer address of a node that is gone for good, whose place this one takes when it joins; null: it comes in addition.</summary>
-    public IPEndPoint? Replaces { get; init; }
+    public IPEndPoint? Replaces { get; set; }
 
     /// <summary>It may stay all the same: it was refused, or taken back.</summary>
     public bool WasToldToLeave { get; set; }
+
+    /// <summary>It is removed for good, or is about to be, even if it runs again.</summary>
+    public bool WasGivenUp { get; set; }
+
+    /// <summary>What it knows of the cluster, or knew when it went down.</summary>
+    public ClusterMetadata LastMetadata => Node?.Metadata is { IsFormed: true } current ? current : _lastMetadata;
 
     /// <summary>How long a sync takes, at most, while its disk is slow; null: what the options say.</summary>
     public TimeSpan? SyncLatencyMax { get; set; }
@@ -132,6 +140,7 @@ public sealed class SimulatedNode
         _boot += silent ? 1 : 0;
         _probes.Hit("crash lost unsynced batches", Disk.Crash(_random, isMachineDown: silent));
         CollectProbes();
+        _lastMetadata = LastMetadata;
         Node = null;
         Engine = null;
     }
@@ -218,6 +227,11 @@ public sealed class SimulatedNode
             || Node is { Failed: { IsCompletedSuccessfully: true, Result: LeftClusterException } })
         {
             // It may have stopped itself for it while it started: then what is thrown is that something was cancelled.
+            Leave();
+        }
+        catch (FormationException exception) when (WasToldToLeave && StoresLost > 0 && exception.Message.Contains("formed without this node", StringComparison.Ordinal))
+        {
+            // It was let go while its disk was empty, so it does not know that it was a member.
             Leave();
         }
         catch (Exception exception) when (exception is IOException or StorageFailedException or StorageFullException or OperationCanceledException)

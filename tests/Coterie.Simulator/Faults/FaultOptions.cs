@@ -59,9 +59,15 @@ public sealed record FaultOptions
     public int Keep { get; init; }
 
     /// <summary>
-    /// A node is down or hangs, and is removed for good, or replaced by another one: only if all others have everything, since what only it may have is lost. Then its machine comes back all the same.
+    /// A node is down or hangs, and is removed for good, or replaced by another one: at any moment at which <see cref="LossRule"/> allows it, since what only it may have is lost. Then its machine comes back all the same.
     /// </summary>
     public int Remove { get; init; }
+
+    /// <summary>No node is removed on which alone the end of a logged batch depends.</summary>
+    public bool SparesBatches { get; init; }
+
+    /// <summary>How long a node is dead, at most, before it is removed or replaced.</summary>
+    public TimeSpan UnnoticedMax { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>All keyspaces get another number of copies, of <see cref="CopiesMin"/> to <see cref="CopiesMax"/>.</summary>
     public int Alter { get; init; }

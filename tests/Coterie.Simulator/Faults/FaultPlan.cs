@@ -13,6 +13,7 @@ public sealed class FaultPlan
     private readonly SeededRandom _random;
     private readonly (int Weight, Action Do)[] _faults;
     private readonly Dictionary<int, long> _awayUntil = [];
+    private readonly LossRule _losses;
     private long _vanishAgain;
 
     public FaultPlan(SimulatedCluster cluster, FaultOptions options)
@@ -20,6 +21,7 @@ public sealed class FaultPlan
         _cluster = cluster;
         _options = options;
         _random = cluster.Simulation.RandomStream("faults");
+        _losses = new LossRule(cluster);
         _faults =
         [
             (options.Kill, () => Crash(Draw(), silent: false)),
@@ -43,7 +45,7 @@ public sealed class FaultPlan
             (options.Join, Join),
             (options.Leave, () => Leave(Draw())),
             (options.Keep, Keep),
-            (options.Remove, () => Remove(Draw())),
+            (options.Remove, Remove),
             (options.Alter, Alter),
             (options.ChangeRack, () => ChangeRack(Draw())),
             (options.Repair, () => Repair(Draw())),
@@ -88,6 +90,11 @@ public sealed class FaultPlan
 
     private void Step()
     {
+        if (_options.Remove > 0)
+        {
+            _losses.Observe();
+        }
+
         var draw = _random.Next(Math.Max(1, _faults.Sum(static fault => fault.Weight)));
         foreach (var (weight, fault) in _faults)
         {
@@ -231,9 +238,10 @@ public sealed class FaultPlan
     private void LoseStore(SimulatedNode node)
     {
         // What a quorum has acknowledged may be on two disks alone: none is lost while another has not had everything back.
-        if (_cluster.Nodes.All(static one => one.IsWhole))
+        if (_cluster.Nodes.All(static one => one.IsWhole) && (_options.Remove == 0 || _losses.CanLose(node)))
         {
             node.LoseStore();
+            _losses.NoteEmptied(node);
             Note($"emptied the disk of {node.Machine.Name}");
         }
     }
@@ -249,7 +257,7 @@ public sealed class FaultPlan
     private void Leave(SimulatedNode node)
     {
         // Clients know the first ones, and connect to no others.
-        if (node.Number > _options.NodesMin && _cluster.Nodes.Count > _options.NodesMin && _cluster.Leave(node))
+        if (node.Number > _options.NodesMin && _cluster.Nodes.Count > _options.NodesMin && _losses.CanLeave(node) && _cluster.Leave(node))
         {
             Note($"asked {node.Machine.Name} to leave");
         }
@@ -264,12 +272,34 @@ public sealed class FaultPlan
         }
     }
 
-    private void Remove(SimulatedNode node)
+    /// <summary>One node, and now and then a second one in the same moment.</summary>
+    private void Remove()
     {
-        // Who joins asks the first ones, and finds this one.
-        if (node.Number == 1 || !_cluster.CanMiss(node))
+        RemoveOne();
+        if (_random.Chance(0.3))
+        {
+            RemoveOne();
+        }
+    }
+
+    private void RemoveOne()
+    {
+        // Who joins asks the first ones, and finds the first. A node that keeps nothing yet can nearly always be lost, so it is mostly spared.
+        var metadata = _cluster.Newest;
+        var sparesNew = _random.Chance(0.75);
+        var dispensable = _cluster.Nodes
+            .Where(one => one.Number > 1 && metadata.MemberAt(one.Peer) is { } id && !(sparesNew && metadata.Nodes[id].Tokens.IsEmpty))
+            .Where(one => (!_options.SparesBatches || _losses.CanFinishBatchesWithout(one)) && _losses.CanLose(one))
+            .ToList();
+        if (dispensable.Count == 0)
         {
             return;
+        }
+
+        var node = dispensable[_random.Next(dispensable.Count)];
+        foreach (var situation in _losses.SituationsOf(node))
+        {
+            _cluster.Probes.Hit(situation);
         }
 
         if (node.Machine.Process is { } process && _random.Chance(0.3))
@@ -283,7 +313,8 @@ public sealed class FaultPlan
 
         // Of two, both must agree that the other one is removed.
         var isReplaced = _cluster.Nodes.Count <= _options.NodesMin || _random.Chance(0.5);
-        _cluster.GiveUp(node, isReplaced, _random.Between(TimeSpan.Zero, _options.AwayMax));
+        var noticedAfter = _random.Chance(0.5) ? TimeSpan.Zero : _random.Between(TimeSpan.Zero, _options.UnnoticedMax);
+        _cluster.GiveUp(node, isReplaced, noticedAfter, _random.Between(TimeSpan.Zero, _options.AwayMax));
         Note($"{(isReplaced ? "replaced" : "removed")} {node.Machine.Name}");
     }
 

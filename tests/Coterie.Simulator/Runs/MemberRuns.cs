@@ -78,25 +78,40 @@ public static class MemberRuns
         Span = DeleteRuns.SweptRows.Span,
     };
 
-    /// <summary>Nodes die or hang for good, and are removed or replaced by others.</summary>
+    /// <summary>Nodes die or hang for good, and are removed or replaced by others, while others join, leave or are removed, too.</summary>
     public static RegisterRun Removals { get; } = Removing(Registers);
+
+    /// <summary>Five copies, or four, on seven nodes: two replicas of a range are given up at once.</summary>
+    public static RegisterRun DoubleRemovals { get; } = OfSeven(Removals) with { Replication = new(5) };
 
     public static AgreementRun AgreementRemovals { get; } = Removing(Agreements);
 
+    public static AgreementRun DoubleAgreementRemovals { get; } = OfSeven(AgreementRemovals) with { Replication = new(5) };
+
     public static LeaderRun LeaderRemovals { get; } = Removing(Leaders);
+
+    public static LeaderRun DoubleLeaderRemovals { get; } = OfSeven(LeaderRemovals) with { Replication = new(5) };
 
     public static CounterRun CounterRemovals { get; } = Removing(Counters);
 
+    /// <summary>Scans go from page to page meanwhile.</summary>
+    public static RowRun RowRemovals { get; } = Removing(Rows);
+
     public static RowRun DeletedRowRemovals { get; } = Removing(DeletedRows);
+
+    /// <summary>A node is given up with the batches that it coordinates or keeps, and the other one that keeps them finishes them.</summary>
+    public static BatchRun BatchRemovals { get; } = Removing(Batches with { Cluster = Batches.Cluster with { Nodes = 5 }, Faults = Batches.Faults with { SparesBatches = true } });
 
     private static RowRun InTwoDatacenters(RowRun run) => run with { Cluster = run.Cluster with { Datacenters = 2 } };
 
     /// <summary>With three copies, of which a majority is left: of two, each is needed.</summary>
     private static LeaderRun WithLostDisks(LeaderRun run) => run with { Faults = run.Faults with { LoseStore = 4, CopiesMin = 3 } };
 
-    /// <summary>Only while nothing else moves: so little else does.</summary>
     private static T Removing<T>(T run)
-        where T : ClusterRun => (T)(run with { Faults = run.Faults with { Join = 2, Leave = 0, Keep = 0, Alter = 1, Remove = 16, Repair = 32 } });
+        where T : ClusterRun => (T)(run with { Faults = run.Faults with { Join = 6, Leave = 6, Keep = 1, Alter = 2, Remove = 8, Repair = 32 } });
+
+    private static T OfSeven<T>(T run)
+        where T : ClusterRun => (T)(run with { Cluster = run.Cluster with { Nodes = 7 }, Faults = run.Faults with { Remove = 12, CopiesMin = 4, NodesMax = 9 } });
 
     private static T Of<T>(T run)
         where T : ClusterRun

@@ -1,0 +1,148 @@
+using Coterie.Model.Consistency;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Metadata;
+using Coterie.Model.Ring;
+using Coterie.Simulator.Cluster;
+using Coterie.Storage;
+
+namespace Coterie.Simulator.Faults;
+
+/// <summary>Says which node can be lost for good at this moment, so that everything that is promised at QUORUM still holds.</summary>
+/// <remarks>
+/// <para>
+/// A member is <i>lost</i> from when it is given up until the ring has let it go, and from when its disk is emptied until it has everything back. A member that may have missed that a keyspace got
+/// more copies counts as lost, too, until it is seen whole. A node that is only down, cut off or slow is not lost: it comes back with what it had. With the next one among the lost, all of this must hold:
+/// </para>
+/// <list type="bullet">
+/// <item>Of the N replicas of a leaderless range, fewer than a majority are lost: one of two or three, two of four or five. An acknowledged write is on a majority, so one that has it is left.</item>
+/// <item>Of the members of a group with a leader, a majority is left: one of three or four may be lost, two of five. Only a majority can give their seats to others.</item>
+/// <item>Both hold of the present replicas and of those to come, since the next entry may make these the present ones.</item>
+/// <item>The voters that are neither lost nor told to leave outnumber the lost that may still vote or become voters. Else no majority could decide the removal.</item>
+/// </list>
+/// <para>
+/// A logged batch promises more than a quorum has, and rests on those who keep it or its hints. Where batches are checked, a node is lost only while it keeps no hint for a member that is not lost,
+/// and no batch that not another one keeps, too.
+/// </para>
+/// </remarks>
+internal sealed class LossRule(SimulatedCluster cluster)
+{
+    private readonly HashSet<SimulatedNode> _emptied = [];
+
+    // Who may lack copies that were added, and the epoch by which it would know.
+    private readonly Dictionary<SimulatedNode, Epoch> _late = [];
+    private int _copies;
+
+    /// <summary>Notes who has everything again, and who may not.</summary>
+    public void Observe()
+    {
+        var metadata = cluster.Newest;
+        var copies = metadata.Keyspaces.Values.Where(static keyspace => !keyspace.IsLeaderBased).Sum(static keyspace => keyspace.Replication.FactorsSeenFrom("").Values.Sum());
+        foreach (var node in cluster.Nodes)
+        {
+            if (copies > _copies && _copies > 0)
+            {
+                _late[node] = metadata.Epoch;
+            }
+
+            if (node.IsWhole)
+            {
+                _emptied.Remove(node);
+                if (_late.TryGetValue(node, out var since) && node.Node!.Metadata.Epoch.Value >= since.Value)
+                {
+                    _late.Remove(node);
+                }
+            }
+        }
+
+        _copies = copies;
+    }
+
+    public void NoteEmptied(SimulatedNode node) => _emptied.Add(node);
+
+    /// <summary>Whether it is a member that can be lost now, with its disk or altogether.</summary>
+    public bool CanLose(SimulatedNode node)
+    {
+        Observe();
+        var metadata = cluster.Newest;
+        if (metadata.MemberAt(node.Peer) is not { } id || metadata.Ring.Gone.Contains(id))
+        {
+            return false;
+        }
+
+        var lost = Lost(metadata).Append(id).ToHashSet();
+        var lacking = lost.Concat(IdsOf(_late.Keys, metadata)).Concat(metadata.Ring.Change is { Altered.IsEmpty: false } change ? change.Absent : []).ToHashSet();
+        return CanVote(metadata, lost, leaver: null)
+            && metadata.Stored.Values.All(keyspace => PlacedRange.AllOf(metadata, keyspace).SelectMany(SidesOf).All(side => keyspace.IsLeaderBased
+                ? side.Count(one => !lost.Contains(one.Id)) >= ReplicaCounts.Majority(side.Count)
+                : side.Count(one => lacking.Contains(one.Id)) < ReplicaCounts.Majority(side.Count)));
+    }
+
+    /// <summary>Whether enough voters are left without it to remove those that were given up.</summary>
+    public bool CanLeave(SimulatedNode node) => cluster.GivenUp.Count == 0 || (cluster.Newest is var metadata && CanVote(metadata, [.. Lost(metadata)], node));
+
+    /// <summary>Whether every logged batch comes to its end without it. That is known only of a node that runs.</summary>
+    public bool CanFinishBatchesWithout(SimulatedNode node)
+    {
+        var metadata = cluster.Newest;
+        var lost = Lost(metadata).ToHashSet();
+        var others = cluster.Nodes.Where(other => other != node && metadata.MemberAt(other.Peer) is { } id && !lost.Contains(id));
+        return node is { IsServing: true, Node: { HintsStoring: 0 } running }
+            && running.HintsWaiting.All(waiting => lost.Contains(waiting.Target))
+            && !BatchesOf(node).Except(others.SelectMany(BatchesOf)).Any();
+    }
+
+    /// <summary>The situations that it is if this member is given up now, by the names of their probes.</summary>
+    public IEnumerable<string> SituationsOf(SimulatedNode node)
+    {
+        var metadata = cluster.Newest;
+        var (ring, id) = (metadata.Ring, metadata.MemberAt(node.Peer)!.Value);
+        var others = IdsOf(cluster.GivenUp, metadata).Union(ring.Gone).ToHashSet();
+        var ranges = metadata.Stored.Values.SelectMany(keyspace => PlacedRange.AllOf(metadata, keyspace)).ToList();
+        var own = ranges.FindAll(range => range.Present.Any(one => one.Id == id));
+        (bool IsMet, string Name)[] situations =
+        [
+            (ranges.Exists(static range => range.ToCome is not null), "while ranges move"),
+            (ring.Change is { Step: RingStep.Joint }, "in the joint step"),
+            (ranges.Exists(static range => range.IsHeldBack), "while ranges are held back"),
+            (metadata.Nodes.Values.Any(one => one.Id != id && one.Tokens.IsEmpty && !ring.Leaving.Contains(one.Id)), "while another joins"),
+            (ring.Leaving.Except(others).Any(one => one != id), "while another leaves"),
+            (metadata.Keyspaces.Values.Any(static keyspace => keyspace.ToCome is not null), "while the number of copies changes"),
+            (metadata.Nodes[id].Tokens.IsEmpty && !ring.Leaving.Contains(id), "while it joins"),
+            (ring.Leaving.Contains(id), "while it leaves"),
+            (cluster.Nodes.Any(other => other != node && !other.IsServing), "while another is down"),
+            (others.Count > 0, "while another is removed"),
+            (own.Exists(range => range.Present.Any(one => others.Contains(one.Id))), "as the second replica of a range"),
+            (BatchesOf(node).Count > 0, "with batches that it keeps"),
+        ];
+        return situations.Where(static situation => situation.IsMet).Select(static situation => $"given up {situation.Name}");
+    }
+
+    private static IEnumerable<IReadOnlyList<NodeInfo>> SidesOf(PlacedRange range) => new[] { range.Present, range.ToCome, range.Later }.OfType<IReadOnlyList<NodeInfo>>();
+
+    private static IEnumerable<NodeId> IdsOf(IEnumerable<SimulatedNode> nodes, ClusterMetadata metadata) => nodes.Select(node => metadata.MemberAt(node.Peer)).OfType<NodeId>();
+
+    private static List<Guid> BatchesOf(SimulatedNode node)
+    {
+        var batches = new List<Guid>();
+        if (node is { IsServing: true, Engine: { } engine })
+        {
+            using var cursor = engine.Scan(StorageArea.Hints, HintKey.BatchesLower, HintKey.BatchesUpper, reverse: false);
+            while (cursor.MoveNext() && HintKey.TryReadBatch(cursor.Key, out var id))
+            {
+                batches.Add(id);
+            }
+        }
+
+        return batches;
+    }
+
+    private IEnumerable<NodeId> Lost(ClusterMetadata metadata) => IdsOf(cluster.GivenUp.Concat(_emptied), metadata).Union(metadata.Ring.Gone);
+
+    private bool CanVote(ClusterMetadata metadata, HashSet<NodeId> lost, SimulatedNode? leaver)
+    {
+        var leaving = IdsOf(cluster.Nodes.Where(node => node.WasToldToLeave || node == leaver), metadata).ToHashSet();
+        var staying = metadata.Voters.Count(voter => metadata.MemberAt(voter) is { } id && !lost.Contains(id) && !leaving.Contains(id));
+        return staying > lost.Count(id => !metadata.Ring.Gone.Contains(id));
+    }
+}
