@@ -69,6 +69,10 @@ public sealed class MemberTests
         MemberRuns.DividedLeaders.MustHold(nameof(Groups_with_a_leader_go_on_while_they_are_divided), 3, "fault: joined", "log Divided", "log Seated");
 
     [Fact]
+    public void No_write_fails_or_waits_for_half_a_second_while_groups_are_divided_and_move() =>
+        MemberRuns.SteadyLeaders.MustSucceed(nameof(No_write_fails_or_waits_for_half_a_second_while_groups_are_divided_and_move), 2, 500);
+
+    [Fact]
     public void Counters_count_once_while_ranges_move() => MemberRuns.Counters.MustHold(nameof(Counters_count_once_while_ranges_move), 2, "fault: joined");
 
     [Fact]

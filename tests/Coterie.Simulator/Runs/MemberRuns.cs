@@ -53,6 +53,13 @@ public static class MemberRuns
     /// <summary>Three nodes, whose one group is divided as soon as there are more.</summary>
     public static LeaderRun DividedLeaders { get; } = WithLostDisks(Of(new LeaderRun()));
 
+    /// <summary>Nothing else happens: no write may fail, or wait for half a second.</summary>
+    public static LeaderRun SteadyLeaders { get; } = DividedLeaders with
+    {
+        Faults = FaultOptions.None with { Join = 2, Leave = 2, Alter = 1, Repair = 2 },
+        WaitMax = TimeSpan.FromMilliseconds(500),
+    };
+
     /// <summary>Logs are so short that who comes into a group finds nothing in them: it fetches the rows.</summary>
     public static LeaderRun LeadersShortLogs { get; } = Of(LeaderRun.FiveNodes.WithLogs(4096));
 
@@ -87,6 +94,9 @@ public static class MemberRuns
     public static AgreementRun AgreementRemovals { get; } = Removing(Agreements);
 
     public static AgreementRun DoubleAgreementRemovals { get; } = OfSeven(AgreementRemovals) with { Replication = new(5) };
+
+    /// <summary>A replica that has lost its disk asks the others what it had promised, and one of them may be removed first.</summary>
+    public static AgreementRun LostDiskRemovals { get; } = AgreementRemovals with { Faults = AgreementRemovals.Faults with { LoseStore = 8, CopiesMin = 3 } };
 
     public static LeaderRun LeaderRemovals { get; } = Removing(Leaders);
 
