@@ -19,10 +19,13 @@ namespace Coterie.Coordinator.Counters;
 /// </summary>
 /// <remarks>
 /// Another replica is only asked where the first has taken nothing: it was not reached, or says so. Once an increment may have been counted nobody asks again, or it might be counted twice; the client
-/// is told that it timed out.
+/// is told that it timed out. What nobody has taken because ranges have moved is sent again, to those who keep them now.
 /// </remarks>
-public sealed class CounterCoordinator(IMessenger messenger, ReplicaMaps maps, ILiveness liveness, TimeProvider time, NodeId self, CoordinatorOptions options, IWriteCoordinator writes) : IWriteCoordinator
+/// <param name="catchUp">Gets what a peer has shown to know of the metadata before this node.</param>
+public sealed class CounterCoordinator(
+    IMessenger messenger, ReplicaMaps maps, ILiveness liveness, TimeProvider time, NodeId self, CoordinatorOptions options, IWriteCoordinator writes, Func<ValueTask> catchUp) : IWriteCoordinator
 {
+    private readonly MovedRanges _moved = new(time, catchUp);
     private readonly ReplicaLatencies _latencies = new(self, time);
     private readonly BoundedPool<Asking> _pool = new(Limits.ReplicaPooledMax, () => new Asking(new SingleReply(messenger, options.RunContinuationsAsynchronously), new PooledBuffer()));
 
@@ -31,6 +34,19 @@ public sealed class CounterCoordinator(IMessenger messenger, ReplicaMaps maps, I
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<WriteOutcome> CountAsync(WriteRequest request)
     {
+        var began = time.GetTimestamp();
+        var outcome = await AskAsync(request);
+        return new WriteOutcome(outcome.Result == RequestResult.Moved ? await AgainAsync(request, request.Timeout - time.GetElapsedTime(began), outcome) : outcome, null);
+    }
+
+    private async Task<RequestOutcome> AgainAsync(WriteRequest request, TimeSpan timeout, RequestOutcome first) =>
+        await _moved.AgainAsync(timeout, left => AskAsync(request with { Timeout = left }), static outcome => outcome.Result) ?? first with { Result = RequestResult.Timeout };
+
+    /// <returns><see cref="RequestResult.Moved"/> only if nobody has taken anything.</returns>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<RequestOutcome> AskAsync(WriteRequest request)
+    {
+        var placed = maps.Metadata.Epoch;
         var replicas = maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
         var ranked = Rank(replicas, request.Requirement.Scope);
         if (request.IncrementId is { } id)
@@ -47,7 +63,6 @@ public sealed class CounterCoordinator(IMessenger messenger, ReplicaMaps maps, I
             // An older node knows counts alone, and no keyspace whose copies change.
             var requirement = maps.Metadata.FormatLevel >= MembershipChange.Since ? request.Requirement : request.Requirement with { Share = ReplicaShare.Count };
             new CountRequest(requirement, request.IncrementId).Write(request.Mutation.Span, asking.Request);
-            var outcome = Outcome(ranked.Length == 0 ? RequestResult.Unavailable : RequestResult.Overloaded);
             foreach (var slot in ranked)
             {
                 var left = request.Timeout - time.GetElapsedTime(began);
@@ -60,20 +75,22 @@ public sealed class CounterCoordinator(IMessenger messenger, ReplicaMaps maps, I
                 var asked = time.GetTimestamp();
                 node.Asked();
                 var status = await asking.Reply.AskAsync(replicas.Nodes[slot], Verb.Count, asking.Request.Span, left);
-                node.Answered(time.GetElapsedTime(asked), time.GetTimestamp(), status != ReplyStatus.Ok);
+                node.Answered(time.GetElapsedTime(asked), time.GetTimestamp(), status is not (ReplyStatus.Ok or ReplyStatus.Moved));
                 if (status is not (ReplyStatus.Overloaded or ReplyStatus.Unreachable))
                 {
-                    outcome = status switch
+                    return status switch
                     {
                         ReplyStatus.Ok => CountReply.Read(asking.Reply.Body.Span),
+                        ReplyStatus.Moved => Outcome(RequestResult.Moved),
                         ReplyStatus.Timeout or ReplyStatus.Lost => Outcome(RequestResult.Timeout),
                         _ => Outcome(RequestResult.Failure) with { Failed = 1 },
                     };
-                    break;
                 }
             }
 
-            return new WriteOutcome(outcome, null);
+            // A replica also takes nothing if it keeps the row no more, or if ranges move as it reads its sum.
+            await catchUp();
+            return Outcome(MovedRanges.Since(placed, maps.Metadata) ? RequestResult.Moved : ranked.Length == 0 ? RequestResult.Unavailable : RequestResult.Overloaded);
         }
         finally
         {

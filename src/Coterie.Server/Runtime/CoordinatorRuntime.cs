@@ -42,7 +42,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         replica.Doubts.Awaited += _agreements.Hurry;
         _handover = new AgreementHandover(
             messenger, metadata, maps, node.Time, self, agreement, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.AgreementsAreKnown, node.CreateLogger<AgreementHandover>());
-        var counting = new CounterCoordinator(messenger, maps, liveness, node.Time, self, options.Coordinator, _writes);
+        var counting = new CounterCoordinator(messenger, maps, liveness, node.Time, self, options.Coordinator, _writes, cluster.CatchUpAsync);
         replica.Counts.Set(new CountHandler(
             new CountingParts(messenger, metadata, _writes, clock, node.Time, self, replica.Counting.Of, maps, options.Coordinator, node.CreateLogger<CountHandler>())));
         var coordinators = new LeaderCoordinators(messenger, maps, liveness, replica.Groups, node.Time, self, node.Parts.Ids, counters, options.Leaders, _reads, counting, agreement, cluster.CatchUpAsync);
