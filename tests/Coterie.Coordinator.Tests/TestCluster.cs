@@ -87,6 +87,9 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     /// <summary>Troubles that hit only this verb; null: all.</summary>
     public Verb? TroubledVerb { get; set; }
 
+    /// <summary>This node leaves when somebody asks whether it is alive, as another thread may have it.</summary>
+    public int? LeavesWhenAskedFor { get; set; }
+
     public ClusterMetadata Current { get; private set; }
 
     /// <summary>What the members send one another.</summary>
@@ -146,6 +149,19 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     {
         Keyspaces = Current.Keyspaces.SetItem("ks", Current.Keyspaces["ks"] with { Tables = Current.Keyspaces["ks"].Tables.Clear() }),
     };
+
+    /// <summary>The others keep everything, with one copy less.</summary>
+    public void Leave(int node)
+    {
+        Troubles[node] = Trouble.Unreachable;
+        Current = Current with
+        {
+            Epoch = Current.Epoch.Next,
+            Ring = Current.Ring with { Epoch = Current.Epoch.Next },
+            Nodes = Current.Nodes.Remove(TestReplicas.Node(node)),
+            Keyspaces = Current.Keyspaces.SetItem("ks", Keyspace with { Replication = new SimpleStrategy(Current.Nodes.Count - 1) }),
+        };
+    }
 
     public HintReplayer CreateReplayer() => new(this, this, Maps, this, Hints, Time, TestReplicas.Node(0), NullLogger<HintReplayer>.Instance);
 
@@ -221,7 +237,10 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         PartitionLimit = partitionLimit,
     };
 
-    public ReplicaRequirement Requirement(ConsistencyLevel level) => ReplicaCounts.For(level, Maps.For("ks")!.ReplicationFactors, "a");
+    public ReplicaRequirement Requirement(ConsistencyLevel level) => ReplicaCounts.For(level, Maps.For("ks")!.ReplicationFactors, "a") with
+    {
+        Share = level == ConsistencyLevel.All ? ReplicaShare.All : ReplicaShare.Count,
+    };
 
     /// <summary>Lets what was held happen: replies that were delayed, timeouts of what was swallowed.</summary>
     public void Release()
@@ -232,7 +251,16 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         }
     }
 
-    public bool IsAlive(NodeId node) => Troubles.GetValueOrDefault(NumberOf(node)) != Trouble.Dead;
+    public bool IsAlive(NodeId node)
+    {
+        if (LeavesWhenAskedFor == NumberOf(node))
+        {
+            LeavesWhenAskedFor = null;
+            Leave(NumberOf(node));
+        }
+
+        return Current.Nodes.ContainsKey(node) && Troubles.GetValueOrDefault(NumberOf(node)) != Trouble.Dead;
+    }
 
     public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot)
     {

@@ -56,6 +56,7 @@ public sealed class BatchCoordinator(
 
     private WriteOutcome? FirstUnavailable(IReadOnlyList<WriteRequest> requests)
     {
+        var placed = metadata.Current.Epoch;
         var tally = new ResponseTally();
         foreach (var request in requests)
         {
@@ -70,7 +71,9 @@ public sealed class BatchCoordinator(
             var hintsDo = request.Requirement.HintSuffices && hints.Options.Window > TimeSpan.Zero;
             if (tally.IsUnavailable(out var required, out var aliveCount) && !hintsDo)
             {
-                return new WriteOutcome(new RequestOutcome(RequestResult.Unavailable, required, aliveCount, 0, DataPresent: false), null);
+                return MovedRanges.Since(placed, metadata.Current)
+                    ? FirstUnavailable(requests)
+                    : new WriteOutcome(new RequestOutcome(RequestResult.Unavailable, required, aliveCount, 0, DataPresent: false), null);
             }
         }
 

@@ -16,7 +16,7 @@ namespace Coterie.Coordinator.Counters;
 /// </summary>
 /// <remarks>
 /// Invariant: no sum is acknowledged that the own store does not have, and none is read while another is being written. So each sum that is read has in it all that was acknowledged, and of a sum that
-/// came only to others nothing was: the next one is later, and takes its place.
+/// came only to others nothing was: the next one is later, and takes its place. Who gives the range away meanwhile needs no own copy: it counts there again only as a new replica, under another identity.
 /// </remarks>
 internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables)
 {

@@ -120,9 +120,9 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
             var outcome = round.Verdict == ReadVerdict.Complete && IsWhole(result, command)
                 ? Answer(result, context)
                 : await GoOnAsync(round, result, command, replicas, context);
-            if (outcome.Outcome.Result == RequestResult.Moved && !context.IsRepeated)
+            if (HasMoved(outcome.Outcome.Result, context))
             {
-                outcome = await AgainAsync(command, context, choose, outcome);
+                outcome = context.IsRepeated ? AsMoved(outcome) : await AgainAsync(command, context, choose, outcome);
             }
 
             _counters.ReadEnded(outcome.Outcome.Result);
@@ -133,6 +133,12 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
             Interlocked.Decrement(ref _unanswered);
         }
     }
+
+    /// <summary>A read takes several rounds with the replicas that it chose at first, and some of these may have left by the last.</summary>
+    private bool HasMoved(RequestResult result, in ReadContext context) =>
+        result == RequestResult.Moved || (result is RequestResult.Unavailable or RequestResult.Timeout or RequestResult.Failure && MovedRanges.Since(context.Placed, _metadata.Current));
+
+    private static ReadOutcome AsMoved(in ReadOutcome outcome) => outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Moved } };
 
     private async Task<ReadOutcome> AgainAsync(ReadCommand command, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose, ReadOutcome first)
     {
@@ -164,9 +170,9 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         try
         {
             var outcome = await new RingScan(_reader, _counters, _logger, command, context).RunAsync(ranges);
-            if (outcome.Outcome.Result == RequestResult.Moved && !context.IsRepeated)
+            if (HasMoved(outcome.Outcome.Result, context))
             {
-                outcome = await AgainAsync(command, context, choose, outcome);
+                outcome = context.IsRepeated ? AsMoved(outcome) : await AgainAsync(command, context, choose, outcome);
             }
 
             _counters.ReadEnded(outcome.Outcome.Result);

@@ -36,7 +36,7 @@ public readonly record struct WriteRequest(
     /// <summary>The client's id of an increment, which it may ask for again with it; null: none.</summary>
     public Guid? IncrementId { get; init; }
 
-    /// <summary>Whether this node's own replica must have it, whoever else has it.</summary>
+    /// <summary>Whether this node's own replica must have it, whoever else has it; unless this node has given the range away.</summary>
     public bool NeedsOwn { get; init; }
 }
 

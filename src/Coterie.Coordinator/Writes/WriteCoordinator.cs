@@ -114,6 +114,8 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
         _pool.Return(operation);
     }
 
+    internal bool HasMovedSince(Epoch placed) => MovedRanges.Since(placed, _maps.Metadata);
+
     internal void Missed() => _counters.MutationsMissed.Increment();
 
     /// <summary>A replica has missed a mutation, and no hint can be made of it: its bytes were not kept.</summary>

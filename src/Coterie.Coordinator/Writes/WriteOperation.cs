@@ -50,10 +50,11 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     {
         _replicas = replicas;
         var alive = SnapshotLiveness(replicas);
-        var begun = _core.Begin(replicas, request.Requirement, alive, request.NeedsOwn ? _owner.Own.IndexIn(replicas) : _owner.Own.SlotIn(replicas), request.NeedsOwn);
-        if (!begun)
+        var own = request.NeedsOwn ? _owner.Own.IndexIn(replicas) : _owner.Own.SlotIn(replicas);
+        if (!_core.Begin(replicas, request.Requirement, alive, own, request.NeedsOwn && own >= 0))
         {
-            var outcome = new WriteOutcome(_core.Outcome, request.WantVote ? WriteVote.NotAsked(replicas, _core.Outcome.Required) : null);
+            var refusal = _owner.HasMovedSince(placed) ? _core.Outcome with { Result = RequestResult.Moved } : _core.Outcome;
+            var outcome = new WriteOutcome(refusal, request.WantVote ? WriteVote.NotAsked(replicas, _core.Outcome.Required) : null);
             _owner.Answered(outcome.Outcome.Result);
             Release();
             return new ValueTask<WriteOutcome>(outcome);
