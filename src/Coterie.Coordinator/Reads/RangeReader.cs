@@ -89,8 +89,13 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
             case ReadRepair.Blocking when rows.AnyoneLacks:
                 var repair = new RepairOperation(rounds, command, replicas, context, rows, slots);
                 outcome = await repair.RunAsync();
-                if (!outcome.IsSuccess && repair.WasRefused && !again)
+                if (!outcome.IsSuccess && repair.WasRefused)
                 {
+                    if (again)
+                    {
+                        return RangeResult.Failed(outcome) with { WasRefused = true };
+                    }
+
                     PushHorizon(command, participants, replicas, context, rows);
                     return await CompareAsync(command, replicas, context, digested: null, again: true);
                 }

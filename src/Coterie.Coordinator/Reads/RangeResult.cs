@@ -8,5 +8,8 @@ namespace Coterie.Coordinator.Reads;
 /// <param name="Reconciled">The replicas differed, and their rows were merged.</param>
 internal readonly record struct RangeResult(RequestOutcome Outcome, IReadOnlyList<PartitionRows> Partitions, ResumePoint? StoppedAfter, bool Reconciled)
 {
+    /// <summary>It has failed because a replica refused its repair, also of rows that were read again.</summary>
+    public bool WasRefused { get; init; }
+
     public static RangeResult Failed(RequestOutcome outcome) => new(outcome, [], null, false);
 }

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model;
+using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 using Microsoft.Extensions.Logging;
 
@@ -9,6 +10,10 @@ namespace Coterie.Coordinator.Reads;
 /// Reads a range of tokens: range by range of the ring in order of tokens, several at a time once it is seen how little each brings, until there is
 /// enough. Neighbouring ranges that the same nodes keep are one read: in a cluster of three with three copies, the whole ring is.
 /// </summary>
+/// <remarks>
+/// Once ranges have moved, those of the same nodes have different horizons. Read together they go by the least, and a replica that has swept one of them further refuses its repair, however
+/// often it is read. Then they are read one by one.
+/// </remarks>
 internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters, ILogger logger, ReadCommand command, ReadContext context)
 {
     private readonly ScanProgress _progress = new(command, counters, logger);
@@ -29,7 +34,13 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
         while (true)
         {
             var batch = Begin(next, resume);
-            var step = await TakeAsync(batch, next);
+            var step = await TakeAsync(batch, next, resume);
+            if (step.WasRefused && TryTakeApart(ring, step.Next, step.Resume))
+            {
+                (next, resume) = (step.Next, step.Resume);
+                continue;
+            }
+
             if (!step.Outcome.IsSuccess)
             {
                 return Failed(step.Outcome);
@@ -59,23 +70,44 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
     /// <summary>What of the ring is asked for: cut to the command's tokens and to where it resumes, ranges of the same nodes joined.</summary>
     private void Split(IReadOnlyList<TokenRange> ring)
     {
-        foreach (var range in ring)
+        foreach (var range in Within(ring, command.Token, command.EndToken, command.ResumeAfter))
         {
-            var start = range.Start.CompareTo(command.Token) > 0 ? range.Start : command.Token;
-            var end = range.End.CompareTo(command.EndToken) < 0 ? range.End : command.EndToken;
-            var isBehind = command.ResumeAfter is { } resume && end.CompareTo(resume.Token) < 0;
-            if (start.CompareTo(end) >= 0 || isBehind)
+            if (_ranges.Count > 0 && _ranges[^1].End == range.Start && HaveSameNodes(_ranges[^1].Replicas, range.Replicas))
             {
-                continue;
-            }
-
-            if (_ranges.Count > 0 && _ranges[^1].End == start && HaveSameNodes(_ranges[^1].Replicas, range.Replicas))
-            {
-                _ranges[^1] = _ranges[^1] with { End = end };
+                _ranges[^1] = _ranges[^1] with { End = range.End };
             }
             else
             {
-                _ranges.Add(new TokenRange(start, end, range.Replicas));
+                _ranges.Add(range);
+            }
+        }
+    }
+
+    /// <summary>Puts the ranges of the ring in the place of one that was joined from them. False: it is a single one.</summary>
+    private bool TryTakeApart(IReadOnlyList<TokenRange> ring, int index, ResumePoint? resume)
+    {
+        var joined = _ranges[index];
+        var parts = Within(ring, joined.Start, joined.End, resume).ToList();
+        if (parts.Count == 0 || (parts.Count == 1 && parts[0].Start == joined.Start))
+        {
+            return false;
+        }
+
+        _ranges.RemoveAt(index);
+        _ranges.InsertRange(index, parts);
+        return true;
+    }
+
+    private static IEnumerable<TokenRange> Within(IReadOnlyList<TokenRange> ring, Token after, Token last, ResumePoint? resume)
+    {
+        foreach (var range in ring)
+        {
+            var start = range.Start.CompareTo(after) > 0 ? range.Start : after;
+            var end = range.End.CompareTo(last) < 0 ? range.End : last;
+            var isBehind = resume is { } point && end.CompareTo(point.Token) < 0;
+            if (start.CompareTo(end) < 0 && !isBehind)
+            {
+                yield return new TokenRange(start, end, range.Replicas);
             }
         }
     }
@@ -129,9 +161,9 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
     /// Takes the results in order. When a range has stopped short, what lies behind it must not be returned yet: it is read again later. All
     /// are waited for all the same, since nothing that was begun is left alone.
     /// </summary>
-    private async Task<Step> TakeAsync(List<Task<RangeResult>> batch, int next)
+    private async Task<Step> TakeAsync(List<Task<RangeResult>> batch, int next, ResumePoint? resume)
     {
-        var step = new Step(Empty(), next, null);
+        var step = new Step(Empty(), next, resume);
         var takes = true;
         foreach (var task in batch)
         {
@@ -143,7 +175,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
 
             if (!result.Outcome.IsSuccess)
             {
-                step = step with { Outcome = result.Outcome };
+                step = step with { Outcome = result.Outcome, WasRefused = result.WasRefused };
                 takes = false;
                 continue;
             }
@@ -167,5 +199,5 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
 
     private ReadOutcome Failed(RequestOutcome outcome) => new(outcome, [], Exhausted: false, context.Vote?.Cast(outcome.Required));
 
-    private readonly record struct Step(RequestOutcome Outcome, int Next, ResumePoint? Resume);
+    private readonly record struct Step(RequestOutcome Outcome, int Next, ResumePoint? Resume, bool WasRefused = false);
 }
