@@ -13,6 +13,9 @@ namespace Coterie.Simulator.Cluster;
 /// <summary>A cluster of real nodes in one simulation.</summary>
 public sealed class SimulatedCluster
 {
+    /// <summary>A keyspace to which no client writes.</summary>
+    public const string KeyspaceBeside = "beside";
+
     private static readonly TimeSpan WatchedEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan OperatorPause = TimeSpan.FromSeconds(5);
 
@@ -60,7 +63,7 @@ public sealed class SimulatedCluster
     public ClusterMetadata Newest => _newest = _nodes.Concat(_givenUp).Select(static node => node.LastMetadata).Prepend(_newest).MaxBy(static metadata => metadata.Epoch.Value)!;
 
     /// <summary>How many copies there are of what clients have written, which one keyspace keeps.</summary>
-    public int Copies => _nodes[0].Node!.Metadata.Keyspaces.Values.Single().Replication switch
+    public int Copies => _nodes[0].Node!.Metadata.Keyspaces.Values.Single(static keyspace => keyspace.Name != KeyspaceBeside).Replication switch
     {
         SimpleStrategy simple => simple.ReplicationFactor,
         NetworkTopologyStrategy topology => topology.ReplicationFactors.Values.Sum(),

@@ -2,6 +2,7 @@ using Coterie.Server;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
@@ -17,6 +18,9 @@ public abstract record ClusterRun
     /// <summary>Without them what a node missed waits for a read, or for anti-entropy.</summary>
     public bool HasHints { get; init; } = true;
 
+    /// <summary>A leader-based keyspace that nobody writes to. Its groups are divided and change their members, and each time replicas refuse what was sent before.</summary>
+    public bool HasLeadersBeside { get; init; }
+
     /// <summary>How long faults are done.</summary>
     public TimeSpan Span { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -31,6 +35,11 @@ public abstract record ClusterRun
         try
         {
             cluster.Start(TimeSpan.FromSeconds(30));
+            if (HasLeadersBeside)
+            {
+                CreateLeadersBeside(cluster);
+            }
+
             Run(cluster, faults, report);
         }
         catch (SimulationViolationException violation)
@@ -48,6 +57,14 @@ public abstract record ClusterRun
 
         return report;
     }
+
+    private static void CreateLeadersBeside(SimulatedCluster cluster) =>
+        new ClientPool(cluster.Simulation, cluster.CqlAddresses, cluster.Simulation.RandomStream("leaders beside"), count: 1, network: 13).Prepare(
+            [
+                $"CREATE KEYSPACE IF NOT EXISTS {SimulatedCluster.KeyspaceBeside} WITH replication = {Replication.Three} AND consistency = 'global'",
+                $"CREATE TABLE IF NOT EXISTS {SimulatedCluster.KeyspaceBeside}.t (k int PRIMARY KEY)",
+            ],
+            TimeSpan.FromSeconds(30));
 
     private NodeOptions Configured(NodeOptions options)
     {

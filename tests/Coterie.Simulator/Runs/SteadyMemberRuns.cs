@@ -1,0 +1,22 @@
+namespace Coterie.Simulator.Runs;
+
+/// <summary>The other leaderless workloads under the conditions of <see cref="MemberRuns.Steady"/>, with a leader-based keyspace beside them: no request may fail.</summary>
+public static class SteadyMemberRuns
+{
+    public static CounterRun Counters { get; } = Of(MemberRuns.Counters);
+
+    public static RowRun Rows { get; } = Of(MemberRuns.Rows);
+
+    public static SearchRun Searches { get; } = Of(new SearchRun { Cluster = MemberRuns.Counters.Cluster, Span = MemberRuns.Steady.Span, HealLimit = MemberRuns.Steady.HealLimit });
+
+    public static BatchRun Batches { get; } = Of(MemberRuns.Batches);
+
+    public static UnloggedBatchRun UnloggedBatches { get; } = Of(new UnloggedBatchRun { Cluster = MemberRuns.Batches.Cluster, Span = MemberRuns.Steady.Span, HealLimit = MemberRuns.Steady.HealLimit });
+
+    public static CollectionRun Collections { get; } = Of(MemberRuns.Collections);
+
+    public static AgreementRun Agreements { get; } = Of(MemberRuns.Agreements);
+
+    private static T Of<T>(T run)
+        where T : ClusterRun => (T)(run with { Faults = MemberRuns.Steady.Faults, HasLeadersBeside = true });
+}
