@@ -22,7 +22,8 @@ internal sealed class CqlFrontend : IAsyncDisposable
         _node = node;
         _schemas = new MemberSchemas(cluster.Metadata, cluster.Liveness, cluster.EpochOf);
         var tables = new NodeTables(table => node.Leaves.Survey.Describe(table.Value).Entries, node.Engine.ApproximateBytes, replica.Indexes.IsBuilding);
-        var systemTables = new SystemTableReader(cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections);
+        var announced = new AnnouncedNodes();
+        var systemTables = new SystemTableReader(cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections, announced.Contains);
         Logins = node.Options.NeedsLogin ? new Logins(cluster.Metadata, node.Parts.Passwords!, node.Parts.Ids, node.Parts.Audit, node.Time, node.Counters.Server, node.CreateLogger<Logins>()) : null;
         Shares = new RoleShares(cluster.Metadata, node.Time, node.CreateLogger<RoleShares>());
         var execution = new ExecutionServices
@@ -68,7 +69,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Slow = node.Options.SlowAfter > TimeSpan.Zero ? new SlowRequests(node.Options.SlowAfter, node.Time, node.Counters.Server, node.CreateLogger<SlowRequests>()) : null,
         };
         _listener = new CqlListener(connections, node.Options.Listener);
-        _events = new EventPublisher(_listener, cluster.Metadata, cluster.Liveness, node.Parts.ClientNetwork ?? node.Parts.Network, node.Time, cluster.Own);
+        _events = new EventPublisher(_listener, announced, cluster.Metadata, cluster.Liveness, node.Parts.ClientNetwork ?? node.Parts.Network, node.Time, cluster.Own);
     }
 
     public PreparedStatements Prepared { get; } = new();

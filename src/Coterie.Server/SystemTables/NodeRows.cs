@@ -64,8 +64,8 @@ internal static class NodeRows
         }
     }
 
-    /// <summary>Without those that are about to join: they serve nobody yet.</summary>
-    private static IEnumerable<NodeInfo> Others(SystemSource source) => source.Metadata.Nodes.Values.Where(node => node.Id != source.Self && !node.Tokens.IsEmpty);
+    /// <summary>Without those that are about to join: they serve nobody yet, or wait for their turn to be announced.</summary>
+    private static IEnumerable<NodeInfo> Others(SystemSource source) => source.Metadata.Nodes.Values.Where(node => node.Id != source.Self && !node.Tokens.IsEmpty && source.IsAnnounced(node.Id));
 
     private static SystemRow Described(SystemSource source, NodeInfo node) => new()
     {

@@ -14,5 +14,8 @@ internal readonly record struct SystemSource(ClusterMetadata Metadata, NodeId Se
 
     public const string CqlVersion = "3.4.6";
 
+    /// <summary>Whether clients have been told of a peer (<see cref="Events.AnnouncedNodes"/>).</summary>
+    public Func<NodeId, bool> IsAnnounced { get; init; } = static _ => true;
+
     public string NativeProtocolVersion => ProtocolVersions.MaximumAt(Metadata.FormatLevel).ToString(CultureInfo.InvariantCulture);
 }

@@ -15,7 +15,8 @@ namespace Coterie.Server.SystemTables;
 /// one path. The rows are made from the metadata at each read: there are few of them.
 /// </summary>
 /// <param name="own">The node that answers, as it is configured.</param>
-internal sealed class SystemTableReader(NodeInfo own, long startedAtSeconds, MemberSchemas schemas, NodeTables tables, Func<IReadOnlyList<CqlConnection>> connections) : ISystemSchema
+internal sealed class SystemTableReader(
+    NodeInfo own, long startedAtSeconds, MemberSchemas schemas, NodeTables tables, Func<IReadOnlyList<CqlConnection>> connections, Func<NodeId, bool> isAnnounced) : ISystemSchema
 {
     private static readonly Dictionary<(string Keyspace, string Table), Func<SystemSource, IEnumerable<SystemRow>>> Rows = new()
     {
@@ -49,7 +50,7 @@ internal sealed class SystemTableReader(NodeInfo own, long startedAtSeconds, Mem
 
     public ReadOutcome Read(TableSchema table, ReadCommand command, ClusterMetadata metadata)
     {
-        var source = new SystemSource(WithOwn(metadata), own.Id, startedAtSeconds, schemas, tables, connections);
+        var source = new SystemSource(WithOwn(metadata), own.Id, startedAtSeconds, schemas, tables, connections) { IsAnnounced = isAnnounced };
         return Read(table, command, Rows.TryGetValue((table.Keyspace, table.Name), out var make) ? make(source) : []);
     }
 
