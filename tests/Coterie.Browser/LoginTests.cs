@@ -59,6 +59,6 @@ public sealed class LoginTests : IAsyncLifetime
     {
         await page.Page.Locator("#statement").FillAsync(statement);
         await page.Page.Locator("#run").ClickAsync();
-        await Expect(page.Page.Locator("#run")).ToHaveTextAsync("Run");
+        await Expect(page.Page.Locator("#result-title, #problem")).ToBeVisibleAsync();
     }
 }
