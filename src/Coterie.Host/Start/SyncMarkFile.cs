@@ -24,7 +24,8 @@ internal sealed class SyncMarkFile(string path, string bootIdFile)
             return false;
         }
 
-        _boot = File.ReadAllText(bootIdFile).Trim();
+        // Only Linux has such a file. Elsewhere each start counts as another boot: after a crash the node compares with its peers, whether or not it has lost anything.
+        _boot = OperatingSystem.IsLinux() || File.Exists(bootIdFile) ? File.ReadAllText(bootIdFile).Trim() : Guid.NewGuid().ToString();
         if (_boot.Length == 0)
         {
             // One boot would look like any other, and the death of the machine like that of the process.

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Coterie.Storage.Files;
 
@@ -13,6 +14,12 @@ public static partial class DurableFile
     /// <exception cref="IOException">It could not be synced.</exception>
     public static void Sync(string path)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            SyncOnWindows(path);
+            return;
+        }
+
         var descriptor = Open(path, ReadOnly);
         if (descriptor < 0)
         {
@@ -62,7 +69,27 @@ public static partial class DurableFile
         Sync(path);
     }
 
+    /// <summary>Windows syncs files only. NTFS keeps changes of directories in its own journal.</summary>
+    private static void SyncOnWindows(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            return;
+        }
+
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+        if (!FlushFileBuffers(file))
+        {
+            throw new IOException($"{path} cannot be synced: error {Marshal.GetLastPInvokeError()}");
+        }
+    }
+
     private static string DirectoryOf(string path) => Path.GetDirectoryName(Path.GetFullPath(path))!;
+
+    [LibraryImport("kernel32", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool FlushFileBuffers(SafeFileHandle file);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

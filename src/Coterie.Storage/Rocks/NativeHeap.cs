@@ -8,6 +8,11 @@ public static partial class NativeHeap
     /// <summary>Gives back what is free between pieces that are not: by itself the allocator keeps it.</summary>
     public static void Trim()
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            return;
+        }
+
         try
         {
             _ = Trim(0);
