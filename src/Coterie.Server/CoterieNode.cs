@@ -73,6 +73,9 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>Known once the node has begun to start.</summary>
     public FormatKeeper? Formats => _cluster?.Formats;
 
+    /// <summary>Who keeps which ranges. Known once the node has begun to start.</summary>
+    public ReplicaMaps? Maps => _cluster?.Maps;
+
     public LivenessMonitor? Liveness => _cluster?.Liveness;
 
     /// <summary>Known once the node has begun to start.</summary>

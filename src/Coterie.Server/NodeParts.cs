@@ -13,6 +13,9 @@ public sealed record NodeParts
 {
     public required TimeProvider Time { get; init; }
 
+    /// <summary>The clock by which values expire where a request brings no time of its own; never behind <see cref="Time"/>. Null: it is <see cref="Time"/>.</summary>
+    public TimeProvider? ExpiryTime { get; init; }
+
     public required INetwork Network { get; init; }
 
     /// <summary>Where clients come, and where another node's port for them is reached. Null: it is the same.</summary>

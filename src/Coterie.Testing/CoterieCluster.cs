@@ -1,5 +1,8 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Coterie.Clients.Cql;
+using Coterie.Host.Start;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Testing;
@@ -15,24 +18,29 @@ namespace Coterie.Testing;
 /// await cluster.Nodes[1].KillAsync();
 /// </code>
 /// </example>
+[SuppressMessage("ApiDesign", "RS0026", Justification = "Both overloads of StartAsync are released, and their first parameters tell them apart.")]
 public sealed class CoterieCluster : IAsyncDisposable
 {
+    private const string SeeTheLog = $"the nodes say why to {nameof(CoterieClusterOptions)}.{nameof(CoterieClusterOptions.Logging)}";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan ComparePause = TimeSpan.FromMilliseconds(50);
 
-    private readonly DirectoryInfo _directory;
+    private readonly ScratchDirectory _directory;
 
     private CoterieCluster(CoterieClusterOptions options)
     {
         var addresses = NodeAddresses.Free(options.Nodes * options.Datacenters);
-        _directory = Directory.CreateTempSubdirectory("coterie-testing-");
-        Nodes = [.. addresses.Select((own, index) => new CoterieClusterNode(own, Settings(index), options.Logging ?? NullLoggerFactory.Instance))];
+        _directory = new ScratchDirectory();
+        var logging = options.Logging ?? NullLoggerFactory.Instance;
+        Nodes = [.. addresses.Select((own, index) => new CoterieClusterNode(own, options.DatacenterOf(index), Settings(index), new TestRig(options.InMemory, Clock), logging))];
 
         IReadOnlyList<string> Settings(int index) =>
         [
             "--ClusterName=testing",
-            $"--DataDirectory={Path.Combine(_directory.FullName, $"node{index + 1}")}",
-            $"--Datacenter=dc{(index / options.Nodes) + 1}",
+            $"--DataDirectory={Path.Combine(_directory.Path, $"node{index + 1}")}",
+            $"--Datacenter={options.DatacenterOf(index)}",
             $"--Cql:Address={addresses[index].Cql}",
             $"--Peer:Address={addresses[index].Peer}",
             $"--Admin:Address={addresses[index].Admin}",
@@ -48,6 +56,9 @@ public sealed class CoterieCluster : IAsyncDisposable
 
     /// <summary>Where the nodes serve CQL: what a driver is given.</summary>
     public IReadOnlyList<IPEndPoint> ContactPoints => [.. Nodes.Select(node => node.ContactPoint)];
+
+    /// <summary>The clock by which values expire. Move it forward, and TTLs run out at once.</summary>
+    public CoterieClock Clock { get; } = new();
 
     /// <summary>Starts a cluster of one data centre. Completes when every node serves clients and sees all others.</summary>
     /// <param name="nodes">How many nodes it has.</param>
@@ -77,25 +88,78 @@ public sealed class CoterieCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Has the first node that runs execute a statement at QUORUM: for a schema and first rows. What a test is about goes through its driver.</summary>
+    /// <summary>Has the first node that runs, and is neither paused nor cut off, execute a statement at QUORUM: for a schema and first rows. What a test is about goes through its driver.</summary>
     /// <param name="statement">One statement of CQL.</param>
     /// <param name="cancellationToken">Gives up waiting; the statement may be executed all the same.</param>
     /// <exception cref="CqlErrorException">The statement was refused, or could not be executed.</exception>
     public async Task ExecuteAsync(string statement, CancellationToken cancellationToken = default)
     {
-        var node = Nodes.FirstOrDefault(node => node.IsRunning) ?? throw new InvalidOperationException("No node of the cluster runs");
+        var node = Nodes.FirstOrDefault(node => node.Reachable is not null) ?? throw new InvalidOperationException("No node of the cluster runs, or all that do are paused or cut off");
         await CqlClientConnection.ExecuteAsync(node.ContactPoint, statement, cancellationToken);
     }
+
+    /// <summary>Completes when all replicas have the same rows, and has them repair each other until then. Nodes that do not run, are paused or are cut off do not count.</summary>
+    /// <param name="cancellationToken">Gives up waiting.</param>
+    /// <exception cref="TimeoutException">They still differ after a minute; the message names the tables.</exception>
+    public Task WaitUntilReplicasAreEqualAsync(CancellationToken cancellationToken = default) => UntilAsync(
+        () =>
+        {
+            var nodes = Reachable();
+            var differing = nodes.SelectMany(static node => node.Digests()).Distinct().CountBy(static one => (one.Table, one.Group))
+                .Where(static digests => digests.Value > 1).Select(static digests => digests.Key.Table).Distinct().ToList();
+            if (differing.Count == 0)
+            {
+                return null;
+            }
+
+            nodes.ForEach(static node => node.Repair());
+            return $"The replicas of {string.Join(", ", differing)} still differ";
+        },
+        ComparePause,
+        cancellationToken);
+
+    /// <summary>
+    /// Completes when the nodes have noticed what was done to them: each sees those as up that it can reach, and all others as down. From then on a
+    /// request that needs more replicas than there are fails at once, instead of timing out. A silent node is noticed after a few seconds.
+    /// </summary>
+    /// <param name="cancellationToken">Gives up waiting.</param>
+    /// <exception cref="TimeoutException">They have not noticed within a minute.</exception>
+    public Task WaitUntilSettledAsync(CancellationToken cancellationToken = default) => UntilAsync(
+        () => Nodes.All(node => Nodes.All(node.IsRightAbout)) ? null : "The nodes do not agree on who is up",
+        Pause,
+        cancellationToken);
 
     /// <summary>Ends all nodes and removes what they have stored.</summary>
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(Nodes.Select(node => node.KillAsync()));
-        if (_directory.Exists)
+        try
         {
-            _directory.Delete(recursive: true);
+            await Task.WhenAll(Nodes.Select(node => node.KillAsync()));
+        }
+        finally
+        {
+            _directory.Dispose();
         }
     }
+
+    /// <param name="obstacle">Says why it is too early; null: the wait is over.</param>
+    private static async Task UntilAsync(Func<string?> obstacle, TimeSpan pause, CancellationToken cancellationToken)
+    {
+        // Away from a test's own scheduler: the loops that a repair begins stay on the one they begin on.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var began = Stopwatch.GetTimestamp();
+        while (obstacle() is { } reason)
+        {
+            if (Stopwatch.GetElapsedTime(began) > Patience)
+            {
+                throw new TimeoutException($"{reason} after {Patience.TotalSeconds} s; {SeeTheLog}");
+            }
+
+            await Task.Delay(pause, cancellationToken);
+        }
+    }
+
+    private List<EmbeddedNode> Reachable() => [.. Nodes.Select(static node => node.Reachable).OfType<EmbeddedNode>()];
 
     private async Task StartAllAsync(CancellationToken cancellationToken)
     {
@@ -104,14 +168,11 @@ public sealed class CoterieCluster : IAsyncDisposable
         try
         {
             await Task.WhenAll(Nodes.Select(node => node.StartAsync(patience.Token)));
-            while (!Nodes.All(node => Nodes.All(node.Sees)))
-            {
-                await Task.Delay(Pause, patience.Token);
-            }
+            await WaitUntilSettledAsync(patience.Token);
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"The cluster was not ready within {Patience.TotalSeconds} s; the nodes say why to {nameof(CoterieClusterOptions)}.{nameof(CoterieClusterOptions.Logging)}", e);
+            throw new TimeoutException($"The cluster was not ready within {Patience.TotalSeconds} s; {SeeTheLog}", e);
         }
     }
 }

@@ -1,22 +1,19 @@
 using System.Net;
-using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using static Coterie.Testing.Tests.TestCluster;
 
 namespace Coterie.Testing.Tests;
 
 /// <summary>A cluster inside the test's process, as users start it. After each test nothing of it may be left in the directory for temporary files.</summary>
 public sealed class CoterieClusterTests : IDisposable
 {
-    private const string Select = "SELECT v FROM shop.cart WHERE id = 1";
     private const string TemporaryFiles = "TMPDIR";
 
     private readonly string? _before = Environment.GetEnvironmentVariable(TemporaryFiles);
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-testing-tests-");
 
     public CoterieClusterTests() => Environment.SetEnvironmentVariable(TemporaryFiles, _directory.FullName);
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public void Dispose()
     {
@@ -103,18 +100,42 @@ public sealed class CoterieClusterTests : IDisposable
         Assert.Contains("Colour", refused.Message, StringComparison.Ordinal);
     }
 
-    private static async Task FillAsync(CoterieCluster cluster)
+    [Fact]
+    public async Task The_data_centre_is_called_as_in_the_containers_of_Cassandra_unless_data_centres_are_asked_for()
     {
-        await cluster.ExecuteAsync("CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}", Cancel);
-        await cluster.ExecuteAsync("CREATE TABLE shop.cart (id int PRIMARY KEY, v text)", Cancel);
-        await cluster.ExecuteAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'tea')", Cancel);
+        CoterieClusterOptions[] options = [new() { Nodes = 1 }, new() { Nodes = 1, Datacenters = 1 }, new() { Nodes = 1, Settings = new Dictionary<string, string> { ["Datacenter"] = "east" } }];
+        foreach (var (one, name) in options.Zip(["datacenter1", "dc1", "east"]))
+        {
+            await using var cluster = await CoterieCluster.StartAsync(one, Cancel);
+            Assert.Equal((name, name), (cluster.Nodes[0].Datacenter, await ReadAsync(cluster.Nodes[0], ConsistencyLevel.One, "SELECT data_center FROM system.local")));
+        }
     }
 
-    private static async Task<string> ReadAsync(CoterieClusterNode node, ConsistencyLevel level)
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_the_store_of_production_has_files_and_both_outlive_a_restart(bool inMemory)
     {
-        await using var client = await CqlClientConnection.ConnectAsync(node.ContactPoint, Cancel);
-        return Text((await client.QueryAsync(Select, level, Cancel)).Rows.Single()[0]);
+        await using var cluster = await StartFilledAsync(new() { InMemory = inMemory });
+        await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync(Cancel)));
+        await cluster.WaitUntilSettledAsync(Cancel);
+
+        Assert.Equal("tea", await ReadAsync(cluster.Nodes[0], ConsistencyLevel.All));
+        Assert.Equal(inMemory ? 0 : 3, _directory.GetFiles("CURRENT", SearchOption.AllDirectories).Length);
     }
 
-    private static string Text(ReadOnlyMemory<byte>? value) => Encoding.UTF8.GetString(value!.Value.Span);
+    [Fact]
+    public async Task A_cluster_removes_what_a_killed_process_has_left_and_nothing_else()
+    {
+        await using var living = await CoterieCluster.StartAsync(1, Cancel);
+        var (orphan, foreign) = (_directory.CreateSubdirectory("coterie-testing-orphan"), _directory.CreateSubdirectory("coterie-testing-foreign"));
+        await File.WriteAllBytesAsync(Path.Combine(orphan.FullName, "owner.lock"), [], Cancel);
+
+        await using var next = await CoterieCluster.StartAsync(1, Cancel);
+
+        Assert.False(Directory.Exists(orphan.FullName));
+        foreign.Delete();
+        Assert.Equal(2, _directory.GetFiles("CURRENT", SearchOption.AllDirectories).Length);
+    }
 }

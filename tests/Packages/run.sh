@@ -92,11 +92,27 @@ await cluster.ExecuteAsync("CREATE TABLE shop.cart (id int PRIMARY KEY, v text)"
 await cluster.ExecuteAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'tea')");
 using var shell = System.Diagnostics.Process.Start(args[0], ["cql", "--contact", $"{cluster.ContactPoints[2]}", "--consistency", "QUORUM", "-e", "SELECT v FROM shop.cart"]);
 await shell.WaitForExitAsync();
+if (args is [_, "abort"])
+{
+    System.Diagnostics.Process.GetCurrentProcess().Kill();
+}
 END
     run_program() {
         NUGET_PACKAGES="$folder/cache" timeout 300 dotnet run --project program -- "$folder/tool/coterie" >program.log 2>&1 && grep -x Strong program.log && grep -w tea program.log || { cat program.log; return 1; }
     }
     check "a program uses the libraries, as their readmes say" run_program
+    abort_program() {
+        mkdir aborted
+        TMPDIR="$folder/aborted" timeout 300 program/bin/Debug/net10.0/program "$folder/tool/coterie" abort >program.log 2>&1
+        [[ $? -eq 137 ]] && grep -w tea program.log || { cat program.log; return 1; }
+        within 30 bash -c '! compgen -G "aborted/coterie-testing-*"'
+    }
+    check "a cluster leaves nothing behind when its process is killed" abort_program
+    cp -r "$root/samples/Testing" samples
+    for name in Xunit NUnit MSTest; do
+        check "the sample for $name passes with the packed libraries" env NUGET_PACKAGES="$folder/cache" \
+            timeout 300 dotnet run --project "samples/$name" -p:CoteriePackages="$root/artifacts/packages" -p:CoterieVersion="$version"
+    done
     cd "$root" || exit
     rm -rf "$folder"
 

@@ -11,7 +11,8 @@ internal readonly struct CellStamp(WriteTimestamp timestamp, FormationTime forme
 
     public FormationTime Formed { get; } = formed;
 
-    public long NowSeconds => Formed.Milliseconds / 1000;
+    /// <summary>The time by which the elements have expired that the statement looks at.</summary>
+    public long NowSeconds { get; init; } = formed.Milliseconds / 1000;
 
     public bool IsConditional { get; init; }
 

@@ -20,18 +20,22 @@ public sealed class ConditionalWrite
     private readonly IReadOnlyList<Part> _parts;
     private readonly ConditionRow _row;
 
+    private readonly long _nowSeconds;
+
     /// <summary>Made for those that are refused.</summary>
     private readonly Lazy<Refusal> _refusal;
 
     /// <param name="statements">At least one of them conditional; each with its values, which stay as they are meanwhile.</param>
     /// <param name="isBatch">Then what is shown begins with the key: it may be of several rows.</param>
     /// <param name="isLeaderBased">Such keyspaces had conditions first, and programs know them so: a refusal shows all that is there, and conditions of one row need not be of one kind.</param>
+    /// <param name="nowSeconds">The request's own time, by which the rows that it looks at expire; null: <paramref name="now"/>.</param>
     /// <exception cref="CqlInvalidException">They are of several tables or partitions, or a bound value is wrong.</exception>
-    public ConditionalWrite(IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch, FormationTime now, bool isLeaderBased = false)
+    public ConditionalWrite(IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch, FormationTime now, bool isLeaderBased = false, int? nowSeconds = null)
     {
         Check.Request(statements.Any(static one => one.Plan.IsConditional));
         Table = statements[0].Plan.Table;
         Now = now;
+        _nowSeconds = nowSeconds ?? (now.Milliseconds / 1000);
         _parts = [.. statements.Select(one => PartOf((KeyedPlan)one.Plan, one.Values, now))];
         var key = _parts[0].PartitionKey;
         foreach (var part in _parts)
@@ -48,7 +52,7 @@ public sealed class ConditionalWrite
         }
 
         Read = PartitionRead.Of(
-            Table, key, Slices(), now.Milliseconds / 1000, reversed: false, withStatic: !Table.Statics.IsEmpty, int.MaxValue, int.MaxValue);
+            Table, key, Slices(), _nowSeconds, reversed: false, withStatic: !Table.Statics.IsEmpty, int.MaxValue, int.MaxValue);
         ShownBeside = _parts.All(static part => part.EntryKey.Length == 0)
             ? PartitionRead.Of(Table, key, [RowSlice.All], Read.NowSeconds, reversed: false, withStatic: false, int.MaxValue, partitionLimit: 1)
             : null;
@@ -164,7 +168,7 @@ public sealed class ConditionalWrite
                 slices.Add(new RowSlice(part.EntryKey, (byte[])[.. part.EntryKey, 0x00]));
             }
 
-            slices.AddRange(part.Plan.PriorReads(part.Values, Now.Milliseconds / 1000).SelectMany(static read => read.Slices));
+            slices.AddRange(part.Plan.PriorReads(part.Values, _nowSeconds).SelectMany(static read => read.Slices));
         }
 
         slices = RowSlices.Union(slices);

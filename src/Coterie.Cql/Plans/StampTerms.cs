@@ -19,7 +19,11 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
     {
         var seconds = TimeToLive(context);
         var given = Timestamp(timestamp, context);
-        return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Formed, seconds, ExpiresAt(seconds, stamp)) { IsConditional = stamp.IsConditional };
+        return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Formed, seconds, ExpiresAt(seconds, stamp))
+        {
+            IsConditional = stamp.IsConditional,
+            NowSeconds = stamp.NowSeconds ?? (stamp.Formed.Milliseconds / 1000),
+        };
     }
 
     /// <summary>Null where there is no term, or the value bound to it is not set.</summary>

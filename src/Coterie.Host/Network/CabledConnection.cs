@@ -11,7 +11,7 @@ internal sealed class CabledConnection : INetworkConnection
     private readonly INetworkConnection _connection;
     private readonly CancellationTokenSource _broken = new();
 
-    public CabledConnection(PeerCable cable, INetworkConnection connection)
+    public CabledConnection(Cable cable, INetworkConnection connection)
     {
         _connection = connection;
         Input = new CabledReader(connection.Input, cable, _broken.Token);
@@ -23,6 +23,8 @@ internal sealed class CabledConnection : INetworkConnection
     public IPEndPoint RemoteEndPoint => _connection.RemoteEndPoint;
 
     public bool IsEncrypted => _connection.IsEncrypted;
+
+    public string? Refusal => _connection.Refusal;
 
     public PipeReader Input { get; }
 
@@ -40,12 +42,17 @@ internal sealed class CabledConnection : INetworkConnection
         return _connection.DisposeAsync();
     }
 
-    /// <returns>When the cable is in, or the connection is broken.</returns>
-    private static async ValueTask WaitAsync(PeerCable cable, CancellationToken broken, CancellationToken cancellationToken)
+    /// <returns>When the delay is over and the cable is in, or the connection is broken.</returns>
+    private static async ValueTask WaitAsync(Cable cable, bool isDelayed, CancellationToken broken, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(broken, cancellationToken);
         try
         {
+            if (isDelayed)
+            {
+                await cable.DelayAsync(either.Token);
+            }
+
             await cable.InAsync(either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -54,7 +61,7 @@ internal sealed class CabledConnection : INetworkConnection
         }
     }
 
-    private sealed class CabledReader(PipeReader inner, PeerCable cable, CancellationToken broken) : PipeReader
+    private sealed class CabledReader(PipeReader inner, Cable cable, CancellationToken broken) : PipeReader
     {
         public override void AdvanceTo(SequencePosition consumed) => inner.AdvanceTo(consumed);
 
@@ -70,9 +77,10 @@ internal sealed class CabledConnection : INetworkConnection
         {
             // What comes while the cable is out has not come yet.
             var result = await inner.ReadAsync(cancellationToken);
-            if (cable.IsOut)
+            if (cable.IsOut || cable.Delay > TimeSpan.Zero)
             {
-                await WaitAsync(cable, broken, cancellationToken);
+                // Only bytes are delayed, not the end of a connection.
+                await WaitAsync(cable, isDelayed: !result.IsCompleted && !result.IsCanceled, broken, cancellationToken);
             }
 
             return result;
@@ -81,11 +89,11 @@ internal sealed class CabledConnection : INetworkConnection
         public override bool TryRead(out ReadResult result)
         {
             result = default;
-            return !cable.IsOut && inner.TryRead(out result);
+            return !cable.IsOut && cable.Delay == TimeSpan.Zero && inner.TryRead(out result);
         }
     }
 
-    private sealed class CabledWriter(PipeWriter inner, PeerCable cable, CancellationToken broken) : PipeWriter
+    private sealed class CabledWriter(PipeWriter inner, Cable cable, CancellationToken broken) : PipeWriter
     {
         public override bool CanGetUnflushedBytes => inner.CanGetUnflushedBytes;
 
@@ -106,7 +114,7 @@ internal sealed class CabledConnection : INetworkConnection
 
         private async ValueTask<FlushResult> FlushLaterAsync(CancellationToken cancellationToken)
         {
-            await WaitAsync(cable, broken, cancellationToken);
+            await WaitAsync(cable, isDelayed: false, broken, cancellationToken);
             return await inner.FlushAsync(cancellationToken);
         }
     }

@@ -1,6 +1,8 @@
 using System.Collections;
 using System.Net;
 using Coterie.Host.Configuration;
+using Coterie.Repair;
+using Coterie.Replica.Trees;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;
@@ -13,13 +15,17 @@ public sealed class EmbeddedNode
 {
     private readonly DataDirectory _directory;
     private readonly RunningNode _node;
+    private RepairRun? _repair;
 
     private EmbeddedNode(DataDirectory directory, RunningNode node) => (_directory, _node) = (directory, node);
 
     /// <summary>Completes when it serves clients.</summary>
     /// <param name="settings">As on the command line: <c>--Key=Value</c>. The environment is not read.</param>
     /// <exception cref="InvalidOperationException">It cannot start as configured: all that is wrong, a line each.</exception>
-    public static async Task<EmbeddedNode> StartAsync(IEnumerable<string> settings, ILoggerFactory logging, CancellationToken cancellationToken)
+    public static Task<EmbeddedNode> StartAsync(IEnumerable<string> settings, ILoggerFactory logging, CancellationToken cancellationToken) =>
+        StartAsync(settings, rig: null, logging, cancellationToken);
+
+    internal static async Task<EmbeddedNode> StartAsync(IEnumerable<string> settings, TestRig? rig, ILoggerFactory logging, CancellationToken cancellationToken)
     {
         var problems = new List<string>();
         var options = HostOptionsReader.Read(file: null, new Hashtable(), settings, problems, out _);
@@ -31,7 +37,7 @@ public sealed class EmbeddedNode
 
         try
         {
-            return new EmbeddedNode(directory, await RunningNode.StartAsync(options, directory, logging, cancellationToken));
+            return new EmbeddedNode(directory, await RunningNode.StartAsync(options, directory, logging, cancellationToken, rig: rig));
         }
         catch
         {
@@ -48,6 +54,7 @@ public sealed class EmbeddedNode
     {
         try
         {
+            _node.SetCables(arePeersOut: false, areClientsOut: false, TimeSpan.Zero);
             await _node.DisposeAsync();
         }
         finally
@@ -61,5 +68,28 @@ public sealed class EmbeddedNode
     {
         _node.BreakConnections();
         return StopAsync();
+    }
+
+    /// <inheritdoc cref="RunningNode.SetCables"/>
+    internal void SetCables(bool arePeersOut, bool areClientsOut, TimeSpan delay) => _node.SetCables(arePeersOut, areClientsOut, delay);
+
+    /// <summary>A hash of the rows here, for each table and each group of ranges that this node keeps. Replicas of a group call it by the same name.</summary>
+    internal List<(string Table, UInt128 Group, UInt128 Digest)> Digests() =>
+    [
+        .. from keyspace in _node.Node.Metadata.Keyspaces.Values
+           from ranges in _node.Node.Maps?.For(keyspace.Name)?.Groups ?? []
+           where ranges.Contains(_node.Node.Id)
+           from table in keyspace.Tables.Values
+           select ($"{keyspace.Name}.{table.Name}", ranges.Name, RangeDigest.Of(_node.Engine, table.StorageId, ranges.Ranges)),
+    ];
+
+    /// <summary>Begins what <c>coterie repair</c> does, unless the last one is still under way.</summary>
+    internal void Repair()
+    {
+        if (_repair is null or { IsDone: true })
+        {
+            _repair = new RepairRun(keyspace: null, table: null, dryRun: false);
+            _node.Node.Repair?.Begin(_repair);
+        }
     }
 }

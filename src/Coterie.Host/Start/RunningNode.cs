@@ -17,6 +17,7 @@ using Coterie.Server.Access;
 using Coterie.Server.Connections;
 using Coterie.Server.Execution;
 using Coterie.Storage;
+using Coterie.Storage.Memory;
 using Coterie.Storage.Rocks;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
@@ -32,27 +33,29 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly FirstRole _firstRole;
     private readonly AuditFile? _audit;
     private readonly SocketNetwork _network;
-    private readonly RocksEngine _engine;
+    private readonly IStorageEngine _engine;
+    private readonly PeerCable? _peerCable;
+    private readonly Cable? _clientCable;
     private readonly CoterieNode _node;
     private readonly NodeMeter _meter;
     private readonly NodeTelemetry? _telemetry;
     private readonly PeerQuestions _questions = new();
-    private readonly BackupRoutes _backups;
+    private readonly BackupRoutes? _backups;
     private readonly AdminServer _admin;
     private readonly List<RemoteServer> _remote = [];
-    private readonly Scrubber _scrubber;
+    private readonly Scrubber? _scrubber;
     private readonly SyncMarkFile _mark;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly ILogger _log;
 
-    private RunningNode(HostOptions options, DataDirectory directory, ILoggerFactory logging)
+    private RunningNode(HostOptions options, DataDirectory directory, ILoggerFactory logging, TestRig? rig)
     {
         var descriptors = DescriptorBudget.Of(DescriptorBudget.SystemLimit());
         var time = _time;
         _log = logging.CreateLogger<RunningNode>();
         _mark = new SyncMarkFile(directory.SyncMarkPath, options.BootIdFile);
         var mayHaveLostWrites = _mark.Begin(options.Sync);
-        _engine = RocksEngine.Open(
+        var files = rig?.Disk is not null ? null : RocksEngine.Open(
             new RocksOptions
             {
                 Path = directory.StorePath,
@@ -62,24 +65,28 @@ internal sealed partial class RunningNode : IAsyncDisposable
             },
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());
+        _engine = files as IStorageEngine ?? new MemoryEngine(rig!.Disk!, time, static () => TimeSpan.Zero, RowMerge.Merge);
         _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers);
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;
         var audit = _audit as IAuditLog ?? NoAudit.Instance;
-        var certificates = options.Tls.Files is { } files ? new NodeCertificates(files, time, logging.CreateLogger<NodeCertificates>()) : null;
+        var certificates = options.Tls.Files is { } pem ? new NodeCertificates(pem, time, logging.CreateLogger<NodeCertificates>()) : null;
         INetwork Secured(TlsOptions tls) => certificates is null ? _network : new TlsNetwork(_network, tls, certificates, options.PeerAddress, time, logging.CreateLogger<TlsNetwork>());
-        var cable = options.IsLab ? new PeerCable(Secured(options.Tls), options.PeerAddress) : null;
+        var (peerNetwork, clientNetwork) = (Secured(options.Tls), Secured(options.Tls with { Peers = PeerTls.Off }));
+        _peerCable = options.IsLab || rig is not null ? new PeerCable(peerNetwork, options.PeerAddress) : null;
+        _clientCable = rig is null ? null : new Cable(clientNetwork, options.CqlAddress);
         var traces = options.Telemetry is { } traced ? new TraceQueue(traced.TracesPerSecond) : null;
         _node = new CoterieNode(new NodeParts
         {
             Time = time,
-            Network = cable ?? Secured(options.Tls),
-            ClientNetwork = Secured(options.Tls with { Peers = PeerTls.Off }),
+            ExpiryTime = rig?.Expiry,
+            Network = _peerCable ?? peerNetwork,
+            ClientNetwork = _clientCable ?? clientNetwork,
             Engine = _engine,
             Ids = new SystemIdSource(),
             Random = new Random(),
             Logging = logging,
             MayHaveLostWrites = mayHaveLostWrites,
-            RaiseFormat = (level, from) => _engine.RaiseFormatAfterSnapshotAsync(level, from).AsTask(),
+            RaiseFormat = files is null ? null : (level, from) => files.RaiseFormatAfterSnapshotAsync(level, from).AsTask(),
             Questions = _questions,
             Passwords = _hasher,
             Audit = audit,
@@ -87,18 +94,22 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Joined = cluster => directory.NoteMember(cluster.ToString()),
             Options = Translate(options, descriptors) with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
         });
-        _scrubber = new Scrubber(_engine, directory, options.ScrubInterval, options.ScrubBytesPerSecond, time, logging.CreateLogger<Scrubber>());
         _meter = new NodeMeter(_node, _engine, certificates, time);
         _telemetry = traces is null ? null : new NodeTelemetry(options.Telemetry!, traces, _node, _meter, logging.CreateLogger<NodeTelemetry>());
         var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, time);
         var file = OperatorFile.Create(options.DataDirectory, options.AdminAddress);
         var roles = new RoleSetting(_node, file, _hasher, audit, time);
         _firstRole = new FirstRole(options.FirstRoleFile, _node, roles, time, logging.CreateLogger<FirstRole>());
-        var jobs = AdminRoutes.CreateJobs(_node, options, _engine, cable, roles, time);
-        new SnapshotRoutes(_engine).AddTo(routes, jobs);
+        var jobs = AdminRoutes.CreateJobs(_node, options, _engine, options.IsLab ? _peerCable : null, roles, time);
         var peers = new PeerDesk(() => _node.Metadata, () => _node.Messenger);
-        _backups = new BackupRoutes(_node, _engine, peers, options.Datacenter, time, logging.CreateLogger<BackupRoutes>());
-        _backups.AddTo(jobs);
+        if (files is not null)
+        {
+            _scrubber = new Scrubber(files, directory, options.ScrubInterval, options.ScrubBytesPerSecond, time, logging.CreateLogger<Scrubber>());
+            new SnapshotRoutes(files).AddTo(routes, jobs);
+            _backups = new BackupRoutes(_node, files, peers, options.Datacenter, time, logging.CreateLogger<BackupRoutes>());
+            _backups.AddTo(jobs);
+        }
+
         var desk = new AdminDesk(routes, jobs);
         _questions.Open(desk);
         var token = options.MetricsTokenFile is { } tokenFile ? File.ReadLines(tokenFile).First().Trim() : null;
@@ -120,9 +131,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
     /// <summary>Completes when clients are served. The admin address answers from the beginning.</summary>
     /// <param name="answers">Called when it does.</param>
-    public static async Task<RunningNode> StartAsync(HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, Action? answers = null)
+    public static async Task<RunningNode> StartAsync(HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, Action? answers = null, TestRig? rig = null)
     {
-        var running = new RunningNode(options, directory, logging);
+        var running = new RunningNode(options, directory, logging, rig);
         try
         {
             await running._admin.StartAsync(stop);
@@ -134,7 +145,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
             answers?.Invoke();
             await running._node.StartAsync(stop);
             running._mark.Started(options.Sync);
-            running._node.Supervise(running._scrubber);
+            if (running._scrubber is { } scrubber)
+            {
+                running._node.Supervise(scrubber);
+            }
+
             running._node.Supervise(running._firstRole);
             running._telemetry?.Start(options);
             return running;
@@ -160,6 +175,21 @@ internal sealed partial class RunningNode : IAsyncDisposable
     /// <summary>Whether this node takes the one at this peer address for alive.</summary>
     public bool IsAlive(IPEndPoint peer) =>
         _node.Liveness is { } liveness && _node.Metadata.Nodes.Values.Any(node => node.PeerAddress.Equals(peer) && liveness.IsAlive(node.Id));
+
+    public CoterieNode Node => _node;
+
+    public IStorageEngine Engine => _engine;
+
+    /// <summary>Of a node with a <see cref="TestRig"/>.</summary>
+    public void SetCables(bool arePeersOut, bool areClientsOut, TimeSpan delay)
+    {
+        if ((_peerCable, _clientCable) is ({ } peers, { } clients))
+        {
+            (peers.Delay, clients.Delay) = (delay, delay);
+            peers.Set(arePeersOut);
+            clients.Set(areClientsOut);
+        }
+    }
 
     /// <summary>For good: the node can do nothing after it but end.</summary>
     public void BreakConnections() => _network.Break();
@@ -191,13 +221,13 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
 
         await _admin.DisposeAsync();
-        await _backups.DisposeAsync();
+        await (_backups?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _node.DisposeAsync();
         await _questions.DisposeAsync();
         await (_telemetry?.DisposeAsync() ?? ValueTask.CompletedTask);
         _meter.Dispose();
         _network.Dispose();
-        await _scrubber.DisposeAsync();
+        await (_scrubber?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _engine.DisposeAsync();
         _hasher.Dispose();
         if (_audit is not null)
@@ -227,7 +257,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     {
         try
         {
-            var damage = await _engine.Damaged.WaitAsync(cancellationToken);
+            var damage = await ((RocksEngine)_engine).Damaged.WaitAsync(cancellationToken);
             LogDamaged(damage.Message);
             while (!OthersHaveAll)
             {

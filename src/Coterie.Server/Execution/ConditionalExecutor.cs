@@ -42,7 +42,7 @@ internal sealed class ConditionalExecutor(ExecutionServices services)
         }
 
         var formed = new FormationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        var write = Invalid(() => new ConditionalWrite(statements, isBatch, formed, keyspace.IsLeaderBased));
+        var write = Invalid(() => new ConditionalWrite(statements, isBatch, formed, keyspace.IsLeaderBased, services.NowSecondsOf(request.Parameters)));
         var timestamp = keyspace.IsLeaderBased ? new WriteTimestamp(0) : WriteTimestamp.Unstamped;
         var conditional = new ConditionalRequest(
             keyspace, write.Table, write.Read, rows => Invalid(() => Decide(request, write, timestamp, rows)), write.ExpectsNothing, services.Timeouts.Write)
@@ -100,10 +100,10 @@ internal sealed class ConditionalExecutor(ExecutionServices services)
 
     /// <summary>Null: the condition does not hold.</summary>
     /// <param name="timestamp">Until who puts the write in order gives it another.</param>
-    private static ReadOnlyMemory<byte>? Decide(ClientRequest request, ConditionalWrite write, WriteTimestamp timestamp, IReadOnlyList<PartitionRows> rows)
+    private ReadOnlyMemory<byte>? Decide(ClientRequest request, ConditionalWrite write, WriteTimestamp timestamp, IReadOnlyList<PartitionRows> rows)
     {
         request.Mutations.Clear();
-        if (!write.TryAppendTo(request.Mutations, new StampContext(timestamp, write.Now) { NowSeconds = request.Parameters.NowInSeconds }, rows))
+        if (!write.TryAppendTo(request.Mutations, new StampContext(timestamp, write.Now) { NowSeconds = services.NowSecondsOf(request.Parameters) }, rows))
         {
             return null;
         }

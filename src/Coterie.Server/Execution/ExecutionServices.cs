@@ -68,6 +68,12 @@ internal sealed record ExecutionServices
 
     public required TimeProvider Time { get; init; }
 
+    /// <inheritdoc cref="NodeParts.ExpiryTime"/>
+    public TimeProvider? ExpiryTime { get; init; }
+
+    /// <summary>The time by which values expire for this request, if it is not this node's own.</summary>
+    public int? NowSecondsOf(QueryParameters parameters) => parameters.NowInSeconds ?? (int?)ExpiryTime?.GetUtcNow().ToUnixTimeSeconds();
+
     public required string LocalDatacenter { get; init; }
 
     public required RequestTimeouts Timeouts { get; init; }

@@ -67,16 +67,16 @@ internal sealed class ModificationExecutor(ExecutionServices services, Condition
         var formed = new FormationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
         if (request.Parameters.DefaultTimestamp is { } timestamp && (table is null || table.Timestamps == TimestampSource.Client))
         {
-            return new StampContext(new WriteTimestamp(timestamp), formed) { NowSeconds = request.Parameters.NowInSeconds };
+            return new StampContext(new WriteTimestamp(timestamp), formed) { NowSeconds = services.NowSecondsOf(request.Parameters) };
         }
 
         if (hasTimestamp)
         {
-            return new StampContext(new WriteTimestamp(0), formed) { NowSeconds = request.Parameters.NowInSeconds };
+            return new StampContext(new WriteTimestamp(0), formed) { NowSeconds = services.NowSecondsOf(request.Parameters) };
         }
 
         return services.Clock.TryNext(out var stamp)
-            ? new StampContext(stamp, formed) { IsOfClock = table?.Timestamps == TimestampSource.Server, NowSeconds = request.Parameters.NowInSeconds }
+            ? new StampContext(stamp, formed) { IsOfClock = table?.Timestamps == TimestampSource.Server, NowSeconds = services.NowSecondsOf(request.Parameters) }
             : throw new ClientErrorException(ErrorCode.Overloaded, "The clock waits for the disk to remember how far it may go");
     }
 
@@ -90,7 +90,7 @@ internal sealed class ModificationExecutor(ExecutionServices services, Condition
     {
         try
         {
-            return plan.PriorReads(values, request.Parameters.NowInSeconds ?? services.Time.GetUtcNow().ToUnixTimeSeconds());
+            return plan.PriorReads(values, services.NowSecondsOf(request.Parameters) ?? services.Time.GetUtcNow().ToUnixTimeSeconds());
         }
         catch (MalformedDataException e)
         {

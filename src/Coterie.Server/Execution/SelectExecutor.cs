@@ -73,7 +73,7 @@ internal sealed class SelectExecutor(ExecutionServices services)
     private void Begin(ResultPage page, ClientRequest request, in StatementContext statement)
     {
         var plan = (SelectPlan)statement.Compiled.Plan;
-        var now = request.Parameters.NowInSeconds ?? services.Time.GetUtcNow().ToUnixTimeSeconds();
+        var now = services.NowSecondsOf(request.Parameters) ?? services.Time.GetUtcNow().ToUnixTimeSeconds();
         try
         {
             var limit = plan.Limit(statement.Values);

@@ -47,6 +47,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Audit = node.Parts.Audit,
             Prepared = Prepared,
             Clock = clock,
+            ExpiryTime = node.Parts.ExpiryTime,
             Ids = node.Parts.Ids,
             Time = node.Time,
             LocalDatacenter = node.Options.Datacenter,

@@ -38,7 +38,7 @@ public sealed class TelemetryTests : IDisposable
         var requests = await collector.MetricAsync(static metric => metric.Name == "coterie.cql_requests", _patience.Token);
         await collector.MetricAsync(static metric => metric.Name == "dotnet.gc.collections", _patience.Token);
 
-        Assert.Equal(("coterie", "testing", "dc1", "rack1"), (requests.Resource["service.name"], requests.Resource["service.namespace"], requests.Resource["coterie.datacenter"], requests.Resource["coterie.rack"]));
+        Assert.Equal(("coterie", "testing", "datacenter1", "rack1"), (requests.Resource["service.name"], requests.Resource["service.namespace"], requests.Resource["coterie.datacenter"], requests.Resource["coterie.rack"]));
         Assert.True(Guid.TryParse(requests.Resource["service.instance.id"], out _), requests.Resource["service.instance.id"]);
         Assert.Equal("one of two", collector.Headers["x-team"]);
         Assert.True(Version.TryParse(requests.Resource["service.version"], out _), requests.Resource["service.version"]);
@@ -97,7 +97,7 @@ public sealed class TelemetryTests : IDisposable
         Assert.Equal((ServerSpan, 0UL), (request.Kind, request.Status));
         Assert.Equal(session.ToString(), attributes["coterie.session_id"]);
         Assert.Equal(("cassandra", "INSERT", "shop", "cart"), (attributes["db.system.name"], attributes["db.operation.name"], attributes["db.namespace"], attributes["db.collection.name"]));
-        Assert.Equal(("quorum", "dc1"), (attributes["cassandra.consistency.level"], attributes["cassandra.coordinator.dc"]));
+        Assert.Equal(("quorum", "datacenter1"), (attributes["cassandra.consistency.level"], attributes["cassandra.coordinator.dc"]));
         Assert.DoesNotContain("db.query.text", attributes);
         Assert.Contains("2 of 3 replicas must answer", request.Events);
         Assert.InRange(replicas.Count, quorum, cluster.Nodes.Count);

@@ -21,7 +21,7 @@ public sealed class ReportTests(SharedCluster shared)
         foreach (var node in new[] { 1, 2, 3 })
         {
             var row = Row(text.Output, cluster.Cql(node).ToString());
-            Assert.Equal(["dc1", "rack1", "ready", "UUU"], row[1..5]);
+            Assert.Equal(["datacenter1", "rack1", "ready", "UUU"], row[1..5]);
             Assert.Matches("^[0-9.]+ [KM]iB$", row[5]);
         }
     }
@@ -34,7 +34,7 @@ public sealed class ReportTests(SharedCluster shared)
         var text = await CoterieCommand.RunAsync("ring", "--contact", cluster.Admin(1).ToString());
         var json = JsonNode.Parse((await CoterieCommand.RunAsync("ring", "--json", "--contact", cluster.Admin(1).ToString())).Output)!;
 
-        Assert.All([1, 2, 3], node => Assert.Equal(["dc1", "rack1", "yes", "16", "33.3 %"], Row(text.Output, cluster.Cql(node).ToString())[1..6]));
+        Assert.All([1, 2, 3], node => Assert.Equal(["datacenter1", "rack1", "yes", "16", "33.3 %"], Row(text.Output, cluster.Cql(node).ToString())[1..6]));
         var tokens = json["nodes"]!.AsArray().SelectMany(node => node!["tokens"]!.AsArray().Select(token => long.Parse((string)token!, CultureInfo.InvariantCulture))).ToList();
         Assert.Equal(48, tokens.Distinct().Count());
         Assert.All(tokens, token => Assert.Contains(text.Output.Split('\n'), line => line.Contains($" {token} ", StringComparison.Ordinal)));

@@ -1,0 +1,35 @@
+using System.Diagnostics;
+using System.Globalization;
+using Coterie.Testing;
+
+namespace Coterie.Bench;
+
+/// <summary>How long three nodes inside a test take until they are ready: the first of a process, and those after it.</summary>
+internal static class TestClusterCase
+{
+    /// <returns>1 if the first takes two seconds, or the others one in the median.</returns>
+    public static async Task<int> RunAsync(int clusters)
+    {
+        var first = await TimeAsync(inMemory: false);
+        var (onDisk, inMemory) = (new List<double>(), new List<double>());
+        for (var i = 0; i < clusters; i++)
+        {
+            onDisk.Add(await TimeAsync(inMemory: false));
+            inMemory.Add(await TimeAsync(inMemory: true));
+        }
+
+        onDisk.Sort();
+        inMemory.Sort();
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"the first cluster: {first:F2} s; {clusters} more: median {onDisk[clusters / 2]:F2} s, at most {onDisk[^1]:F2} s; in memory: median {inMemory[clusters / 2]:F2} s, at most {inMemory[^1]:F2} s"));
+        return first < 2 && onDisk[clusters / 2] < 1 ? 0 : 1;
+    }
+
+    private static async Task<double> TimeAsync(bool inMemory)
+    {
+        var watch = Stopwatch.StartNew();
+        await using var cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions { InMemory = inMemory });
+        return watch.Elapsed.TotalSeconds;
+    }
+}
