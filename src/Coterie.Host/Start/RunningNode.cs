@@ -4,6 +4,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Host.Access;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Access;
+using Coterie.Host.Admin.History;
 using Coterie.Host.Admin.Peers;
 using Coterie.Host.Admin.Snapshots;
 using Coterie.Host.Backups;
@@ -41,6 +42,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly NodeTelemetry? _telemetry;
     private readonly PeerQuestions _questions = new();
     private readonly BackupRoutes? _backups;
+    private readonly NodeHistory _history;
     private readonly AdminServer _admin;
     private readonly List<RemoteServer> _remote = [];
     private readonly Scrubber? _scrubber;
@@ -110,6 +112,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
             _backups.AddTo(jobs);
         }
 
+        _history = new NodeHistory(new NodeReader(_node, _engine, time).Read, time);
+        _history.AddTo(routes);
         var desk = new AdminDesk(routes, jobs);
         _questions.Open(desk);
         var token = options.MetricsTokenFile is { } tokenFile ? File.ReadLines(tokenFile).First().Trim() : null;
@@ -151,6 +155,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             }
 
             running._node.Supervise(running._firstRole);
+            running._node.Supervise(running._history);
             running._telemetry?.Start(options);
             return running;
         }
@@ -215,6 +220,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _firstRole.DisposeAsync();
+        await _history.DisposeAsync();
         foreach (var remote in _remote)
         {
             await remote.DisposeAsync();

@@ -23,6 +23,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("GET", "/api/format", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/snapshots", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/dropped", AdminNeed.Watching, "nobody ann ben root"),
+        ("GET", "/api/history", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/self", AdminNeed.Login, "ann ben root"),
         ("GET", "/api/trees", AdminNeed.Reading, "ben root"),
         ("GET", "/api/trees/compare", AdminNeed.Reading, "ben root"),

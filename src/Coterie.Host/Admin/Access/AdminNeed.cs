@@ -36,7 +36,7 @@ public static class AdminNeeds
     {
         "/healthz" or "/readyz" => AdminNeed.Nothing,
         "/metrics" => AdminNeed.Metrics,
-        "/api/status" or "/api/ring" or "/api/format" or "/api/snapshots" or "/api/dropped" => AdminNeed.Watching,
+        "/api/status" or "/api/ring" or "/api/format" or "/api/snapshots" or "/api/dropped" or "/api/history" => AdminNeed.Watching,
         Self => AdminNeed.Login,
         "/api/trees" or "/api/trees/compare" or "/api/trees/row" => AdminNeed.Reading,
         "/role" => AdminNeed.Presence,

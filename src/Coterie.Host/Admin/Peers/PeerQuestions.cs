@@ -18,7 +18,7 @@ internal sealed class PeerQuestions : IRequestHandler, IAsyncDisposable
     /// </summary>
     private static readonly string[] Allowed =
     [
-        "/accept-loss", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status", PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, "/metrics", "/repair", "/snapshot", "/snapshot/clear",
+        "/accept-loss", "/api/history", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status", PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, "/metrics", "/repair", "/snapshot", "/snapshot/clear",
     ];
 
     private readonly SemaphoreSlim _room = new(AtOnceMax);

@@ -1,0 +1,104 @@
+using System.Text.Json;
+using Coterie.Model;
+using Coterie.Model.Time;
+using Coterie.Server;
+
+namespace Coterie.Host.Admin.History;
+
+/// <summary>
+/// Keeps a few numbers of the last quarter of an hour in memory: an operator looks after something went wrong, and nobody was asking then.
+/// It samples on the common beat, so it wakes no node that rests.
+/// </summary>
+/// <param name="read">Called by one thread at a time.</param>
+internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : BackgroundLoop
+{
+    public static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _gate = new();
+    private readonly Queue<(long At, HistorySample Sample)> _samples = new();
+    private (long At, NodeReading Reading)? _before;
+
+    public void AddTo(IDictionary<string, AdminRoute> routes) =>
+        routes[HistoryReport.Path] = (_, _) => new(new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(Report(), HistoryJson.Default.HistoryReport)));
+
+    public HistoryReport Report()
+    {
+        lock (_gate)
+        {
+            Forget();
+            return new HistoryReport(Period.TotalSeconds, [.. _samples.Select(one => one.Sample with { SecondsAgo = Math.Round(time.GetElapsedTime(one.At).TotalSeconds, 1) })]);
+        }
+    }
+
+    /// <summary>The first reading makes no sample: it is what the next one is measured from.</summary>
+    internal void Sample()
+    {
+        var now = (At: time.GetTimestamp(), Reading: read());
+        if (_before is { } before && now.At > before.At)
+        {
+            var sample = Between(before.Reading, now.Reading, time.GetElapsedTime(before.At, now.At).TotalSeconds);
+            lock (_gate)
+            {
+                _samples.Enqueue((now.At, sample));
+                Forget();
+            }
+        }
+
+        _before = now;
+    }
+
+    protected override async Task RunAsync()
+    {
+        while (true)
+        {
+            Sample();
+            await Task.Delay(time.UntilNext(Period), time, Stopping);
+        }
+    }
+
+    private static HistorySample Between(NodeReading before, NodeReading now, double seconds) => new()
+    {
+        RequestsPerSecond = Math.Round((now.Requests - before.Requests) / seconds, 2),
+        ErrorsPerSecond = Math.Round((now.Errors - before.Errors) / seconds, 2),
+        Reads = Latency(before.Reads, now.Reads),
+        Writes = Latency(before.Writes, now.Writes),
+        HintsWaiting = now.HintsWaiting,
+        DiskBytes = now.DiskBytes,
+        SecondsSinceEqual = now.SecondsSinceEqual,
+        PairsNeverEqual = now.PairsNeverEqual,
+    };
+
+    private static HistoryLatency? Latency(IReadOnlyList<long> before, IReadOnlyList<long> now)
+    {
+        long[] ended = [.. now.Zip(before, static (last, first) => last - first)];
+        var total = ended.Sum();
+        return total == 0 ? null : new HistoryLatency(Milliseconds(ended, total * 0.5), Milliseconds(ended, total * 0.99));
+    }
+
+    /// <summary>As Prometheus estimates it: requests are taken to be spread evenly within a bucket.</summary>
+    /// <param name="rank">Of the request that is looked for, the fastest first.</param>
+    private static double Milliseconds(long[] ended, double rank)
+    {
+        var start = 0.0;
+        for (var i = 0; i < RequestLatencies.Bounds.Count; i++)
+        {
+            var end = RequestLatencies.Bounds[i].TotalMilliseconds;
+            if (rank <= ended[i])
+            {
+                return Math.Round(start + ((end - start) * rank / ended[i]), 3);
+            }
+
+            (start, rank) = (end, rank - ended[i]);
+        }
+
+        return start;
+    }
+
+    private void Forget()
+    {
+        while (_samples.TryPeek(out var oldest) && time.GetElapsedTime(oldest.At) > HistoryReport.Reach)
+        {
+            _samples.Dequeue();
+        }
+    }
+}

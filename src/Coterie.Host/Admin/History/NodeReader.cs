@@ -1,0 +1,65 @@
+using Coterie.Server;
+using Coterie.Storage;
+
+namespace Coterie.Host.Admin.History;
+
+/// <summary>Reads from a node's counters what its history is made of.</summary>
+internal sealed class NodeReader(CoterieNode node, IStorageEngine engine, TimeProvider time)
+{
+    /// <summary>Listing pairs of replicas is the one thing here that grows with the schema: for each so many, a reading repeats the one before.</summary>
+    private const int PairsPerReading = 200;
+    private const int RepeatsMax = 5;
+
+    private (double? Seconds, int Never) _equal;
+    private int _repeats;
+
+    public NodeReading Read()
+    {
+        if (_repeats-- == 0)
+        {
+            ReadPairs();
+        }
+
+        var server = node.Counters.Server;
+        return new NodeReading
+        {
+            Requests = server.Requests.Value,
+            Errors = server.Errors.Value,
+            Reads = server.Latencies(RequestKind.Read).Counts(),
+            Writes = server.Latencies(RequestKind.Write).Counts(),
+            HintsWaiting = node.HintsWaiting.Sum(static hints => (long)hints.Count),
+            DiskBytes = engine.ApproximateBytes(),
+            SecondsSinceEqual = _equal.Seconds,
+            PairsNeverEqual = _equal.Never,
+        };
+    }
+
+    private void ReadPairs()
+    {
+        _repeats = 0;
+        var pairs = node.Repair?.Pairs() ?? [];
+        var since = time.GetUtcNow() - pairs.Min(static pair => pair.EqualAt);
+        _equal = (since is { } known ? Math.Round(Math.Max(0, known.TotalSeconds), 1) : null, pairs.Count(static pair => pair.EqualAt is null));
+        _repeats = Math.Min(pairs.Count / PairsPerReading, RepeatsMax);
+    }
+}
+
+/// <summary>A node at one moment. Requests, errors and the buckets of <see cref="RequestLatencies"/> count from its start.</summary>
+internal sealed record NodeReading
+{
+    public long Requests { get; init; }
+
+    public long Errors { get; init; }
+
+    public required IReadOnlyList<long> Reads { get; init; }
+
+    public required IReadOnlyList<long> Writes { get; init; }
+
+    public long HintsWaiting { get; init; }
+
+    public long DiskBytes { get; init; }
+
+    public double? SecondsSinceEqual { get; init; }
+
+    public int PairsNeverEqual { get; init; }
+}
