@@ -129,6 +129,7 @@ public sealed class ConsoleServer : IAsyncDisposable
         builder.Services.AddScoped<ITrialDesk, VisitorTrials>();
         builder.Services.AddScoped<IReplicaTrees, ReplicaTrees>();
         builder.Services.AddSingleton<PageToken>();
+        builder.Services.AddSingleton<ApiDescription>();
         builder.Services.AddSingleton<IClusterWatch>(watch);
         builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.AddRoutingCore();

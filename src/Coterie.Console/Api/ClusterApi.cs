@@ -32,7 +32,7 @@ internal static class ClusterApi
     private static JsonObject Describe() => new()
     {
         ["operationId"] = "cluster",
-        ["summary"] = "The ring, who sees whom, and what each node says of itself: load, rates, times, hints, tables. The first answer after a while takes a second, in which rates are measured",
+        ["summary"] = "Shows the ring, who sees whom, and each node's load, rates, latencies, hints and tables. After a pause, the first answer takes a second to measure the rates",
         ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("The cluster; nodes that do not answer are in it", ClusterJson.Default.ClusterReport) },
     };
 }

@@ -5,6 +5,7 @@ using Coterie.WebConsole.Lab;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
@@ -33,6 +34,7 @@ internal static class ConsoleApi
 
         var here = $"Here are: {string.Join(' ', paths.Select(static path => path.Key).Append(Document))}\n";
         var document = Describe(paths).ToJsonString(Readable);
+        routes.ServiceProvider.GetRequiredService<ApiDescription>().Set(document);
         routes.MapGet(Document, context =>
         {
             context.Response.ContentType = ApiAnswer.Json;

@@ -75,15 +75,15 @@ internal static class LabApi
 
     private static void Describe(JsonObject paths)
     {
-        paths[State] = new JsonObject { ["get"] = Describe("lab", "How the lab stands: its nodes, the streams of writes, and what each fault has cost", []) };
+        paths[State] = new JsonObject { ["get"] = Describe("lab", "Shows the state of the lab: its nodes, the streams of writes, and what each fault cost", []) };
         paths[Stream] = new JsonObject
         {
-            ["post"] = DescribeChange("startWrites", "Begins to write to a leaderless and to a leader-based keyspace, and conditionally to the leaderless one", [("400", "There is no such workload")], OpenApiParts.Parameter("workload", "query", false, "plain", "carts", "events")),
-            ["delete"] = DescribeChange("stopWrites", "Writes no more, and looks for every write that was acknowledged", []),
+            ["post"] = DescribeChange("startWrites", "Starts writing to a leaderless and a leader-based keyspace, with conditional writes to the leaderless one", [("400", "There is no such workload")], OpenApiParts.Parameter("workload", "query", false, "What to write: plain rows (the default), shopping carts or an event log", "plain", "carts", "events")),
+            ["delete"] = DescribeChange("stopWrites", "Stops writing, and checks that every acknowledged write is there", []),
         };
         paths[Node] = new JsonObject
         {
-            ["post"] = DescribeChange("act", "Kills a node, pauses it, cuts it off from the others, and undoes each", [("400", "There is no such action"), ("404", "There is no such node")], OpenApiParts.Parameter("name", "path", true), OpenApiParts.Parameter("action", "path", true, "kill", "pause", "resume", "cutoff", "join", "start")),
+            ["post"] = DescribeChange("act", "Kills a node, pauses it or cuts it off from the others, or undoes that", [("400", "There is no such action"), ("404", "There is no such node")], OpenApiParts.Parameter("name", "path", true, "The name of the node, such as node2"), OpenApiParts.Parameter("action", "path", true, "What to do to it", "kill", "pause", "resume", "cutoff", "join", "start")),
         };
     }
 
@@ -92,7 +92,7 @@ internal static class LabApi
     {
         var change = Describe(id, summary, parameters);
         change["security"] = OpenApiParts.NeedsPageToken();
-        change["responses"]!["403"] = OpenApiParts.Answer("Without the token of a page", LabJson.Default.LabProblem);
+        change["responses"]!["403"] = OpenApiParts.Answer("The page token is missing or wrong", LabJson.Default.LabProblem);
         change["responses"]!["409"] = OpenApiParts.Answer("Why it was not done", LabJson.Default.LabProblem);
         foreach (var (status, meaning) in refusals)
         {
@@ -107,7 +107,7 @@ internal static class LabApi
         ["operationId"] = id,
         ["summary"] = summary,
         ["parameters"] = new JsonArray(parameters),
-        ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("How the lab stands", LabJson.Default.LabSnapshot) },
+        ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("The state of the lab", LabJson.Default.LabSnapshot) },
     };
 
     /// <summary>Why something is not done.</summary>

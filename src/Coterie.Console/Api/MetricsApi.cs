@@ -36,17 +36,16 @@ internal static class MetricsApi
 
     private static JsonObject Describe()
     {
-        var filter = OpenApiParts.Parameter(Filter, "query", false);
-        filter["description"] = "Words that must all be in a metric's name, help text or labels";
+        var filter = OpenApiParts.Parameter(Filter, "query", false, "Words that must all be in a metric's name, help text or labels");
         return new JsonObject
         {
             ["operationId"] = "metrics",
-            ["summary"] = "The metrics of all nodes side by side, with rates of what only counts up",
+            ["summary"] = "Lists the metrics of all nodes side by side, with a rate for each counter",
             ["parameters"] = new JsonArray(filter),
             ["responses"] = new JsonObject
             {
                 ["200"] = OpenApiParts.Answer($"At most {MetricsView.LinesMax} series; of a family, {MetricsView.LinesOfOneMax} unless it is the only one", MetricsJson.Default.MetricsReport),
-                ["400"] = OpenApiParts.Answer("Why the question makes no sense", MetricsJson.Default.MetricsProblem),
+                ["400"] = OpenApiParts.Answer("The request is not valid; the answer says why", MetricsJson.Default.MetricsProblem),
             },
         };
     }

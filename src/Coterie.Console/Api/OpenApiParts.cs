@@ -12,7 +12,7 @@ internal static class OpenApiParts
 
     /// <param name="place">query or path.</param>
     /// <param name="words">All that it may be; none: any text.</param>
-    public static JsonObject Parameter(string name, string place, bool required, params string[] words)
+    public static JsonObject Parameter(string name, string place, bool required, string description, params string[] words)
     {
         var schema = new JsonObject { ["type"] = "string" };
         if (words.Length > 0)
@@ -20,7 +20,7 @@ internal static class OpenApiParts
             schema["enum"] = new JsonArray([.. words.Select(static word => JsonValue.Create(word))]);
         }
 
-        return new JsonObject { ["name"] = name, ["in"] = place, ["required"] = required, ["schema"] = schema };
+        return new JsonObject { ["name"] = name, ["in"] = place, ["required"] = required, ["description"] = description, ["schema"] = schema };
     }
 
     /// <summary>The ways to prove that one may change something: the token of a page, or, where the cluster has roles, a name and a password.</summary>

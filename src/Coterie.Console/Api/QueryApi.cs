@@ -69,20 +69,29 @@ internal static class QueryApi
     private static Task RefuseAsync(HttpContext context, int status, string reason) =>
         ApiAnswer.WriteAsync(context, status, new QueryProblem("Refused", reason), QueryJson.Default.QueryProblem);
 
+    private static JsonObject DescribeBody()
+    {
+        var body = OpenApiParts.Answer(
+            $"The statement has at most {QueryLimits.StatementLengthMax} characters. The rest is optional: consistency, pageSize, and the pagingState of the page before",
+            QueryJson.Default.QueryRequest);
+        body["content"]!["application/json"]!["example"] = new JsonObject { ["statement"] = "SELECT cluster_name, release_version FROM system.local", ["consistency"] = "ONE" };
+        return body;
+    }
+
     private static JsonObject Describe() => new()
     {
         ["operationId"] = "query",
-        ["summary"] = "Asks the cluster in CQL, and brings the vote of its replicas",
+        ["summary"] = "Runs a CQL statement, and returns the result and how the replicas voted",
         ["security"] = OpenApiParts.NeedsPageToken(),
-        ["requestBody"] = OpenApiParts.Answer($"A statement of at most {QueryLimits.StatementLengthMax} characters", QueryJson.Default.QueryRequest),
+        ["requestBody"] = DescribeBody(),
         ["responses"] = new JsonObject
         {
             ["200"] = OpenApiParts.Answer("The answer", QueryJson.Default.QueryAnswer),
-            ["400"] = OpenApiParts.Answer("Not sent to a node, or a node said that the statement is wrong", QueryJson.Default.QueryProblem),
-            ["401"] = OpenApiParts.Answer("The role has another password by now, or is gone", QueryJson.Default.QueryProblem),
-            ["403"] = OpenApiParts.Answer("Without the token of a page, or the role may not do this", QueryJson.Default.QueryProblem),
-            ["413"] = OpenApiParts.Answer("Too large", QueryJson.Default.QueryProblem),
-            ["502"] = OpenApiParts.Answer("A node answered with what cannot be read here", QueryJson.Default.QueryProblem),
+            ["400"] = OpenApiParts.Answer("The request or the statement is not valid", QueryJson.Default.QueryProblem),
+            ["401"] = OpenApiParts.Answer("The role's password has changed, or the role was dropped", QueryJson.Default.QueryProblem),
+            ["403"] = OpenApiParts.Answer("The page token is missing or wrong, or the role may not do this", QueryJson.Default.QueryProblem),
+            ["413"] = OpenApiParts.Answer("The request is too large", QueryJson.Default.QueryProblem),
+            ["502"] = OpenApiParts.Answer("The console cannot read the node's answer", QueryJson.Default.QueryProblem),
             ["503"] = OpenApiParts.Answer("The cluster could not do it, or no node answers", QueryJson.Default.QueryProblem),
         },
     };

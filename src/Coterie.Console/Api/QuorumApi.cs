@@ -64,12 +64,12 @@ internal static class QuorumApi
     private static JsonObject Describe() => new()
     {
         ["operationId"] = "quorum",
-        ["summary"] = "What N, R and W, or consistency levels, promise, survive and cost",
+        ["summary"] = "Works out what N, R and W, or two consistency levels, promise, what they survive and what they cost",
         ["parameters"] = new JsonArray(Parameters),
         ["responses"] = new JsonObject
         {
             ["200"] = OpenApiParts.Answer("The answer", QuorumReportJson.Default.QuorumReport),
-            ["400"] = OpenApiParts.Answer("Why the question makes no sense, a sentence for each reason", QuorumReportJson.Default.QuorumProblems),
+            ["400"] = OpenApiParts.Answer("The request is not valid; the answer has a sentence for each reason", QuorumReportJson.Default.QuorumProblems),
         },
     };
 }

@@ -19,15 +19,14 @@ internal static class RepairApi
     private const string Diverge = "/api/repair/lab/diverge";
     private const string Start = "/api/repair/lab/start";
     private const string Read = "/api/repair/lab/read";
-    private const string Problem = "Why not";
 
     /// <param name="hasLab">Whether replicas can be made to differ.</param>
     public static void Map(IEndpointRouteBuilder routes, JsonObject paths, bool hasLab)
     {
-        paths[Overview] = new JsonObject { ["get"] = Describe("replicas", "Hints that wait, and since when the replicas of each table are known to be equal", RepairPageJson.Default.RepairOverview) };
-        paths[Tree] = new JsonObject { ["get"] = Describe("compareTrees", "The trees of two replicas at one range of a table's keys", RepairPageJson.Default.TreeReport, ["table", "left", "right"], ["lower", "upper"]) };
-        paths[Row] = new JsonObject { ["get"] = Describe("compareRow", "A row as each of two replicas has it: key from a tree, or a partition key, in hex", RepairPageJson.Default.RowReport, ["table", "left", "right"], ["key", "partition"]) };
-        paths[Run] = new JsonObject { ["post"] = DescribeChange("repair", "Compares all replicas of a table now, and sends each what it lacks", RepairPageJson.Default.RepairOutcome, OpenApiParts.Parameter("table", "query", true)) };
+        paths[Overview] = new JsonObject { ["get"] = Describe("replicas", "Lists the nodes, the pending hints, and when the replicas of each table were last known to be equal", RepairPageJson.Default.RepairOverview) };
+        paths[Tree] = new JsonObject { ["get"] = Describe("compareTrees", "Compares the Merkle trees of two replicas over a range of a table's keys", RepairPageJson.Default.TreeReport, ["table", "left", "right"], ["lower", "upper"]) };
+        paths[Row] = new JsonObject { ["get"] = Describe("compareRow", "Shows a row as each of two replicas has it. Give either key or partition", RepairPageJson.Default.RowReport, ["table", "left", "right"], ["key", "partition"]) };
+        paths[Run] = new JsonObject { ["post"] = DescribeChange("repair", "Compares all replicas of a table now, and sends each what it lacks", RepairPageJson.Default.RepairOutcome, Parameter("table", true)) };
         routes.MapGet(Overview, static async context =>
             await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, await Trees(context).OverviewAsync(), RepairPageJson.Default.RepairOverview));
         routes.MapGet(Tree, TreeAsync);
@@ -42,10 +41,10 @@ internal static class RepairApi
     private static void MapLab(IEndpointRouteBuilder routes, JsonObject paths)
     {
         var state = RepairPageJson.Default.RepairLabState;
-        paths[Lab] = new JsonObject { ["get"] = Describe("repairLab", "The difference that was made last", state) };
-        paths[Diverge] = new JsonObject { ["post"] = DescribeChange("diverge", "Makes a row differ on one replica", state, OpenApiParts.Parameter("net", "query", true, "hints", "readRepair", "trees")) };
-        paths[Start] = new JsonObject { ["post"] = DescribeChange("startReplica", "Starts the node again that was killed for it: its hint is delivered", state) };
-        paths[Read] = new JsonObject { ["post"] = DescribeChange("readRow", "Reads the row at ALL: read repair", RepairPageJson.Default.QueryAnswer) };
+        paths[Lab] = new JsonObject { ["get"] = Describe("repairLab", "Shows the difference that was made last", state) };
+        paths[Diverge] = new JsonObject { ["post"] = DescribeChange("diverge", "Makes a row differ on one replica", state, OpenApiParts.Parameter("net", "query", true, "What should find the difference", "hints", "readRepair", "trees")) };
+        paths[Start] = new JsonObject { ["post"] = DescribeChange("startReplica", "Restarts the node that was killed to make the difference, so that its hint is delivered", state) };
+        paths[Read] = new JsonObject { ["post"] = DescribeChange("readRow", "Reads the row at ALL, which repairs it", RepairPageJson.Default.QueryAnswer) };
         routes.MapGet(Lab, static context => ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, LabOf(context).Look(), RepairPageJson.Default.RepairLabState));
         routes.MapPost(Diverge, DivergeAsync);
         routes.MapPost(Start, StartAsync);
@@ -148,10 +147,31 @@ internal static class RepairApi
 
     private static JsonObject Describe(string id, string summary, JsonTypeInfo answer, string[]? required = null, string[]? optional = null)
     {
-        var parameters = (required ?? []).Select(static name => OpenApiParts.Parameter(name, "query", true))
-            .Concat((optional ?? []).Select(static name => OpenApiParts.Parameter(name, "query", false)));
+        var parameters = (required ?? []).Select(static name => Parameter(name, true))
+            .Concat((optional ?? []).Select(static name => Parameter(name, false)));
         return Describe(id, summary, answer, [.. parameters], required is null ? [] : ["400", "404", "409", "503"]);
     }
+
+    private static JsonObject Parameter(string name, bool required) => OpenApiParts.Parameter(name, "query", required, name switch
+    {
+        "table" => "The table, as keyspace.table",
+        "left" => $"The id of one node, from {Overview}",
+        "right" => "The id of the other node",
+        "lower" => "Where the range starts, from an earlier answer",
+        "upper" => "Where the range ends, from an earlier answer",
+        "key" => "The key of a row, from a tree",
+        "partition" => "A partition key, in hex",
+        _ => throw new ArgumentOutOfRangeException(nameof(name)),
+    });
+
+    private static string Meaning(string status) => status switch
+    {
+        "400" => "The request is not valid",
+        "403" => "The page token is missing or wrong, or the role may not do this",
+        "404" => "There is no such table or node",
+        "409" => "It cannot be done; the answer says why",
+        _ => "A node does not answer",
+    };
 
     private static JsonObject DescribeChange(string id, string summary, JsonTypeInfo answer, params JsonNode[] parameters)
     {
@@ -165,7 +185,7 @@ internal static class RepairApi
         var responses = new JsonObject { ["200"] = OpenApiParts.Answer("The answer", answer) };
         foreach (var status in refusals)
         {
-            responses[status] = OpenApiParts.Answer(Problem, RepairPageJson.Default.RepairProblem);
+            responses[status] = OpenApiParts.Answer(Meaning(status), RepairPageJson.Default.RepairProblem);
         }
 
         return new JsonObject { ["operationId"] = id, ["summary"] = summary, ["parameters"] = new JsonArray(parameters), ["responses"] = responses };

@@ -16,10 +16,10 @@ internal static class SchemaApi
 
     public static void Map(IEndpointRouteBuilder routes, JsonObject paths)
     {
-        paths[Index] = new JsonObject { ["get"] = Describe("schema", "All keyspaces, with the names of their tables", SchemaJson.Default.SchemaIndex, []) };
+        paths[Index] = new JsonObject { ["get"] = Describe("schema", "Lists all keyspaces, with the names of their tables", SchemaJson.Default.SchemaIndex, []) };
         paths[Table] = new JsonObject
         {
-            ["get"] = Describe("table", "A table: its columns, its options, its CQL", SchemaJson.Default.SchemaTable, [OpenApiParts.Parameter("keyspace", "path", true), OpenApiParts.Parameter("table", "path", true)]),
+            ["get"] = Describe("table", "Shows a table: its columns, its options and the CQL that creates it", SchemaJson.Default.SchemaTable, [OpenApiParts.Parameter("keyspace", "path", true, "The name of the keyspace"), OpenApiParts.Parameter("table", "path", true, "The name of the table")]),
         };
         paths[Table]!["get"]!["responses"]!["404"] = OpenApiParts.Answer("There is no such table", SchemaJson.Default.SchemaProblem);
         routes.MapGet(Index, static async context => await AnswerAsync(context, await Schema(context).IndexAsync(context.RequestAborted), SchemaJson.Default.SchemaIndex));

@@ -19,12 +19,12 @@ internal static class TrialApi
     {
         paths[Path] = new JsonObject
         {
-            ["get"] = Describe("trial", "How the trial stands, what was measured, and what was predicted", []),
+            ["get"] = Describe("trial", "Shows the state of the trial, what was measured and what was predicted", []),
             ["post"] = DescribeChange(
                 "startTrial",
-                $"Measures the delays of this cluster, and writes and reads with this setting, at most {TrialLimits.TrialsPerSecond} times a second, in a keyspace of its own that is removed",
-                [.. QuorumApi.Parameters, OpenApiParts.Parameter(Trials, "query", false)]),
-            ["delete"] = DescribeChange("stopTrial", "Ends the trial; its keyspace is removed", []),
+                $"Measures the delays of this cluster, then writes and reads with this setting in a temporary keyspace, at most {TrialLimits.TrialsPerSecond} times a second",
+                [.. QuorumApi.Parameters, OpenApiParts.Parameter(Trials, "query", false, $"How many rows to write and read: {TrialLimits.TrialsUsual} if not given, {TrialLimits.TrialsMax} at most; 0 only measures the delays")]),
+            ["delete"] = DescribeChange("stopTrial", "Ends the trial and drops its keyspace", []),
         };
         routes.MapGet(Path, static context => LookAsync(context));
         routes.MapPost(Path, StartAsync);
@@ -78,8 +78,8 @@ internal static class TrialApi
     {
         var change = Describe(id, summary, parameters);
         change["security"] = OpenApiParts.NeedsPageToken();
-        change["responses"]!["400"] = OpenApiParts.Answer("Why the question makes no sense", TrialJson.Default.TrialProblem);
-        change["responses"]!["403"] = OpenApiParts.Answer("Without the token of a page", TrialJson.Default.TrialProblem);
+        change["responses"]!["400"] = OpenApiParts.Answer("The request is not valid; the answer says why", TrialJson.Default.TrialProblem);
+        change["responses"]!["403"] = OpenApiParts.Answer("The page token is missing or wrong", TrialJson.Default.TrialProblem);
         change["responses"]!["409"] = OpenApiParts.Answer("Why it was not done: this cluster cannot try it, or a trial runs already", TrialJson.Default.TrialProblem);
         return change;
     }
@@ -89,6 +89,6 @@ internal static class TrialApi
         ["operationId"] = id,
         ["summary"] = summary,
         ["parameters"] = new JsonArray(parameters),
-        ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("How the trial stands", TrialJson.Default.TrialSnapshot) },
+        ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("The state of the trial", TrialJson.Default.TrialSnapshot) },
     };
 }

@@ -19,7 +19,7 @@ internal static class EmbeddedAssets
     private const string Prefix = "assets/";
 
     /// <summary>What it is made of. Later rules win over earlier ones.</summary>
-    private static readonly string[] StylesInOrder = [Styles, "quorum.css", "trial.css", "lab.css", "query.css", "schema.css", "cluster.css", "repair.css"];
+    private static readonly string[] StylesInOrder = [Styles, "quorum.css", "trial.css", "lab.css", "query.css", "schema.css", "cluster.css", "repair.css", "metrics.css", "api.css"];
 
     private static readonly ImmutableSortedDictionary<string, Asset> Assets = Load();
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
 using Coterie.Host.Admin;
+using Coterie.Host.Admin.History;
 using Coterie.Host.Admin.Partitions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -27,6 +28,11 @@ internal sealed class FakeAdmin : IAsyncDisposable
     public string Metrics { get; set; } = Counted(1);
 
     public PartitionsReport Partitions { get; set; } = new([], [], []);
+
+    public HistoryReport History { get; set; } = new(10, []);
+
+    /// <summary>A node of an earlier version refuses.</summary>
+    public int HistoryStatus { get; set; } = StatusCodes.Status200OK;
 
     public static string Counted(int requests) => $"# TYPE coterie_cql_requests_total counter\ncoterie_cql_requests_total {requests}\n";
 
@@ -62,12 +68,14 @@ internal sealed class FakeAdmin : IAsyncDisposable
             (status, path) = (known, $"/{rest}");
         }
 
+        context.Response.StatusCode = path == HistoryReport.Path ? HistoryStatus : StatusCodes.Status200OK;
         context.Response.ContentType = "application/json";
         return context.Response.WriteAsync(path switch
         {
             "/api/status" => JsonSerializer.Serialize(status, AdminJson.Default.StatusReport),
             "/api/ring" => JsonSerializer.Serialize(Moments.Ring(1), AdminJson.Default.RingReport),
             "/api/partitions" => JsonSerializer.Serialize(Partitions, PartitionsJson.Default.PartitionsReport),
+            HistoryReport.Path => JsonSerializer.Serialize(History, HistoryJson.Default.HistoryReport),
             _ => Metrics,
         });
     }

@@ -17,6 +17,7 @@ public sealed class MetricsPageTests : BunitContext
     public MetricsPageTests()
     {
         Services.AddSingleton<IClusterWatch>(_watch);
+        ComponentFactories.AddStub<MetricsCharts>();
         SetRendererInfo(new RendererInfo("Server", isInteractive: true));
     }
 

@@ -1,0 +1,55 @@
+using Coterie.WebConsole.Http;
+
+namespace Coterie.WebConsole.Api;
+
+/// <summary>An operation with what a visitor has filled in. The curl line and the button both come from here, so they ask the same.</summary>
+internal sealed class ApiCall(ApiOperation operation)
+{
+    public ApiOperation Operation { get; } = operation;
+
+    /// <summary>By the name of the parameter; empty: not given.</summary>
+    public Dictionary<string, string> Values { get; } = operation.Parameters.ToDictionary(static parameter => parameter.Name, static _ => "", StringComparer.Ordinal);
+
+    /// <summary>Null: the operation takes none.</summary>
+    public string? Body { get; set; } = operation.Body?.Example;
+
+    public IReadOnlyList<string> Missing => [.. Operation.Parameters.Where(parameter => parameter.IsRequired && Values[parameter.Name].Length == 0).Select(static parameter => parameter.Name)];
+
+    /// <summary>Path and query. A required value that is missing stands there as its name in capitals.</summary>
+    public string Address
+    {
+        get
+        {
+            var path = Operation.Parameters.Where(static parameter => parameter.IsInPath)
+                .Aggregate(Operation.Path, (filled, parameter) => filled.Replace($"{{{parameter.Name}}}", Escaped(parameter), StringComparison.Ordinal));
+            var query = string.Join('&', Operation.Parameters
+                .Where(parameter => !parameter.IsInPath && (parameter.IsRequired || Values[parameter.Name].Length > 0))
+                .Select(parameter => $"{parameter.Name}={Escaped(parameter)}"));
+            return query.Length == 0 ? path : $"{path}?{query}";
+        }
+    }
+
+    /// <summary>For a POSIX shell. It works as it stands: where it needs the token, a line before it fetches that.</summary>
+    /// <param name="origin">Scheme, host and port of the console.</param>
+    /// <param name="role">Of the visitor, whose password curl asks for; null: nobody logs in.</param>
+    public string Curl(string origin, string? role)
+    {
+        var needsToken = Operation.Writes && role is null;
+        string?[] words =
+        [
+            "curl",
+            role is null ? null : $"--user {Quoted(role)}",
+            Operation.Method == "GET" ? null : $"-X {Operation.Method}",
+            needsToken ? $"-H \"{PageToken.Header}: $token\"" : null,
+            Quoted(origin + Address),
+            Body is null ? null : $"-H 'Content-Type: application/json' --data-raw {Quoted(Body)}",
+        ];
+        var line = string.Join(' ', words.OfType<string>());
+        return needsToken ? $"token=$(curl -s {Quoted(origin + "/")} | grep -o '{PageToken.MetaName}\" content=\"[^\"]*' | cut -d'\"' -f3)\n{line}" : line;
+    }
+
+    private static string Quoted(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private string Escaped(ApiParameter parameter) =>
+        Values[parameter.Name] is { Length: > 0 } value ? Uri.EscapeDataString(value).Replace("%2C", ",", StringComparison.Ordinal) : parameter.Name.ToUpperInvariant();
+}

@@ -1,0 +1,129 @@
+using Bunit;
+using Coterie.Host.Admin;
+using Coterie.Host.Admin.History;
+using Coterie.Processes.Fixtures;
+using Coterie.Testing;
+using Coterie.WebConsole.Cluster;
+using Coterie.WebConsole.Metrics;
+using Coterie.WebConsole.Tests.Cluster;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Coterie.WebConsole.Tests.Metrics;
+
+public sealed class MetricsChartsTests : BunitContext
+{
+    private readonly FakeWatch _watch = new();
+    private readonly FakeTimeProvider _time = new();
+
+    public MetricsChartsTests()
+    {
+        Services.AddSingleton<IClusterWatch>(_watch);
+        Services.AddSingleton<TimeProvider>(_time);
+    }
+
+    private static CancellationToken Cancel => Xunit.TestContext.Current.CancellationToken;
+
+    private static ChartTopic Requests => ChartTopic.All[0];
+
+    [Fact]
+    public async Task The_quarter_of_an_hour_is_there_when_the_page_opens_in_lines_and_in_words()
+    {
+        await using var node = await FakeAdmin.StartAsync(Cancel);
+        node.History = new HistoryReport(10, [Sample(900, 100), Sample(890, 400), new HistorySample
+        {
+            RequestsPerSecond = 20, ErrorsPerSecond = 0.5, Reads = new(0.25, 12.5), Writes = new(2, 30), HintsWaiting = 1_200, DiskBytes = 5 << 20, SecondsSinceEqual = 75, PairsNeverEqual = 2,
+        }]);
+
+        var charts = Show(Moments.Answer(1) with { Target = node.Address });
+
+        Assert.Equal(
+            ["Requests 20/s", "Errors 0.5/s", "Read latency, p50 0.25 ms", "Read latency, p99 12.5 ms", "Write latency, p50 2 ms", "Write latency, p99 30 ms", "Pending hints 1,200", $"Disk {ClusterText.Bytes(5 << 20)}", "Replicas last equal 1min 15s"],
+            charts.FindAll(".trend").Select(static chart => $"{chart.QuerySelector("h3")!.TextContent} {chart.QuerySelector("td")!.TextContent}"));
+        Assert.Equal("M0 75L10 0M900 95", charts.Find("#trend-requests .trend-plot .trend-line").GetAttribute("d"));
+        Assert.Equal("M900 95h0.1", charts.Find("#trend-requests .trend-dots").GetAttribute("d"));
+        Assert.Equal("Requests in the last 15 minutes. The peak was 400/s, on node1, 14min 50s ago.", charts.Find("#trend-requests [role=img]").GetAttribute("aria-label"));
+        Assert.Equal("node1|20/s|400/s", Row(charts));
+        Assert.Contains("2 pairs of replicas", charts.Find(".trend-note").TextContent, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(404)]
+    [InlineData(401)]
+    [InlineData(403)]
+    public async Task Nodes_that_are_older_or_silent_or_just_started_are_named(int refusal)
+    {
+        await using var older = await FakeAdmin.StartAsync(Cancel);
+        await using var young = await FakeAdmin.StartAsync(Cancel);
+        older.HistoryStatus = refusal;
+
+        var charts = Show(
+            Moments.Answer(1) with { Target = older.Address },
+            Moments.Silent(2),
+            Moments.Answer(3) with { Target = young.Address, Status = Moments.Status(3) with { UptimeSeconds = 4 } });
+
+        Assert.EndsWith("node1 runs an earlier version, which keeps no history. node2 does not answer. node3 started 4s ago.", charts.Find("#gaps").TextContent, StringComparison.Ordinal);
+        Assert.Empty(charts.FindAll(".trend-plot .trend-line"));
+        Assert.Equal("node1|–|–", Row(charts));
+    }
+
+    [Fact]
+    public async Task The_line_of_a_node_that_dies_stays_on_the_open_page()
+    {
+        await using var node = await FakeAdmin.StartAsync(Cancel);
+        node.History = new HistoryReport(10, [Sample(0, 7)]);
+        var charts = Show(Moments.Answer(1) with { Target = node.Address });
+
+        _watch.Publish(Moments.Of(Moments.Silent(1)));
+        await Until.TrueAsync("the sample is no longer of now", () =>
+        {
+            _time.Advance(TimeSpan.FromSeconds(5));
+            return Row(charts) == "node1|–|7/s";
+        });
+
+        Assert.EndsWith("node1 does not answer.", charts.Find("#gaps").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void After_a_restart_the_older_samples_stay_and_none_is_there_twice()
+    {
+        var known = new NodeTrack("node1", 0, 10, [Sample(890, 1), Sample(20, 2), Sample(10, 3)]);
+
+        var restarted = new NodeTrack("node1", 0, 10, [Sample(5, 4)]).After(known, TimeSpan.FromSeconds(60));
+        var again = new NodeTrack("node1", 0, 10, [Sample(9.8, 4)]).After(restarted, TimeSpan.FromSeconds(5));
+
+        Assert.Equal([Sample(85, 2), Sample(75, 3), Sample(9.8, 4)], again.Samples);
+    }
+
+    [Fact]
+    public void Of_many_nodes_all_are_drawn_and_the_highest_are_listed()
+    {
+        var chart = TimeChart.Of(Requests, [.. Enumerable.Range(0, 50).Select(static i => new NodeTrack($"node{i}", i, 10, [Sample(0, i)]))]);
+
+        Assert.Equal(50, chart.Lines.Count);
+        Assert.Equal(Enumerable.Range(42, 8), chart.Listed.Select(static line => line.Number));
+    }
+
+    [Fact]
+    public async Task A_real_node_tells_its_history_and_that_of_its_peers()
+    {
+        await using var cluster = await CoterieCluster.StartAsync(2, Cancel);
+        using var poll = new ClusterPoll(new ConsoleCluster([new ConsoleNode("node1", cluster.Nodes[0].ContactPoint, cluster.Nodes[0].AdminAddress)]), TimeProvider.System);
+        using var admin = new AdminClient(TimeSpan.FromSeconds(30));
+
+        await Until.TrueAsync("both nodes tell their history", async () =>
+            await NodeTracks.AskAsync(admin, await poll.AskAsync(Cancel), Cancel) is [{ PeriodSeconds: 10 }, { PeriodSeconds: 10 }]);
+    }
+
+    private static HistorySample Sample(double secondsAgo, double requests) => new() { SecondsAgo = secondsAgo, RequestsPerSecond = requests };
+
+    private static string Row(IRenderedComponent<MetricsCharts> charts) => string.Join('|', charts.Find("#trend-requests tbody tr").Children.Select(static cell => cell.TextContent));
+
+    private IRenderedComponent<MetricsCharts> Show(params NodeAnswer[] answers)
+    {
+        var charts = Render<MetricsCharts>();
+        _watch.Publish(Moments.Of(answers));
+        charts.WaitForState(() => charts.FindAll("[aria-busy]").Count == 0);
+        return charts;
+    }
+}
