@@ -35,6 +35,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly AuditFile? _audit;
     private readonly SocketNetwork _network;
     private readonly IStorageEngine _engine;
+    private readonly Task<StorageCorruptException> _damaged;
     private readonly PeerCable? _peerCable;
     private readonly Cable? _clientCable;
     private readonly CoterieNode _node;
@@ -68,6 +69,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());
         _engine = files as IStorageEngine ?? new MemoryEngine(rig!.Disk!, time, static () => TimeSpan.Zero, RowMerge.Merge);
+        _damaged = files?.Damaged ?? new TaskCompletionSource<StorageCorruptException>().Task;
         _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers);
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;
         var audit = _audit as IAuditLog ?? NoAudit.Instance;
@@ -263,7 +265,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     {
         try
         {
-            var damage = await ((RocksEngine)_engine).Damaged.WaitAsync(cancellationToken);
+            var damage = await _damaged.WaitAsync(cancellationToken);
             LogDamaged(damage.Message);
             while (!OthersHaveAll)
             {
