@@ -30,7 +30,7 @@ internal static class ScenarioViews
     };
 
     /// <summary>What the node itself holds, whatever a read at some level would say: <c>1=a 2=deleted</c>.</summary>
-    private static string Rows(SimulatedNode node)
+    public static string Rows(SimulatedNode node)
     {
         if (node.Engine is not { } engine)
         {
