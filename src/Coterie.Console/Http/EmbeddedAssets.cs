@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Security.Cryptography;
+using Coterie.WebConsole.Quorum;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -19,7 +20,7 @@ internal static class EmbeddedAssets
     private const string Prefix = "assets/";
 
     /// <summary>What it is made of. Later rules win over earlier ones.</summary>
-    private static readonly string[] StylesInOrder = [Styles, "quorum.css", "trial.css", "lab.css", "query.css", "schema.css", "cluster.css", "repair.css", "metrics.css", "api.css"];
+    private static readonly string[] StylesInOrder = [Styles, "quorum.css", "story.css", "trial.css", "lab.css", "query.css", "schema.css", "cluster.css", "repair.css", "metrics.css", "api.css"];
 
     private static readonly ImmutableSortedDictionary<string, Asset> Assets = Load();
 
@@ -47,6 +48,7 @@ internal static class EmbeddedAssets
         var assembly = Assembly.GetExecutingAssembly();
         var others = assembly.GetManifestResourceNames().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal)).Select(static name => name[Prefix.Length..]).Except(StylesInOrder);
         var assets = others.ToImmutableSortedDictionary(static name => name, name => AssetOf(name, Read(assembly, name)), StringComparer.Ordinal);
+        assets = assets.Add(StoryFile.Name, AssetOf(StoryFile.Name, StoryFile.Compose(name => Read(assembly, name))));
         return assets.Add(Styles, AssetOf(Styles, [.. StylesInOrder.SelectMany(name => Read(assembly, name))]));
     }
 
@@ -64,6 +66,8 @@ internal static class EmbeddedAssets
     {
         ".css" => "text/css; charset=utf-8",
         ".js" => "text/javascript; charset=utf-8",
+        // To be saved, not shown: its script is inline, which the content policy forbids here.
+        ".html" => "application/octet-stream",
         ".svg" => "image/svg+xml",
         var other => throw new InvalidOperationException($"What is a file of {other}?"),
     };

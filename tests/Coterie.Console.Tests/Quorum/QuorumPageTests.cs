@@ -35,6 +35,15 @@ public sealed class QuorumPageTests : BunitContext
         Assert.Equal("ONE", page.Find("#r-level").GetAttribute("value"));
     }
 
+    [Theory]
+    [InlineData("", null)]
+    [InlineData("?w=1&r=1", "Reads may be old")]
+    [InlineData("?w=2&r=1", "Reads may be old")]
+    [InlineData("?w=1&r=2&dead=1,2", null)]
+    [InlineData("?n=3,3&w=LOCAL_QUORUM&r=LOCAL_QUORUM", "Reads may be old across data centres")]
+    public void A_badge_beside_the_ticks_says_when_reads_may_be_old(string query, string? badge) =>
+        Assert.Equal(badge, Open(query).FindAll(".states .may-be-old").SingleOrDefault()?.TextContent.Trim());
+
     [Fact]
     public void Choosing_a_level_moves_the_slider()
     {
@@ -179,7 +188,7 @@ public sealed class QuorumPageTests : BunitContext
         var page = Open("?n=5&r=1&w=1&model=cluster&up=2&dead=1&remote=7");
         Assert.Contains("N = 5 · W = 1 · R = 1", page.Find(".eyebrow").TextContent, StringComparison.Ordinal);
         Assert.Contains("with 1 dead", page.Find(".states").TextContent, StringComparison.Ordinal);
-        Assert.StartsWith("A part of the link to this page makes no sense and is left out", page.Find("[role=alert] b").TextContent, StringComparison.Ordinal);
+        Assert.StartsWith("Part of this link makes no sense, so the page uses the default for it", page.Find("[role=alert] b").TextContent, StringComparison.Ordinal);
         Assert.Equal(
             [
                 "up: the node availability must be a number from 0 to 1, not '2'",
