@@ -17,6 +17,7 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     public const string Shared = "the shared console";
 
     public const int PhoneWidth = 360;
+    public const int TabletWidth = 768;
     public const int LaptopWidth = 1280;
 
     /// <summary>How long a page may take to show what a test waits for: for nodes that start again, beside other tests.</summary>

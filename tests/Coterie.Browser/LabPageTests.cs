@@ -7,13 +7,13 @@ namespace Coterie.Browser;
 /// <summary>The lab, as somebody uses it, on a cluster for each test alone: its nodes are taken away.</summary>
 public sealed class LabPageTests : IAsyncLifetime
 {
-    /// <summary>Waits until a stream's drawing has a red ground that begins at the last fault, within a second, and ends before now.</summary>
+    /// <summary>Waits until a stream's drawing has a coloured ground that begins at the last fault, within a second, and ends before now.</summary>
     private const string GroundAtFaultEnds = """
         (svg, patience) => new Promise((done, failed) => {
           const end = performance.now() + patience;
           const look = () => {
             const at = [...svg.querySelector(".fault").getAttribute("d").matchAll(/M([\d.]+) /g)].map(m => Number(m[1])).at(-1);
-            const grounds = svg.querySelector(".ground").getAttribute("d");
+            const grounds = [...svg.querySelectorAll(".ground")].map(ground => ground.getAttribute("d")).join("");
             const found = [...grounds.matchAll(/M([\d.]+) \d+V0H([\d.]+)V/g)]
               .some(m => Math.abs(Number(m[1]) - at) < 10 && Number(m[2]) > at && Number(m[2]) < 599);
             if (found) return done();
@@ -40,10 +40,10 @@ public sealed class LabPageTests : IAsyncLifetime
     [Theory]
     [InlineData("Pause", "paused", "Resume")]
     [InlineData("Cut off", "cut off", "Join")]
-    public async Task While_the_leader_is_away_the_leader_based_line_turns_red_and_the_leaderless_one_goes_on(string take, string taken, string bringBack)
+    public async Task While_the_leader_is_away_the_leader_based_line_pauses_and_the_leaderless_one_goes_on(string take, string taken, string bringBack)
     {
         await using var page = await OpenWritingAsync();
-        await Expect(page.Page.Locator(".stream.r .gap.bad")).ToHaveCountAsync(0);
+        await Expect(page.Page.Locator(".stream.r .gap.counting")).ToHaveCountAsync(0);
 
         // That the line waits may be over between two looks of the page; that it waited stays drawn.
         var leader = await TakeLeaderAsync(page, take, taken, bringBack);
@@ -77,13 +77,13 @@ public sealed class LabPageTests : IAsyncLifetime
         await GoesOnAsync(page, "c");
 
         await PressAsync(page, Button(page, "Kill", next));
-        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("The rest is no majority");
+        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("There is no majority");
         await Expect(page.Page.Locator(".node.alone .state")).ToHaveTextAsync("up, but sees no majority");
-        await Expect(page.Page.Locator(".stream .gap.bad")).ToHaveCountAsync(3);
+        await Expect(page.Page.Locator(".stream .gap.counting")).ToHaveCountAsync(3);
         await page.PictureAsync("lab-no-majority-laptop-light");
 
         await PressAsync(page, Button(page, "Start again", leader));
-        await Expect(page.Page.Locator(".stream .gap.bad")).ToHaveCountAsync(0);
+        await Expect(page.Page.Locator(".stream .gap.counting")).ToHaveCountAsync(0);
         await GoesOnAsync(page, "r");
         await GoesOnAsync(page, "w");
         await GoesOnAsync(page, "c");
@@ -116,10 +116,24 @@ public sealed class LabPageTests : IAsyncLifetime
             await using var live = await _console.OpenAsync("lab", width);
             await Expect(State(live, "node3")).ToHaveTextAsync("paused");
             await Looks.AreRightInBothThemesAsync(live, "lab-live", width);
+            await CauseAndEffectFitOnOneScreenAsync(live, width);
         }
 
         await Button(page, "Resume", "node3").ClickAsync();
         await Expect(State(page, "node3")).ToHaveTextAsync("up");
+    }
+
+    /// <summary>The nodes are above the timelines, and both fit in a window of 720 pixels (800 on a phone). On a laptop they are in sight without scrolling, with the legend.</summary>
+    private static async Task CauseAndEffectFitOnOneScreenAsync(ConsolePage page, int width)
+    {
+        var nodes = (await page.Page.Locator(".nodes").BoundingBoxAsync())!;
+        var streams = (await page.Page.Locator(".streams").BoundingBoxAsync())!;
+        Assert.InRange(nodes.Y + nodes.Height, 0, streams.Y);
+        Assert.InRange(streams.Y + streams.Height - nodes.Y, 0, width == ConsoleInBrowser.PhoneWidth ? 800 : 720);
+        if (width == ConsoleInBrowser.LaptopWidth)
+        {
+            await Expect(page.Page.Locator(".lab-legend")).ToBeInViewportAsync(new() { Ratio = 1 });
+        }
     }
 
     private static ILocator Button(ConsolePage page, string word, string node) => page.Page.GetByRole(AriaRole.Button, new() { Name = $"{word} {node}", Exact = true });
@@ -176,8 +190,8 @@ public sealed class LabPageTests : IAsyncLifetime
     private static async Task StopAndFindAllAsync(ConsolePage page)
     {
         await page.Page.Locator("#writes").ClickAsync();
-        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("writes that were acknowledged are there");
-        await Expect(page.Page.GetByText("all that was acknowledged is there")).ToHaveCountAsync(3);
+        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("acknowledged writes are there");
+        await Expect(page.Page.GetByText("every acknowledged write is there")).ToHaveCountAsync(3);
         await Expect(page.Page.Locator("#writes")).ToHaveTextAsync("Start again");
     }
 

@@ -52,10 +52,10 @@ internal static class Looks
     /// <summary>The rules themselves. The package's own way of running them opens a second page each time, and takes seven times as long.</summary>
     private static readonly string Axe = ReadAxe();
 
-    public static IReadOnlyList<int> Widths { get; } = [ConsoleInBrowser.LaptopWidth, ConsoleInBrowser.PhoneWidth];
+    public static IReadOnlyList<int> Widths { get; } = [ConsoleInBrowser.LaptopWidth, ConsoleInBrowser.TabletWidth, ConsoleInBrowser.PhoneWidth];
 
     public static string Name(int width, ColorScheme scheme) =>
-        $"{(width == ConsoleInBrowser.PhoneWidth ? "phone" : "laptop")}-{(scheme == ColorScheme.Dark ? "dark" : "light")}";
+        $"{width switch { ConsoleInBrowser.PhoneWidth => "phone", ConsoleInBrowser.TabletWidth => "tablet", _ => "laptop" }}-{(scheme == ColorScheme.Dark ? "dark" : "light")}";
 
     /// <param name="picture">The name of the picture that is kept of it.</param>
     public static async Task AreRightAsync(ConsolePage page, string picture)

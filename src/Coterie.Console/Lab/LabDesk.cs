@@ -75,7 +75,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     {
         if (_run?.Phase == LabPhase.Writing)
         {
-            return "The writes run already.";
+            return "The writes are already running.";
         }
 
         if (_run is { } last)
@@ -93,7 +93,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
         {
-            return $"The writes cannot begin: {(e is OperationCanceledException ? "the cluster does not answer" : e.Message)}.";
+            return $"The writes cannot start: {(e is OperationCanceledException ? "the cluster does not answer" : e.Message)}.";
         }
     });
 
@@ -101,7 +101,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     {
         if (_run?.Phase != LabPhase.Writing)
         {
-            return Task.FromResult<string?>("Nothing is written.");
+            return Task.FromResult<string?>("No writes are running.");
         }
 
         Stop(null);
@@ -157,13 +157,13 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 
     private static string? WhyNot(LabAction action, LabProcess state) => (action, state) switch
     {
-        (LabAction.Kill, LabProcess.Dead) => "is dead already",
+        (LabAction.Kill, LabProcess.Dead) => "is already dead",
         (LabAction.Pause or LabAction.CutOff, LabProcess.Dead) => "is dead",
         (LabAction.Pause, LabProcess.CutOff) => "is cut off",
-        (LabAction.CutOff, LabProcess.CutOff) => "is cut off already",
+        (LabAction.CutOff, LabProcess.CutOff) => "is already cut off",
         (LabAction.CutOff, LabProcess.Paused) => "is paused",
         (LabAction.Join, not LabProcess.CutOff) => "is not cut off",
-        (LabAction.Pause, LabProcess.Paused) => "is paused already",
+        (LabAction.Pause, LabProcess.Paused) => "is already paused",
         (LabAction.Resume, not LabProcess.Paused) => "is not paused",
         (LabAction.Start, not LabProcess.Dead) => "is not dead",
         _ => null,
@@ -172,7 +172,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     private Task<string?> AskAsync(Func<Task<string?>> what)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        return _commands.Writer.TryWrite((what, done)) ? done.Task : Task.FromResult<string?>("The lab does not take more at the moment.");
+        return _commands.Writer.TryWrite((what, done)) ? done.Task : Task.FromResult<string?>("The lab is busy. Try again in a moment.");
     }
 
     private async Task ObeyAsync()
@@ -181,7 +181,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
         {
             try
             {
-                done.SetResult(_ending.IsCancellationRequested ? "The console ends." : await what());
+                done.SetResult(_ending.IsCancellationRequested ? "The console is shutting down." : await what());
             }
             catch (Exception e)
             {
@@ -232,7 +232,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
             var unwatched = _time.GetElapsedTime(_looked) > Unwatched;
             if (_run is { Phase: LabPhase.Writing } writing && (unwatched || writing.Now > RunMax))
             {
-                Stop(unwatched ? "Nobody looked for a minute, so the writes have ended." : $"After {RunMax.TotalMinutes:0} minutes the writes have ended.");
+                Stop(unwatched ? "The writes stopped because nobody was watching for a minute." : $"The writes stopped after {RunMax.TotalMinutes:0} minutes.");
             }
 
             if (unwatched)

@@ -66,7 +66,7 @@ internal sealed class LabRun : IAsyncDisposable
         var running = places.Where(place => isRunning(place.Name)).ToList();
         if (running.Count == 0)
         {
-            throw new IOException("no node runs");
+            throw new IOException("no node is running");
         }
 
         var run = new LabRun(workload, places, time);

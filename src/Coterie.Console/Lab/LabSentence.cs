@@ -20,10 +20,10 @@ public static class LabSentence
     public static string Of(LabSnapshot lab) => lab.Phase switch
     {
         LabPhase.Writing => $"{Writing(lab)}{Conditional(lab)}",
-        LabPhase.Checking => "No more is written. Every write that was acknowledged is looked for.",
+        LabPhase.Checking => "The writes have stopped. Checking that every acknowledged write is there.",
         LabPhase.Done => Found(lab),
         _ => !lab.Nodes.Any(IsAway)
-            ? "Start the writes. Then kill the node that leads."
+            ? "Start the writes. Then kill the leader."
             : $"{Away(lab)} Start the writes to see what that costs.",
     };
 
@@ -37,7 +37,7 @@ public static class LabSentence
     private static bool ConditionalWaits(LabSnapshot lab) => lab.Phase == LabPhase.Writing && lab.Conditional.CurrentGapMs > WaitsMs;
 
     /// <summary>They are spoken of where they stop and other writes to their keyspace go on.</summary>
-    private static string Conditional(LabSnapshot lab) => ConditionalWaits(lab) && !Waits(lab).Leaderless ? " Conditional writes to the leaderless keyspace wait." : "";
+    private static string Conditional(LabSnapshot lab) => ConditionalWaits(lab) && !Waits(lab).Leaderless ? " Conditional writes to the leaderless keyspace are waiting." : "";
 
     private static string Writing(LabSnapshot lab)
     {
@@ -48,9 +48,9 @@ public static class LabSentence
             var calm = waits switch
             {
                 (false, false) => ConditionalWaits(lab) ? "Both keyspaces take other writes." : "Both keyspaces take every write.",
-                (false, true) => "Leader-based writes wait. Leaderless writes go on.",
-                (true, false) => "Leaderless writes wait. Leader-based writes go on.",
-                _ => "Both keyspaces wait.",
+                (false, true) => "Leader-based writes are waiting. Leaderless writes continue.",
+                (true, false) => "Leaderless writes are waiting. Leader-based writes continue.",
+                _ => "Both keyspaces are waiting.",
             };
             return lab.Faults is [.., var last] ? $"{last.Node} is back. {Leader(lab)}{calm}" : $"{Leader(lab)}{calm}";
         }
@@ -62,7 +62,7 @@ public static class LabSentence
 
         if (2 * away >= lab.Nodes.Count)
         {
-            return $"{Away(lab)} The rest is no majority: neither keyspace takes a write until one comes back.";
+            return $"{Away(lab)} There is no majority, so neither keyspace can take writes until a node comes back.";
         }
 
         return OfOne(lab, waits);
@@ -79,7 +79,7 @@ public static class LabSentence
 
         if (waits == (true, true))
         {
-            return $"{Away(lab)} Nothing is acknowledged any more.";
+            return $"{Away(lab)} No writes are being acknowledged.";
         }
 
         var from = Math.Max(fault, lab.Seconds - LatelySeconds);
@@ -90,11 +90,11 @@ public static class LabSentence
 
         if (waits == (false, false) && (leaderless, leaderBased) == (0, 0))
         {
-            return away == 1 ? OfOne(lab, waits) : $"{Away(lab)} Both keyspaces go on.";
+            return away == 1 ? OfOne(lab, waits) : $"{Away(lab)} Both keyspaces keep taking writes.";
         }
 
-        var why = away > 1 ? "Rows of which two replicas are away cannot be written: lately" : "Lately";
-        var wait = waits.Leaderless ? " Leaderless writes wait." : waits.LeaderBased ? " Leader-based writes wait." : "";
+        var why = away > 1 ? "Rows with two replicas down cannot be written. Recently," : "Recently,";
+        var wait = waits.Leaderless ? " Leaderless writes are waiting." : waits.LeaderBased ? " Leader-based writes are waiting." : "";
         return $"{Away(lab)} {why} {Share(leaderless)} of the leaderless and {Share(leaderBased)} of the leader-based writes were not acknowledged.{wait}";
     }
 
@@ -126,18 +126,18 @@ public static class LabSentence
     {
         if (lab.Nodes.First(node => node.Name == fault.Node).State == LabNodeState.Starting)
         {
-            return $"{fault.Node} comes back and catches up.";
+            return $"{fault.Node} is starting and catching up.";
         }
 
         var did = fault.What == "died" ? "died" : $"was {fault.What}";
         if (!fault.Led)
         {
-            return $"{fault.Node} {did}. It led nothing: nobody has to be elected. {(waits == (false, false) ? "Both keyspaces go on." : "What it was asked is asked again elsewhere.")}";
+            return $"{fault.Node} {did}. It was not a leader, so no election is needed. {(waits == (false, false) ? "Both keyspaces keep taking writes." : "Its requests are being retried on other nodes.")}";
         }
 
         if (lab.Nodes.All(static node => node.Leads == 0) || waits.LeaderBased)
         {
-            return $"{fault.Node} led and {did}. Leader-based writes wait until another is elected. {(waits.Leaderless ? "Leaderless writes wait for an answer that does not come." : "Leaderless writes go on.")}";
+            return $"The leader, {fault.Node}, {did}. Leader-based writes are waiting for an election. {(waits.Leaderless ? "Leaderless writes are waiting for an answer." : "Leaderless writes continue.")}";
         }
 
         var leaderBased = Waited(LabStreamKind.LeaderBased);
@@ -146,8 +146,8 @@ public static class LabSentence
 
         // With several groups only the writes of those that it led have waited: together the others fill the gap.
         return lab.Nodes.Max(static node => node.Groups) > 1
-            ? $"{fault.Node} led and {did}. {Leader(lab)}Leader-based writes of the groups that it led waited for another. The longest time without any was {leaderBased}, without a leaderless one {leaderless}, without a conditional one {conditional}."
-            : $"{fault.Node} led and {did}. {Leader(lab)}Leader-based writes waited {leaderBased}, leaderless writes {leaderless}, conditional ones {conditional}.";
+            ? $"The leader, {fault.Node}, {did}. {Leader(lab)}Writes to its groups waited for an election. Longest pauses: leader-based {leaderBased}, leaderless {leaderless}, conditional {conditional}."
+            : $"The leader, {fault.Node}, {did}. {Leader(lab)}Leader-based writes waited {leaderBased}, leaderless writes {leaderless}, conditional ones {conditional}.";
 
         string Waited(LabStreamKind stream) => Milliseconds(lab.Charged(fault, stream).GapMs(stream));
     }
@@ -158,13 +158,13 @@ public static class LabSentence
         var findings = streams.Select(static stream => stream.Finding).OfType<LabFinding>().ToList();
         if (findings.Count < streams.Length)
         {
-            return "No more is written.";
+            return "The writes have stopped.";
         }
 
         var count = streams.Sum(static stream => stream.Acknowledged).ToString("N0", CultureInfo.InvariantCulture);
         return findings.All(static one => one.IsRight)
-            ? $"All {count} writes that were acknowledged are there."
-            : $"Of {count} writes that were acknowledged {findings.Sum(static one => one.Lost)} are lost, {findings.Sum(static one => one.Unread)} could not be read, and {findings.Sum(static one => one.Wrong)} are there that must not be.";
+            ? $"All {count} acknowledged writes are there."
+            : $"Of {count} acknowledged writes, {findings.Sum(static one => one.Lost)} are lost, {findings.Sum(static one => one.Unread)} could not be read, and {findings.Sum(static one => one.Wrong)} should not be there.";
     }
 
     /// <summary>With a space behind it; empty: nobody knows of a leader.</summary>

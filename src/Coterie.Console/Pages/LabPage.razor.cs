@@ -60,20 +60,20 @@ public sealed partial class LabPage
     private async Task StartAsync()
     {
         _busy = true;
-        await TellAsync(_desk!.StartAsync(_workload), "The writes run.");
+        await TellAsync(_desk!.StartAsync(_workload), "The writes have started.");
         _busy = false;
     }
 
-    private Task StopAsync() => TellAsync(_desk!.StopAsync(), "The writes have ended.");
+    private Task StopAsync() => TellAsync(_desk!.StopAsync(), "The writes have stopped.");
 
     private Task ActAsync(string node, LabAction action) => TellAsync(_desk!.DoAsync(node, action), action switch
     {
         LabAction.Kill => $"{node} was killed.",
         LabAction.Pause => $"{node} is paused.",
-        LabAction.Resume => $"{node} goes on.",
+        LabAction.Resume => $"{node} has resumed.",
         LabAction.CutOff => $"{node} is cut off from the others.",
-        LabAction.Join => $"{node} and the others are joined again.",
-        _ => $"{node} is started again.",
+        LabAction.Join => $"{node} is connected again.",
+        _ => $"{node} is starting.",
     });
 
     private async Task TellAsync(Task<string?> done, string what)

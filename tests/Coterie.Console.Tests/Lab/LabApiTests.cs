@@ -71,8 +71,8 @@ public sealed class LabApiTests : IAsyncLifetime
     {
         await _console.SendAsync("POST", "/api/lab/nodes/node3/kill", await _console.TokenAsync());
         Assert.Equal("That could not be done: the disk is full.", (string)(await _console.SendAsync("POST", "/api/lab/nodes/node3/start", await _console.TokenAsync())).Answer["problem"]!);
-        Assert.StartsWith("The writes cannot begin: ", (string)(await _console.SendAsync("POST", "/api/lab/stream", await _console.TokenAsync())).Answer["problem"]!, StringComparison.Ordinal);
-        Assert.Equal("Nothing is written.", (string)(await _console.SendAsync("DELETE", "/api/lab/stream", await _console.TokenAsync())).Answer["problem"]!);
+        Assert.StartsWith("The writes cannot start: ", (string)(await _console.SendAsync("POST", "/api/lab/stream", await _console.TokenAsync())).Answer["problem"]!, StringComparison.Ordinal);
+        Assert.Equal("No writes are running.", (string)(await _console.SendAsync("DELETE", "/api/lab/stream", await _console.TokenAsync())).Answer["problem"]!);
         Assert.Equal(HttpStatusCode.OK, (await _console.SendAsync("POST", "/api/lab/nodes/node1/kill", await _console.TokenAsync())).Status);
     }
 

@@ -49,13 +49,35 @@ public sealed class LabPageTests : BunitContext
         _desk.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, new LabFaultReport("node2", "killed", true, 9, null, 21, 1_000, ConditionalGapMs: 23), 1_000);
         var page = Render<LabPage>();
 
-        Assert.Equal("1,000 ms", page.Find(".stream.r .gap.bad .gap-length").TextContent);
-        Assert.NotEqual("", page.Find(".stream.r .ground").GetAttribute("d"));
+        Assert.Equal("1,000 ms", page.Find(".stream.r .gap.bad.counting .gap-length").TextContent);
+        Assert.NotEqual("", page.Find(".stream.r .ground.bad").GetAttribute("d"));
         Assert.NotEqual("", page.Find(".stream.r .refused").GetAttribute("d"));
         Assert.Equal("21 ms", page.Find(".stream.w .gap.good .gap-length").TextContent);
-        Assert.Equal("", page.Find(".stream.w .ground").GetAttribute("d"));
+        Assert.Equal(["", ""], page.FindAll(".stream.w .ground").Select(static ground => ground.GetAttribute("d")));
         Assert.Equal("23 ms without a write when node2 was killed", page.Find(".stream.c .gap").TextContent);
         Assert.Equal("node2 killed, led", page.Find(".faults th[scope=row]").TextContent);
+    }
+
+    [Theory]
+    [InlineData(199, "good")]
+    [InlineData(200, "warn")]
+    [InlineData(999, "warn")]
+    [InlineData(999.6, "bad")]
+    [InlineData(14_800, "bad")]
+    public void A_pause_has_the_colour_of_its_length_in_the_number_the_timeline_the_table_and_the_legend(double milliseconds, string colour)
+    {
+        var lab = Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, new LabFaultReport("node2", "killed", true, 1, null, 21, milliseconds));
+        var isDrawn = colour != "good";
+        _desk.Snapshot = lab with { Seconds = 20, LeaderBased = lab.LeaderBased with { Gaps = isDrawn ? [new LabGap(1, 1 + (milliseconds / 1000))] : [] } };
+        var page = Render<LabPage>();
+
+        Assert.Equal(["gap", colour], page.Find(".stream.r .gap").ClassList);
+        Assert.Equal(page.Find(".stream.r .gap-length").TextContent, page.FindAll(".stream.r dd")[^1].TextContent);
+        Assert.Equal(colour, page.FindAll(".faults tbody td")[2].ClassName);
+        Assert.Equal(isDrawn ? [$"ground {colour}"] : [], page.FindAll(".stream.r .ground:not([d=''])").Select(static ground => ground.ClassName));
+        Assert.Equal(
+            ["pause of 200 ms or more", "pause of 1 s or more"],
+            page.FindAll(".lab-legend .warn, .lab-legend .bad").Select(static mark => mark.ParentElement!.TextContent));
     }
 
     [Theory]
@@ -110,7 +132,7 @@ public sealed class LabPageTests : BunitContext
     public async Task The_writes_begin_with_the_chosen_workload_and_a_refusal_is_shown()
     {
         _desk.Snapshot = Labs.Calm(LabPhase.Idle);
-        _desk.Refusal = "The writes cannot begin: no node runs.";
+        _desk.Refusal = "The writes cannot start: no node is running.";
         var page = Render<LabPage>();
 
         // Within a turn of the page: between what is found and what is done to it the page may be drawn anew.

@@ -12,12 +12,12 @@ public sealed class LabSentenceTests
     public void While_the_leader_is_gone_it_says_who_waits_and_then_how_long_that_was()
     {
         Assert.Equal(
-            "node2 led and was killed. Leader-based writes wait until another is elected. Leaderless writes go on.",
+            "The leader, node2, was killed. Leader-based writes are waiting for an election. Leaderless writes continue.",
             Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, Killed, 500).Sentence);
         Assert.Equal(
-            "node2 led and was killed. node3 leads. Leader-based writes waited 240 ms, leaderless writes 21 ms, conditional ones 23 ms.",
+            "The leader, node2, was killed. node3 leads. Leader-based writes waited 240 ms, leaderless writes 21 ms, conditional ones 23 ms.",
             Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, Killed).Sentence);
-        Assert.Equal("node2 comes back and catches up.", Labs.With(LabPhase.Writing, LabNodeState.Starting, 3, Killed).Sentence);
+        Assert.Equal("node2 is starting and catching up.", Labs.With(LabPhase.Writing, LabNodeState.Starting, 3, Killed).Sentence);
         Assert.Equal("node2 is back. node3 leads. Both keyspaces take every write.", Labs.With(LabPhase.Writing, LabNodeState.Up, 3, Killed with { To = 9.9 }).Sentence);
     }
 
@@ -27,13 +27,13 @@ public sealed class LabSentenceTests
         var lab = Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, Killed);
         lab = lab with { Nodes = [.. lab.Nodes.Select(static node => node with { Leads = node.Name == "node3" ? 2 : 0, Groups = 5 })] };
         Assert.Equal(
-            "node2 led and was killed. node3 leads 2 of 5 groups. Leader-based writes of the groups that it led waited for another. The longest time without any was 240 ms, without a leaderless one 21 ms, without a conditional one 23 ms.",
+            "The leader, node2, was killed. node3 leads 2 of 5 groups. Writes to its groups waited for an election. Longest pauses: leader-based 240 ms, leaderless 21 ms, conditional 23 ms.",
             LabSentence.Of(lab));
     }
 
     [Fact]
     public void A_node_that_led_nothing_makes_nobody_wait() => Assert.Equal(
-        "node2 was paused. It led nothing: nobody has to be elected. Both keyspaces go on.",
+        "node2 was paused. It was not a leader, so no election is needed. Both keyspaces keep taking writes.",
         Labs.With(LabPhase.Writing, LabNodeState.Paused, 1, Killed with { Led = false, What = "paused" }).Sentence);
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class LabSentenceTests
     {
         var lab = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, Killed);
         lab = lab with { Nodes = [lab.Nodes[0] with { State = LabNodeState.Alone }, lab.Nodes[1], lab.Nodes[2] with { State = LabNodeState.Paused }] };
-        Assert.Equal("node2 is dead. node3 is paused. The rest is no majority: neither keyspace takes a write until one comes back.", LabSentence.Of(lab));
+        Assert.Equal("node2 is dead. node3 is paused. There is no majority, so neither keyspace can take writes until a node comes back.", LabSentence.Of(lab));
     }
 
     [Fact]
@@ -49,20 +49,20 @@ public sealed class LabSentenceTests
     {
         // Three of five are away, and rows with two of their replicas go on.
         Assert.Equal(
-            "node1 is dead. node2 is dead. node3 is dead. Rows of which two replicas are away cannot be written: lately about half of the leaderless and about three quarters of the leader-based writes were not acknowledged.",
+            "node1 is dead. node2 is dead. node3 is dead. Rows with two replicas down cannot be written. Recently, about half of the leaderless and about three quarters of the leader-based writes were not acknowledged.",
             LabSentence.Of(OfFive(3, 0.45, 0.7)));
         Assert.Equal(
-            "node1 is dead. node2 is dead. Rows of which two replicas are away cannot be written: lately none of the leaderless and a few of the leader-based writes were not acknowledged.",
+            "node1 is dead. node2 is dead. Rows with two replicas down cannot be written. Recently, none of the leaderless and a few of the leader-based writes were not acknowledged.",
             LabSentence.Of(OfFive(2, 0, 0.1)));
-        Assert.Equal("node1 is dead. node2 is dead. node3 is dead. Both keyspaces go on.", LabSentence.Of(OfFive(3, 0, 0)));
+        Assert.Equal("node1 is dead. node2 is dead. node3 is dead. Both keyspaces keep taking writes.", LabSentence.Of(OfFive(3, 0, 0)));
     }
 
     [Fact]
     public void With_more_nodes_than_replicas_only_a_measured_gap_makes_both_keyspaces_wait()
     {
-        Assert.Equal("node1 is dead. node2 is dead. node3 is dead. Nothing is acknowledged any more.", LabSentence.Of(OfFive(3, 0.9, 0.9, leaderlessMs: 2_000, leaderBasedMs: 2_000)));
+        Assert.Equal("node1 is dead. node2 is dead. node3 is dead. No writes are being acknowledged.", LabSentence.Of(OfFive(3, 0.9, 0.9, leaderlessMs: 2_000, leaderBasedMs: 2_000)));
         Assert.EndsWith(
-            "lately about half of the leaderless and nearly all of the leader-based writes were not acknowledged. Leader-based writes wait.",
+            "Recently, about half of the leaderless and nearly all of the leader-based writes were not acknowledged. Leader-based writes are waiting.",
             LabSentence.Of(OfFive(3, 0.5, 0.9, leaderBasedMs: 2_000)),
             StringComparison.Ordinal);
     }
@@ -70,16 +70,16 @@ public sealed class LabSentenceTests
     [Fact]
     public void With_more_nodes_than_replicas_one_that_is_away_is_told_like_ever_until_writes_go_on_failing()
     {
-        Assert.StartsWith("node1 was cut off. It led nothing: ", LabSentence.Of(OfFive(1, 0.2, 0.2, fault: 95)), StringComparison.Ordinal);
-        Assert.StartsWith("node1 was cut off. It led nothing: ", LabSentence.Of(OfFive(1, 0, 0)), StringComparison.Ordinal);
-        Assert.Equal("node1 is dead. Lately about a quarter of the leaderless and about a quarter of the leader-based writes were not acknowledged.", LabSentence.Of(OfFive(1, 0.2, 0.2)));
+        Assert.StartsWith("node1 was cut off. It was not a leader, ", LabSentence.Of(OfFive(1, 0.2, 0.2, fault: 95)), StringComparison.Ordinal);
+        Assert.StartsWith("node1 was cut off. It was not a leader, ", LabSentence.Of(OfFive(1, 0, 0)), StringComparison.Ordinal);
+        Assert.Equal("node1 is dead. Recently, about a quarter of the leaderless and about a quarter of the leader-based writes were not acknowledged.", LabSentence.Of(OfFive(1, 0.2, 0.2)));
     }
 
     [Fact]
     public void What_waits_for_an_answer_is_not_acknowledged_and_of_a_moment_nothing_is_said()
     {
         var lab = OfFive(2, 0, 0);
-        Assert.Contains("lately about a quarter of the leaderless and none of", LabSentence.Of(lab with { Leaderless = lab.Leaderless with { Waiting = 500 } }), StringComparison.Ordinal);
+        Assert.Contains("Recently, about a quarter of the leaderless and none of", LabSentence.Of(lab with { Leaderless = lab.Leaderless with { Waiting = 500 } }), StringComparison.Ordinal);
         Assert.Equal("node1 is dead. node2 is dead.", LabSentence.Of(OfFive(2, 0, 0, fault: 100)));
     }
 
@@ -89,13 +89,13 @@ public sealed class LabSentenceTests
         var lab = Labs.Calm(LabPhase.Done);
         var right = new LabFinding(0, 0, 0);
         lab = lab with { Leaderless = lab.Leaderless with { Finding = right }, LeaderBased = lab.LeaderBased with { Finding = right } };
-        Assert.Equal("No more is written.", LabSentence.Of(lab));
+        Assert.Equal("The writes have stopped.", LabSentence.Of(lab));
         lab = lab with { Conditional = lab.Conditional with { Finding = right } };
-        Assert.Equal("All 1,500 writes that were acknowledged are there.", LabSentence.Of(lab));
+        Assert.Equal("All 1,500 acknowledged writes are there.", LabSentence.Of(lab));
         lab = lab with { LeaderBased = lab.LeaderBased with { Finding = new LabFinding(2, 1, 0) } };
-        Assert.Equal("Of 1,500 writes that were acknowledged 2 are lost, 1 could not be read, and 0 are there that must not be.", LabSentence.Of(lab));
+        Assert.Equal("Of 1,500 acknowledged writes, 2 are lost, 1 could not be read, and 0 should not be there.", LabSentence.Of(lab));
         lab = lab with { Conditional = lab.Conditional with { Finding = new LabFinding(1, 0, 0) } };
-        Assert.StartsWith("Of 1,500 writes that were acknowledged 3 are lost, ", LabSentence.Of(lab), StringComparison.Ordinal);
+        Assert.StartsWith("Of 1,500 acknowledged writes, 3 are lost, ", LabSentence.Of(lab), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -105,8 +105,8 @@ public sealed class LabSentenceTests
         var waiting = calm.Conditional with { CurrentGapMs = 1_000 };
         Assert.False(LabSentence.AnyWaits(calm));
         Assert.True(LabSentence.AnyWaits(calm with { Conditional = waiting }));
-        Assert.Equal("node2 leads. Both keyspaces take other writes. Conditional writes to the leaderless keyspace wait.", LabSentence.Of(calm with { Conditional = waiting }));
-        Assert.Equal("node2 leads. Leaderless writes wait. Leader-based writes go on.", LabSentence.Of(calm with { Conditional = waiting, Leaderless = waiting }));
+        Assert.Equal("node2 leads. Both keyspaces take other writes. Conditional writes to the leaderless keyspace are waiting.", LabSentence.Of(calm with { Conditional = waiting }));
+        Assert.Equal("node2 leads. Leaderless writes are waiting. Leader-based writes continue.", LabSentence.Of(calm with { Conditional = waiting, Leaderless = waiting }));
     }
 
     /// <summary>A hundred seconds after the start of writes to five nodes.</summary>

@@ -1,0 +1,21 @@
+namespace Coterie.WebConsole.Lab;
+
+/// <summary>The colour of a time without an acknowledged write, by its length. The same for the large number, the timeline and the table of faults.</summary>
+internal static class LabPause
+{
+    public const string Brief = "good";
+    public const string Noticeable = "warn";
+    public const string Outage = "bad";
+
+    public const double OutageMs = 1_000;
+
+    public static double NoticeableMs => LabTimeline.GapDrawn.TotalMilliseconds;
+
+    /// <summary>A class of the style sheet. The length is rounded as it is shown, so that a number never contradicts the legend.</summary>
+    public static string ClassOf(double milliseconds) => Math.Round(milliseconds) switch
+    {
+        >= OutageMs => Outage,
+        var shown when shown >= NoticeableMs => Noticeable,
+        _ => Brief,
+    };
+}
