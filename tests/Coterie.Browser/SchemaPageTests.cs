@@ -25,6 +25,11 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
         await AskAsync(page, "CREATE TABLE seen.\"Carts\" (id int, at timestamp, note text STATIC, items map<text, int>, PRIMARY KEY (id, at)) WITH CLUSTERING ORDER BY (at DESC) AND comment = 'it''s a cart'");
 
         await page.Page.Locator("#again").ClickAsync();
+        await Expect(page.Page.Locator(".keyspaces").First.Locator("[data-keyspace=seen]")).ToBeVisibleAsync();
+        await Expect(page.Page.Locator(".keyspaces h2")).ToHaveTextAsync(["Your keyspaces", "Created by Coterie's tools", "System"]);
+        Assert.InRange((await page.Page.Locator(".keyspace:has([data-keyspace=seen])").BoundingBoxAsync())!.Height, 0, 48);
+        await page.PictureAsync("schema-all-laptop-light");
+
         await page.Page.Locator("#filter").FillAsync("seen.cart");
         await Expect(page.Page.Locator("#found")).ToHaveTextAsync("1 table found");
         await page.Page.Locator("[data-table='seen.Carts']").FocusAsync();

@@ -51,6 +51,13 @@ public sealed partial class SchemaPage
         }
     }
 
+    private static string Heading(SchemaOwner owner) => owner switch
+    {
+        SchemaOwner.Users => "Your keyspaces",
+        SchemaOwner.Tools => "Created by Coterie's tools",
+        _ => "System",
+    };
+
     private static string Shorten(string text) => text.Length > SchemaLimits.FilterLengthMax ? text[..SchemaLimits.FilterLengthMax] : text;
 
     private static string N0(int value) => value.ToString("N0", CultureInfo.InvariantCulture);
@@ -90,7 +97,7 @@ public sealed partial class SchemaPage
         // It may have been closed meanwhile.
         if (_tables.ContainsKey((keyspace, table)))
         {
-            _tables[(keyspace, table)] = new SchemaShown(answer.Found, answer.Found is null ? answer.Problem ?? "It is not there any more." : null);
+            _tables[(keyspace, table)] = new SchemaShown(answer.Found, answer.Found is null ? answer.Problem ?? "This table no longer exists." : null);
         }
     }
 
