@@ -13,6 +13,12 @@ public sealed record ConsoleCluster(IReadOnlyList<ConsoleNode> Nodes)
     /// <summary>Adds what it takes to be a client of nodes that speak TLS.</summary>
     public Func<CqlServer, CqlServer> Secured { get; init; } = static server => server;
 
+    /// <summary>What pages call the node with this CQL address: its name in a development cluster, otherwise the address.</summary>
+    internal string NameOf(string address) => NameOf(Nodes, address);
+
+    internal static string NameOf(IReadOnlyList<ConsoleNode> nodes, string address) =>
+        nodes.Count > 1 && IPEndPoint.TryParse(address, out var parsed) && nodes.FirstOrDefault(node => node.Cql.Address.Equals(parsed)) is { } known ? known.Name : address;
+
     /// <summary>Those whom the nodes that answered name, and beside whom the console does not stand.</summary>
     /// <param name="reports">Of those beside whom it does.</param>
     internal IReadOnlyList<PeerReport> Others(IReadOnlyList<StatusReport> reports)

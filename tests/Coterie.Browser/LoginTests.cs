@@ -32,6 +32,7 @@ public sealed class LoginTests : IAsyncLifetime
 
         await using var other = await _console.NewPageAsync(ConsoleInBrowser.PhoneWidth);
         await other.Page.GotoAsync(_console.Address + "query");
+        await Looks.AreRightAsync(other);
         await LogInAsync(other, "ben", "ben");
         await Expect(other.Page.GetByRole(AriaRole.Link, new() { Name = "Lab" })).ToHaveCountAsync(0);
         await AskAsync(other, "SELECT * FROM coterie_check.ready");

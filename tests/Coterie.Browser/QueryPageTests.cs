@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
@@ -43,9 +44,30 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
 
         await Expect(page.Page.Locator(".result td")).ToHaveTextAsync("row 7");
         await Expect(page.Page.Locator(".replica-vote")).ToHaveCountAsync(3);
-        await Expect(page.Page.Locator(".vote")).ToContainTextAsync("of 3 replicas were asked. 2 had to answer");
+        await Expect(page.Page.Locator(".vote")).ToContainTextAsync("of 3 replicas were asked. 2 answers were needed");
+        Assert.Equal(["node1", "node2", "node3"], (await page.Page.Locator(".replica-vote .who b").AllInnerTextsAsync()).Order(StringComparer.Ordinal));
+        await Expect(page.Page.Locator(".result p").First).ToHaveTextAsync(new Regex("^node[123] answered in "));
         Assert.InRange(await page.Page.Locator(".replica-vote .bar-fresh").CountAsync(), 2, 3);
         await Expect(Statement(page)).ToBeFocusedAsync();
+    }
+
+    [Theory]
+    [InlineData(ConsoleInBrowser.LaptopWidth)]
+    [InlineData(ConsoleInBrowser.PhoneWidth)]
+    public async Task Suggestions_move_nothing_and_the_chosen_one_is_in_sight(int width)
+    {
+        await using var page = await console.OpenAsync("query", width);
+        await ClearAsync(page);
+        await Expect(page.Page.Locator(".drawn")).ToHaveTextAsync("");
+        var before = (await page.Page.Locator("#run").BoundingBoxAsync())!.Y;
+
+        await page.Page.Keyboard.PressAsync("Control+Space");
+        await Expect(page.Page.Locator("#suggestion-3")).ToBeVisibleAsync();
+        await page.Page.Keyboard.PressAsync("ArrowUp");
+
+        await Expect(page.Page.Locator("#suggestions li:last-child[aria-selected=true]")).ToBeInViewportAsync(new() { Ratio = 0.9f });
+        Assert.Equal(before, (await page.Page.Locator("#run").BoundingBoxAsync())!.Y);
+        await Looks.AreRightAsync(page, $"query-many-suggestions-{Looks.Name(width, ColorScheme.Light)}");
     }
 
     [Fact]
@@ -114,6 +136,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
 
     [Theory]
     [InlineData(ConsoleInBrowser.LaptopWidth)]
+    [InlineData(ConsoleInBrowser.TabletWidth)]
     [InlineData(ConsoleInBrowser.PhoneWidth)]
     public async Task It_looks_right_with_an_answer_with_suggestions_and_with_an_error(int width)
     {

@@ -47,7 +47,7 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
         await page.Page.Locator("#read").ClickAsync();
 
         await Expect(page.Page.Locator(".vote .chip", new() { HasText = "repaired" }).First).ToBeVisibleAsync();
-        await Expect(page.Page.Locator("#caught")).ToContainTextAsync("the second net has caught it");
+        await Expect(page.Page.Locator("#caught")).ToContainTextAsync("the second net caught it");
         await LooksAsync(page, "repair-read-phone-dark");
     }
 
@@ -59,13 +59,14 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#hints")).ToContainTextAsync("for node3");
         await page.Page.Locator("#start").ClickAsync();
 
-        await Expect(page.Page.Locator("#caught")).ToContainTextAsync("the first net has caught it");
-        await Expect(page.Page.Locator("#hints")).ToContainTextAsync("No hint waits");
+        await Expect(page.Page.Locator("#caught")).ToContainTextAsync("the first net caught it");
+        await Expect(page.Page.Locator("#hints")).ToContainTextAsync("No hints are waiting");
         await LooksAsync(page, "repair-hints-laptop-dark");
     }
 
     [Theory]
     [InlineData(ConsoleInBrowser.PhoneWidth, ColorScheme.Light)]
+    [InlineData(ConsoleInBrowser.TabletWidth, ColorScheme.Light)]
     [InlineData(ConsoleInBrowser.LaptopWidth, ColorScheme.Dark)]
     public async Task Two_equal_trees_look_well(int width, ColorScheme scheme)
     {

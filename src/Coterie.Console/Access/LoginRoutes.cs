@@ -39,7 +39,7 @@ internal static class LoginRoutes
         }
         catch (Exception e) when (e is InvalidDataException or BadHttpRequestException or InvalidOperationException)
         {
-            await RequestGuard.RefuseAsync(context, StatusCodes.Status400BadRequest, "This is not the form of the login page.\n");
+            await RequestGuard.RefuseAsync(context, StatusCodes.Status400BadRequest, "This request is not a login form.\n");
             return;
         }
 

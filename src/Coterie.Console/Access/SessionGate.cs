@@ -17,7 +17,7 @@ internal sealed class SessionGate(RequestDelegate next, Sessions sessions)
     /// <summary>What does more to the nodes than any statement could.</summary>
     private static readonly string[] OfOperators = ["/api/lab", "/api/repair/lab"];
 
-    private static readonly LoginProblem NothingShown = new(true, "This takes the name and the password of a role (Authorization: Basic), or a session of this console.");
+    private static readonly LoginProblem NothingShown = new(true, "Send a role's name and password (Authorization: Basic), or log in to the console.");
 
     /// <summary>Browsers keep one for a host, whatever its port: another console there has another name for it.</summary>
     public static string CookieOf(HttpContext context) => $"coterie-{context.Connection.LocalPort}";
@@ -46,7 +46,7 @@ internal sealed class SessionGate(RequestDelegate next, Sessions sessions)
         (visitor.Session, visitor.ShowsPassword) = (session, shown is not null);
         if (!visitor.IsOperator && OfOperators.Any(path => request.Path.StartsWithSegments(path)))
         {
-            await RequestGuard.RefuseAsync(context, StatusCodes.Status403Forbidden, $"{session.Credentials.User} is no superuser, and this takes one.\n");
+            await RequestGuard.RefuseAsync(context, StatusCodes.Status403Forbidden, $"{session.Credentials.User} is not a superuser. Only superusers can do this.\n");
             return;
         }
 

@@ -116,7 +116,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
     /// <summary>Asks the first node that answers, which looks at the password and counts who tries.</summary>
     private async Task<(SelfReport? Self, LoginProblem? Problem)> AskAsync(CqlCredentials credentials, IPAddress? from, CancellationToken cancellationToken)
     {
-        var problem = "This console stands beside no cluster.";
+        var problem = "This console is not connected to a cluster.";
         for (var tried = 0; tried < cluster.Nodes.Count; tried++)
         {
             var node = cluster.Nodes[first.Of(cluster.Nodes.Count)];
@@ -127,13 +127,13 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
             }
             catch (AdminRefusedException e) when (e.Status == (int)HttpStatusCode.Unauthorized)
             {
-                return (null, new LoginProblem(true, "That is not the name of a role that may log in, with its password."));
+                return (null, new LoginProblem(true, "The role or password is wrong, or this role may not log in."));
             }
             catch (IOException e)
             {
                 // One that is paused keeps whoever asks waiting: once, and not with each request.
                 first.PassOver();
-                problem = $"No node can be asked who you are: {e.Message.TrimEnd('.')}.";
+                problem = $"No node can check your login: {e.Message.TrimEnd('.')}.";
             }
         }
 

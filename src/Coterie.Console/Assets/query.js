@@ -25,6 +25,13 @@
     }
   });
 
+  // The suggestions are one line, which may be wider than the editor: the chosen one is kept in sight.
+  new MutationObserver((changes) => {
+    for (const { target } of changes) {
+      document.getElementById(target.getAttribute("aria-activedescendant"))?.scrollIntoView({ block: "nearest", inline: "nearest" });
+    }
+  }).observe(document.body, { subtree: true, attributeFilter: ["aria-activedescendant"] });
+
   // Refused whole, before it is anywhere: a part of a statement is another statement.
   document.addEventListener("beforeinput", (event) => {
     const area = event.target.closest?.("textarea[data-limit]");

@@ -26,7 +26,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
             string.Create(CultureInfo.InvariantCulture, $"the statement is {request.Statement.Length:N0} characters long; it may be {QueryLimits.StatementLengthMax:N0}"),
         { PageSize: < 1 or > QueryLimits.PageSizeMax } => $"a page has from 1 to {QueryLimits.PageSizeMax} rows, not {request.PageSize}",
         { Consistency: { } level } when !ConsistencyLevelNames.TryParse(level, out _) => $"there is no such consistency level; there are {ConsistencyLevelNames.All}",
-        { PagingState: { } state } when state.Length > QueryLimits.PagingStateLengthMax || !Base64IsValid(state) => "the paging state is not one that a page brought",
+        { PagingState: { } state } when state.Length > QueryLimits.PagingStateLengthMax || !Base64IsValid(state) => "the paging state did not come from an earlier page",
         _ when string.IsNullOrWhiteSpace(request.Statement) => "there is no statement",
         _ => null,
     };
@@ -53,7 +53,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             first.PassOver();
-            return Failed("NodeLost", $"No answer within {QueryLimits.Patience.TotalSeconds} s. Whether the statement was done is unknown; the next request goes to another node.");
+            return Failed("NodeLost", $"No answer within {QueryLimits.Patience.TotalSeconds} s. The statement may or may not have run. The next request goes to another node.");
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
             }
             catch (Exception e) when (e is IOException or CqlErrorException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
-                unreachable.Add(node.ToString());
+                unreachable.Add(cluster.NameOf(node.ToString()));
                 first.PassOver();
                 continue;
             }
@@ -91,7 +91,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
             }
         }
 
-        return Failed("NodeLost", unreachable.Count == 0 ? "This console stands beside no cluster." : $"No node answers: {string.Join(", ", unreachable)}.");
+        return Failed("NodeLost", unreachable.Count == 0 ? "This console is not connected to a cluster." : $"No node answers: {string.Join(", ", unreachable)}.");
     }
 
     private async Task<QueryOutcome> AskAsync(CqlClientConnection connection, string node, QueryRequest request, CancellationToken cancellationToken)
@@ -121,12 +121,12 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         catch (IOException e) when (e.InnerException is MalformedDataException)
         {
             // It lives and has answered; another would answer the same.
-            return Failed("Unreadable", $"{node} answered, and this console cannot read the answer: {e.InnerException.Message}. The node has done with the statement; if it was a SELECT, name other columns.");
+            return Failed("Unreadable", $"{cluster.NameOf(node)} answered, but this console cannot read the answer: {e.InnerException.Message}. The statement did run. If it was a SELECT, try other columns.");
         }
         catch (IOException e)
         {
             first.PassOver();
-            return Failed("NodeLost", $"{node} was lost while it worked ({e.Message}). Whether the statement was done is unknown; the next request goes to another node.");
+            return Failed("NodeLost", $"{cluster.NameOf(node)} was lost during the request ({e.Message}). The statement may or may not have run. The next request goes to another node.");
         }
     }
 
@@ -138,7 +138,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         var rows = result.Rows.Select(row => (IReadOnlyList<string>)[.. row.Select((value, i) => ValueText.Format(result.Columns![i].Type, value))]).ToList();
         IReadOnlyList<string> warnings = result.Keyspace is null
             ? result.Warnings
-            : [.. result.Warnings, "Each request has a connection of its own, so USE is forgotten: write keyspace.table."];
+            : [.. result.Warnings, "USE has no effect here, because each request opens a new connection. Write keyspace.table instead."];
         return new QueryAnswer(
             node,
             milliseconds,

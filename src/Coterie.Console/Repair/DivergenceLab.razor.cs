@@ -24,19 +24,19 @@ public sealed partial class DivergenceLab
     public EventCallback<ComparedReplicas> Compare { get; set; }
 
     private string CatchSentence => _state.Divergence is not { } divergence ? ""
-        : _now is { Equal: true } ? _caughtBy ?? (divergence.Net == RepairNet.Hints ? "The hint was delivered: the first net has caught it." : "The trees found it by themselves: the third net has caught it.")
-        : _now is null ? $"{divergence.Node} cannot be asked. Its write waits as a hint."
+        : _now is { Equal: true } ? _caughtBy ?? (divergence.Net == RepairNet.Hints ? "The hint was delivered: the first net caught it." : "The trees found it on their own: the third net caught it.")
+        : _now is null ? $"{divergence.Node} is not answering. The write is waiting for it as a hint."
         : divergence.Net switch
         {
             RepairNet.Hints => "The hint is on its way.",
-            RepairNet.ReadRepair => "The next read that asks both replicas finds it.",
-            _ => "Nobody knows of it but the trees. A row that was just written is given up to ten seconds to arrive before it is sent.",
+            RepairNet.ReadRepair => "The next read that asks both replicas will find it.",
+            _ => "Only the trees can find it. Repair gives a new row up to ten seconds to arrive before sending it.",
         };
 
     /// <summary>Whoever asked for it: a table was compared, and replicas were sent what they lacked.</summary>
     public async Task RepairedAsync(RepairOutcome outcome)
     {
-        _caughtBy ??= outcome.RowsSent > 0 ? "The trees were compared and the row was sent: the third net has caught it." : null;
+        _caughtBy ??= outcome.RowsSent > 0 ? "The trees were compared and the row was sent: the third net caught it." : null;
         await WatchAsync();
     }
 
@@ -84,7 +84,7 @@ public sealed partial class DivergenceLab
         if (reply.Answer?.Vote is { } vote)
         {
             _vote = vote;
-            _caughtBy ??= vote.Replicas.Any(static replica => replica.Repaired) ? "The read found what was stale and mended it: the second net has caught it." : null;
+            _caughtBy ??= vote.Replicas.Any(static replica => replica.Repaired) ? "The read found the stale copies and repaired them: the second net caught it." : null;
         }
 
         await WatchAsync();

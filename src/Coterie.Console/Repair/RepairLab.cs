@@ -38,12 +38,12 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     {
         if (nodes.Places.Count < 2)
         {
-            return "There is one node only: it has nothing to differ from.";
+            return "There is only one node, so nothing can differ.";
         }
 
         if (nodes.Places.FirstOrDefault(place => nodes.StateOf(place.Name) != LabProcess.Running) is { } away)
         {
-            return $"{away.Name} does not run: start it first, or the others could not be told apart.";
+            return $"{away.Name} is not running. Start it first.";
         }
 
         await PrepareAsync(cancellationToken);
@@ -59,7 +59,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     {
         if (_last is not { } last || nodes.StateOf(last.Node) != LabProcess.Dead)
         {
-            return "No node waits to be started here.";
+            return "No node is waiting to be started.";
         }
 
         await nodes.StartAsync(last.Node);
@@ -89,7 +89,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     {
         if (!_one.Wait(0))
         {
-            return "Something is under way already.";
+            return "Another action is still running.";
         }
 
         using var patience = new CancellationTokenSource(Patience, time);
@@ -152,7 +152,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     {
         var request = new DivergeRequest(Table.Keyspace, Table.Table, key, "note", value);
         await _admin.PostAsync(node.Admin, "/lab/diverge", request, RepairJson.Default.DivergeRequest, RepairJson.Default.DivergeAnswer, cancellationToken);
-        return $"{node.Name} alone was sent a write of the row {key}, at its admin address. No other replica was sent it, and nobody keeps a hint of it.";
+        return $"{node.Name} alone was sent a write to row {key}, through its admin address. No other replica got it, and there is no hint.";
     }
 
     /// <summary>As it happens in life: a replica is away during a write.</summary>
@@ -162,6 +162,6 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         var outcome = await queries.AskAsync(new QueryRequest($"INSERT INTO {Table} (id, note) VALUES ('{key}', '{value}')", nameof(ConsistencyLevel.Quorum).ToUpperInvariant()), cancellationToken);
         return outcome.Problem is { } problem
             ? throw new IOException($"{node.Name} was killed, and the write failed: {problem.Message}")
-            : $"{node.Name} was killed (SIGKILL); then the row {key} was written at QUORUM through {outcome.Answer!.Node}, which keeps a hint of it for {node.Name}.";
+            : $"{node.Name} was killed (SIGKILL). Then row {key} was written at QUORUM through {ConsoleCluster.NameOf(nodes.Places, outcome.Answer!.Node)}, which keeps a hint for {node.Name}.";
     }
 }

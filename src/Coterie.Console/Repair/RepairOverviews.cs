@@ -1,4 +1,3 @@
-using System.Net;
 using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole.Repair;
@@ -20,7 +19,7 @@ internal static class RepairOverviews
 
         // Who has heard most of the cluster says who is in it.
         var latest = statuses.MaxBy(static status => status.Epoch)!;
-        var names = latest.Nodes.ToDictionary(static node => node.Id, node => NameOf(places, node), StringComparer.Ordinal);
+        var names = latest.Nodes.ToDictionary(static node => node.Id, node => ConsoleCluster.NameOf(places, node.CqlAddress), StringComparer.Ordinal);
         var nodes = latest.Nodes.Select(node => new RepairNode(
             node.Id,
             names[node.Id],
@@ -44,9 +43,4 @@ internal static class RepairOverviews
         pairs.Count,
         pairs.Count == 0 || pairs.Any(static pair => pair.SecondsSinceEqual is null) ? null : pairs.Max(static pair => pair.SecondsSinceEqual),
         pairs.FirstOrDefault(static pair => pair.Failure is not null)?.Failure);
-
-    private static string NameOf(IReadOnlyList<ConsoleNode> places, PeerReport node) =>
-        IPEndPoint.TryParse(node.CqlAddress, out var address) && places.Count > 1 && places.FirstOrDefault(place => place.Cql.Address.Equals(address)) is { } known
-            ? known.Name
-            : node.CqlAddress;
 }

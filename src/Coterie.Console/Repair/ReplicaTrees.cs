@@ -54,7 +54,7 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
-                return RepairReply<RepairOutcome>.Refused($"It goes on for longer than {RepairPatience.TotalMinutes:0} minutes; coterie repair shows how far it is.", 503);
+                return RepairReply<RepairOutcome>.Refused($"The repair is taking more than {RepairPatience.TotalMinutes:0} minutes. Run coterie repair to see its progress.", 503);
             }
 
             peers.AddRange(last?.Peers ?? []);
@@ -95,6 +95,6 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
             }
         }
 
-        return RepairReply<T>.Refused(cluster.Nodes.Count == 0 ? "This console stands beside no cluster." : "No node answers.", 503);
+        return RepairReply<T>.Refused(cluster.Nodes.Count == 0 ? "This console is not connected to a cluster." : "No node answers.", 503);
     }
 }

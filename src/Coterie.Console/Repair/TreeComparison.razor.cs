@@ -59,7 +59,7 @@ public sealed partial class TreeComparison
         (_descent, _row, _rowAfter, _outcome) = (null, null, null, null);
         if (!TableName.TryParse(_tableText, out _table))
         {
-            Problem = "Name a table as keyspace.table.";
+            Problem = "Enter a table as keyspace.table.";
             return;
         }
 

@@ -40,10 +40,10 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
     public string Sentence() => Last.Leaf is { } leaf
         ? leaf.Different == 0
             ? $"This is one leaf, and its {Rows(leaf.Left)} are the same on both."
-            : $"This is one leaf, of {leaf.Left} and {Rows(leaf.Right)}: {leaf.Different} {(leaf.Different == 1 ? "differs" : "differ")}."
-        : Last.Parts.Count == 0 ? "The two keep nothing of this table together."
+            : $"This is one leaf, with {leaf.Left} and {Rows(leaf.Right)}: {leaf.Different} {(leaf.Different == 1 ? "differs" : "differ")}."
+        : Last.Parts.Count == 0 ? "These two nodes share no part of this table."
         : IsEqual ? $"The same on both: {Rows(Last.Left.Rows)}, one hash."
-        : $"{(Levels.Count == 1 ? "The whole table" : $"Step {Levels.Count - 1}")}: {Different()} of {Last.Parts.Count} parts {(Different() == 1 ? "differs" : "differ")}. What is equal need not be looked into.";
+        : $"{(Levels.Count == 1 ? "The whole table" : $"Step {Levels.Count - 1}")}: {Different()} of {Last.Parts.Count} parts {(Different() == 1 ? "differs" : "differ")}. The equal parts can be skipped.";
 
     private static string Rows(long count) => count == 1 ? "1 row" : $"{count} rows";
 

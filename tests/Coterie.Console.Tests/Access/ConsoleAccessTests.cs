@@ -143,7 +143,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         request.Headers.Authorization = BasicCredentials.Header(GuardedNode.Credentials("ben"));
         using var answer = await _client.SendAsync(request, Cancel);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
-        Assert.Contains("beside no cluster", await answer.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+        Assert.Contains("not connected to a cluster", await answer.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class QueryApiTests : IAsyncLifetime
     [InlineData("{\"statement\":\"  \"}", "there is no statement")]
     [InlineData("{\"statement\":\"SELECT\",\"pageSize\":0}", "a page has from 1 to 1000 rows, not 0")]
     [InlineData("{\"statement\":\"SELECT\",\"consistency\":\"MOST\"}", "there is no such consistency level; there are ")]
-    [InlineData("{\"statement\":\"SELECT\",\"pagingState\":\"*\"}", "the paging state is not one that a page brought")]
+    [InlineData("{\"statement\":\"SELECT\",\"pagingState\":\"*\"}", "the paging state did not come from an earlier page")]
     public async Task A_request_that_makes_no_sense_is_told_why(string body, string reason)
     {
         var (status, answer) = await PostAsync(body, await _console.TokenAsync("/query"));

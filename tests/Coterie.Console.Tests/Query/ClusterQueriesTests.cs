@@ -26,8 +26,8 @@ public sealed class ClusterQueriesTests
 
         var first = await queries.AskAsync(Request, Cancel);
         Assert.Equal("NodeLost", first.Problem?.Code);
-        Assert.StartsWith($"{dying.Place.Cql} was lost while it worked (", first.Problem?.Message, StringComparison.Ordinal);
-        Assert.Contains("Whether the statement was done is unknown", first.Problem?.Message, StringComparison.Ordinal);
+        Assert.StartsWith("node1 was lost during the request (", first.Problem?.Message, StringComparison.Ordinal);
+        Assert.Contains("The statement may or may not have run", first.Problem?.Message, StringComparison.Ordinal);
         Assert.Equal((1, 0), (dying.Asked, well.Asked));
 
         var second = await queries.AskAsync(Request, Cancel);
@@ -46,7 +46,7 @@ public sealed class ClusterQueriesTests
         {
             var outcome = await queries.AskAsync(Request, Cancel);
             Assert.Equal("Unreadable", outcome.Problem?.Code);
-            Assert.StartsWith($"{node.Place.Cql} answered, and this console cannot read the answer: ", outcome.Problem?.Message, StringComparison.Ordinal);
+            Assert.StartsWith("node1 answered, but this console cannot read the answer: ", outcome.Problem?.Message, StringComparison.Ordinal);
             Assert.Equal(i, node.Asked);
         }
     }

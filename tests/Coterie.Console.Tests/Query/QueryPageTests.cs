@@ -97,7 +97,7 @@ public sealed class QueryPageTests : BunitContext
         ]);
         var picture = Render<VotePicture>(parameters => parameters.Add(static one => one.Vote, vote));
 
-        Assert.Contains("2 of 3 replicas were asked. 2 had to answer before you were, 2 had by then.", picture.Markup, StringComparison.Ordinal);
+        Assert.Contains("2 of 3 replicas were asked. 2 answers were needed; 2 arrived.", picture.Markup, StringComparison.Ordinal);
         Assert.Equal(("75", "300"), (picture.Find(".bar-fresh").GetAttribute("width"), picture.Find(".bar-stale").GetAttribute("width")));
         var replicas = picture.FindAll("li").Select(static one => string.Join(',', one.QuerySelectorAll(".chip").Select(static chip => chip.TextContent))).ToList();
         Assert.Equal(["leads,not behind", "stale,repaired,behind by up to 3", ""], replicas);
@@ -106,14 +106,28 @@ public sealed class QueryPageTests : BunitContext
     }
 
     [Theory]
-    [InlineData(2, 1, false, "1 of 1 replicas were asked. 2 had to answer before you were, 1 had by then. A hint that was kept for another counted, too.")]
-    [InlineData(1, 1, false, "1 of 1 replicas were asked. 1 had to answer before you were, 1 had by then.")]
-    [InlineData(1, 3, false, "All of 3 requests to the replicas of a partition or a range, drawn together. Of each 1 had to answer before you were. 1 of 1 nodes were asked, 1 had answered by then.")]
-    [InlineData(1, 1, true, "1 of 1 replicas were asked. 1 had to answer before you were, 0 had by then. A hint that was kept for another counted, too.")]
+    [InlineData(2, 1, false, "1 of 1 replica was asked. 2 answers were needed; 1 arrived. A stored hint also counted.")]
+    [InlineData(1, 1, false, "1 of 1 replica was asked. 1 answer was needed; 1 arrived.")]
+    [InlineData(1, 3, false, "This sums up 3 requests, one per partition or range. 1 answer was needed for each. 1 of 1 node was asked; 1 answered.")]
+    [InlineData(1, 1, true, "1 of 1 replica was asked. 1 answer was needed; 0 arrived. A stored hint also counted.")]
     public void The_vote_says_how_many_had_to_answer_and_of_what(int required, int parts, bool isSilent, string summary)
     {
         var vote = new QueryVote(required, [new ReplicaVote("1", "127.0.0.1:9042", true, "write", isSilent ? null : 1_000, null, false, false)], parts);
         Assert.Equal(summary, Render<VotePicture>(parameters => parameters.Add(static one => one.Vote, vote)).Find("p").TextContent);
+    }
+
+    [Fact]
+    public void Nodes_have_their_names_and_one_without_a_name_has_its_address()
+    {
+        var (first, second) = (IPEndPoint.Parse("127.0.0.1:9042"), IPEndPoint.Parse("127.0.0.2:9042"));
+        Services.AddSingleton(new ConsoleCluster([new ConsoleNode("node1", first, first), new ConsoleNode("node2", second, second)]));
+        var vote = new QueryVote(2, [.. new[] { "127.0.0.2:9042", "127.0.0.9:9042", null }.Select(static address => new ReplicaVote("id", address, true, "data", 1, null, false, false))]);
+
+        var picture = Render<VotePicture>(parameters => parameters.Add(static one => one.Vote, vote));
+        var table = Render<ResultTable>(parameters => parameters.Add(static one => one.Answer, new QueryAnswer("127.0.0.1:9042", 1, null, [], null, [], null)));
+
+        Assert.Equal(["node2", "127.0.0.9:9042", "id"], picture.FindAll(".who b").Select(static name => name.TextContent));
+        Assert.StartsWith("node1 answered in ", table.Find("p").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public sealed class RepairApiTests : IAsyncLifetime
     [InlineData("diverge?net=magic", HttpStatusCode.BadRequest, "There is no such net; there are hints, readRepair, trees.")]
     [InlineData("diverge?net=0", HttpStatusCode.BadRequest, "There is no such net; there are hints, readRepair, trees.")]
     [InlineData("diverge", HttpStatusCode.BadRequest, "There is no such net; there are hints, readRepair, trees.")]
-    [InlineData("start", HttpStatusCode.Conflict, "No node waits to be started here.")]
+    [InlineData("start", HttpStatusCode.Conflict, "No node is waiting to be started.")]
     [InlineData("read", HttpStatusCode.Conflict, "There is no difference to read yet.")]
     public async Task What_makes_no_sense_gets_its_reason(string path, HttpStatusCode refused, string reason)
     {
@@ -65,7 +65,7 @@ public sealed class RepairApiTests : IAsyncLifetime
     {
         await _nodes.PauseAsync("node2");
         Assert.Equal(
-            (HttpStatusCode.Conflict, "node2 does not run: start it first, or the others could not be told apart."),
+            (HttpStatusCode.Conflict, "node2 is not running. Start it first."),
             await ProblemAsync("POST", "/api/repair/lab/diverge?net=trees", await _console.TokenAsync()));
         await _nodes.ResumeAsync("node2");
         Assert.StartsWith("That could not be done: ", (await ProblemAsync("POST", "/api/repair/lab/diverge?net=trees", await _console.TokenAsync())).Problem, StringComparison.Ordinal);

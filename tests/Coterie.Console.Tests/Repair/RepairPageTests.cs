@@ -16,7 +16,21 @@ public sealed class RepairPageTests : BunitContext
     {
         Services.AddSingleton<IReplicaTrees>(_trees);
         Services.AddSingleton(TimeProvider.System);
+        Services.AddSingleton(new ConsoleCluster([]));
         Services.AddSingleton(new Visitor(new ConsoleCluster([])));
+    }
+
+    [Theory]
+    [InlineData(1, "This cluster has 1 table, not counting system tables.", "When were the replicas last equal?")]
+    [InlineData(1_200, "This cluster has 1,200 tables, not counting system tables.", "When were the replicas last equal? (first 1 listed)")]
+    public void It_says_which_tables_it_counts_and_what_the_button_shows(int total, string sentence, string button)
+    {
+        var overview = new RepairOverview([], [new RepairTable("shop", "cart", 3, 12, null)], total, []);
+        var card = Render<StandCard>(parameters => parameters.Add(static one => one.Overview, overview));
+        Assert.Equal((sentence, button), (card.Find("#tables-said").TextContent, card.Find("#tables-shown").TextContent));
+
+        card.Find("#tables-shown").Click();
+        Assert.Equal("12 s ago", card.Find("tbody td").TextContent.Trim());
     }
 
     [Fact]
@@ -48,8 +62,8 @@ public sealed class RepairPageTests : BunitContext
     }
 
     [Theory]
-    [InlineData("shop", "Name a table as keyspace.table.")]
-    [InlineData("", "Name a table as keyspace.table.")]
+    [InlineData("shop", "Enter a table as keyspace.table.")]
+    [InlineData("", "Enter a table as keyspace.table.")]
     [InlineData("led.t", "the keyspace led is leader-based")]
     public void What_cannot_be_compared_is_told_why_and_the_page_lives(string table, string reason)
     {
@@ -82,7 +96,7 @@ public sealed class RepairPageTests : BunitContext
     public void Hints_that_wait_are_shown_as_they_come_and_a_node_that_is_away_is_named()
     {
         var page = Open();
-        Assert.StartsWith("No hint waits", page.Find("#hints").TextContent, StringComparison.Ordinal);
+        Assert.StartsWith("No hints are waiting", page.Find("#hints").TextContent, StringComparison.Ordinal);
 
         _trees.Overview = _trees.Overview with { Nodes = [_trees.Overview.Nodes[0], new("id3", "node3", false, false)], Hints = [new("node1", "node3", 2, 1_300, 4)] };
 
@@ -169,7 +183,7 @@ public sealed class RepairPageTests : BunitContext
     public void A_refusal_of_the_lab_is_shown()
     {
         Services.AddSingleton<IRepairLab>(_lab);
-        _lab.Refusal = "Something is under way already.";
+        _lab.Refusal = "Another action is still running.";
         var page = Open();
         page.Find("#diverge-trees").Click();
         Assert.Equal(_lab.Refusal, page.Find("#lab-problem").TextContent);

@@ -9,12 +9,12 @@ public sealed class TreeDescentTests
     {
         var whole = TreeDescent.Begin(Trees.Whole(2));
         Assert.Equal(("00000002", false), (whole.Next!.Lower, whole.IsEqual));
-        Assert.Equal("The whole table: 1 of 4 parts differs. What is equal need not be looked into.", whole.Sentence());
+        Assert.Equal("The whole table: 1 of 4 parts differs. The equal parts can be skipped.", whole.Sentence());
 
         var leaf = whole.Down(Trees.Leaf(1));
 
         Assert.Equal((true, true), (leaf.IsAtLeaf, leaf.Next is null));
-        Assert.Equal("This is one leaf, of 500 and 500 rows: 1 differs.", leaf.Sentence());
+        Assert.Equal("This is one leaf, with 500 and 500 rows: 1 differs.", leaf.Sentence());
         Assert.Equal([2, -1], leaf.Chosen);
         Assert.Equal(whole.Sentence(), leaf.Up().Sentence());
         Assert.Same(whole, whole.Up());
@@ -26,7 +26,7 @@ public sealed class TreeDescentTests
         var whole = TreeDescent.Begin(Trees.Whole(-1));
         Assert.Equal((true, true, "The same on both: 2000 rows, one hash."), (whole.IsEqual, whole.Next is null, whole.Sentence()));
         Assert.Equal("This is one leaf, and its 500 rows are the same on both.", TreeDescent.Begin(Trees.Leaf(0)).Sentence());
-        Assert.Equal("The two keep nothing of this table together.", TreeDescent.Begin(Trees.Leaf(0) with { Leaf = null }).Sentence());
+        Assert.Equal("These two nodes share no part of this table.", TreeDescent.Begin(Trees.Leaf(0) with { Leaf = null }).Sentence());
     }
 
     [Theory]
