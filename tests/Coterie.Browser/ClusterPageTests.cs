@@ -7,7 +7,7 @@ namespace Coterie.Browser;
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class ClusterPageTests(ConsoleInBrowser console)
 {
-    private const string Calm = "All 3 nodes are up, and see each other so.";
+    private const string Calm = "All 3 nodes are up, and they all agree.";
 
     [Fact]
     public async Task The_ring_is_drawn_and_all_three_see_each_other_up()
@@ -37,7 +37,7 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
         await page.ActAsync("node2", "kill");
         try
         {
-            await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync("node2 does not answer. node1 and node3 see node2 down.");
+            await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync("node2 does not answer. node1 and node3 see node2 as down.");
             await Expect(page.Page.Locator(".views .silent")).ToHaveTextAsync("does not answer");
             await Expect(page.Page.Locator(".arc.down.owner-1").First).ToBeVisibleAsync();
             await Expect(page.Page.Locator("[data-node=node2] .state")).ToHaveTextAsync("no answer");

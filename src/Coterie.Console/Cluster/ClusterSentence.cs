@@ -12,7 +12,7 @@ internal static class ClusterSentence
         var silent = nodes.Where(static node => !node.Answers).Select(static node => node.Name).ToList();
         if (nodes.Count == 0)
         {
-            return "This console stands beside no node.";
+            return "This console is not connected to any node.";
         }
 
         if (silent.Count == nodes.Count)
@@ -28,12 +28,12 @@ internal static class ClusterSentence
 
         foreach (var (node, i) in nodes.Select(static (node, i) => (node, i)).Where(one => views.Any(view => view.Of[one.i] == Opinion.Down)).Take(NamedMax))
         {
-            parts.Add($"{List([.. views.Where(view => view.Of[i] == Opinion.Down).Select(static view => view.By)])} {(views.Count(view => view.Of[i] == Opinion.Down) == 1 ? "sees" : "see")} {node.Name} down.");
+            parts.Add($"{List([.. views.Where(view => view.Of[i] == Opinion.Down).Select(static view => view.By)])} {(views.Count(view => view.Of[i] == Opinion.Down) == 1 ? "sees" : "see")} {node.Name} as down.");
         }
 
         if (nodes.Any(node => node.Answers && views.Any(view => view.Of[node.Number] == Opinion.Unknown)))
         {
-            parts.Add("Not all nodes know of each other.");
+            parts.Add("Some nodes do not know about each other.");
         }
 
         foreach (var membership in new[] { Membership.Joining, Membership.Leaving })
@@ -52,8 +52,8 @@ internal static class ClusterSentence
         }
 
         return parts.Count > 0 ? string.Join(' ', parts)
-            : nodes.Count == 1 ? $"{nodes[0].Name} is up, and alone."
-            : $"All {nodes.Count} nodes are up, and see each other so.";
+            : nodes.Count == 1 ? $"{nodes[0].Name} is up. It is the only node."
+            : $"All {nodes.Count} nodes are up, and they all agree.";
     }
 
     private static string List(List<string> names) => names.Count switch

@@ -25,7 +25,7 @@ public sealed class ClusterPageTests : BunitContext
     {
         var page = Show(Moments.Calm());
 
-        Assert.Equal("All 3 nodes are up, and see each other so.", page.Find(".calm .sentence").TextContent);
+        Assert.Equal("All 3 nodes are up, and they all agree.", page.Find(".calm .sentence").TextContent);
         Assert.Equal(9, page.FindAll(".opinion.up").Count);
         Assert.Equal(["owner-0", "owner-1", "owner-2"], page.FindAll(".arc").Select(static arc => arc.ClassList[1]).Distinct().Order());
         Assert.Equal(["33.3 %", "33.3 %", "33.3 %"], page.FindAll(".ring-card tbody td:last-child").Select(static cell => cell.TextContent));
@@ -49,7 +49,7 @@ public sealed class ClusterPageTests : BunitContext
         var page = Show(Moments.Calm());
         _watch.Publish(Moments.Of(Moments.Answer(1, 3, 3), Moments.Answer(2, 3, 3), Moments.Silent(3)));
 
-        page.WaitForAssertion(() => Assert.Equal("node3 does not answer. node1 and node2 see node3 down.", page.Find(".stirred .sentence").TextContent));
+        page.WaitForAssertion(() => Assert.Equal("node3 does not answer. node1 and node2 see node3 as down.", page.Find(".stirred .sentence").TextContent));
         Assert.Equal(2, page.FindAll(".opinion.down").Count);
         Assert.Equal("does not answer", page.Find(".views .silent").TextContent);
         Assert.Equal("no node answers at the admin address 127.0.0.3:9180: Connection refused", page.Find("[data-node=node3] .problem").TextContent);
@@ -64,7 +64,7 @@ public sealed class ClusterPageTests : BunitContext
         Assert.Equal("Asking the nodes…", page.Find("[role=status]").TextContent);
 
         _watch.Publish(new ClusterMoment(1, [], null, 0));
-        page.WaitForAssertion(() => Assert.Equal("This console stands beside no node.", page.Find(".sentence").TextContent));
+        page.WaitForAssertion(() => Assert.Equal("This console is not connected to any node.", page.Find(".sentence").TextContent));
         Assert.Empty(page.FindAll("table"));
 
         _watch.Publish(new ClusterMoment(2, [Moments.Silent(1)], null, 0));
@@ -81,7 +81,7 @@ public sealed class ClusterPageTests : BunitContext
 
         Assert.Equal(15, page.FindAll("#equal tbody tr").Count);
         Assert.Equal(("k.t77", "not since start"), (page.Find("#equal tbody th").TextContent, page.Find("#equal tbody td").TextContent));
-        Assert.StartsWith("The 15 worst of 10,000 tables. Of all, 1 has a pair", page.Find("#equal-more").TextContent, StringComparison.Ordinal);
+        Assert.StartsWith("The 15 worst of 10,000 tables. In total, 1 has a pair", page.Find("#equal-more").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

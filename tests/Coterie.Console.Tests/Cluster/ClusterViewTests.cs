@@ -12,7 +12,7 @@ public sealed class ClusterViewTests
         var report = ClusterView.Of(Moments.Calm());
 
         Assert.True(report.Calm);
-        Assert.Equal("All 3 nodes are up, and see each other so.", report.Sentence);
+        Assert.Equal("All 3 nodes are up, and they all agree.", report.Sentence);
         Assert.All(report.Views, static view => Assert.All(view.Of, static opinion => Assert.Equal(Opinion.Up, opinion)));
         Assert.All(report.Nodes, static node => Assert.Equal(1.0 / 3, node.Ownership!.Value, 9));
         Assert.Equal(["127.0.0.1:9042", "127.0.0.2:9042", "127.0.0.3:9042"], report.Nodes.Select(static node => node.CqlAddress));
@@ -24,7 +24,7 @@ public sealed class ClusterViewTests
         var report = ClusterView.Of(Moments.Of(Moments.Answer(1, 3, 2), Moments.Silent(2), Moments.Answer(3)));
 
         Assert.False(report.Calm);
-        Assert.Equal("node2 does not answer. node1 sees node2 down.", report.Sentence);
+        Assert.Equal("node2 does not answer. node1 sees node2 as down.", report.Sentence);
         Assert.Equal([Opinion.Up, Opinion.Down, Opinion.Up], report.Views[0].Of);
         Assert.Equal([Opinion.Silent, Opinion.Silent, Opinion.Silent], report.Views[1].Of);
         Assert.Equal([Opinion.Up, Opinion.Up, Opinion.Up], report.Views[2].Of);
@@ -38,7 +38,7 @@ public sealed class ClusterViewTests
     {
         Assert.Equal("No node answers.", ClusterView.Of(new ClusterMoment(1, [Moments.Silent(1), Moments.Silent(2)], null, 0)).Sentence);
         var nothing = ClusterView.Of(new ClusterMoment(1, [], null, 0));
-        Assert.Equal(("This console stands beside no node.", false), (nothing.Sentence, nothing.Calm));
+        Assert.Equal(("This console is not connected to any node.", false), (nothing.Sentence, nothing.Calm));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class ClusterViewTests
     {
         var report = ClusterView.Of(Moments.Of(Moments.Answer(1, 2), Moments.Answer(2, 3), Moments.Answer(3, 3)));
         Assert.Equal([Opinion.Up, Opinion.Up, Opinion.Unknown], report.Views[0].Of);
-        Assert.Equal("Not all nodes know of each other.", report.Sentence);
+        Assert.Equal("Some nodes do not know about each other.", report.Sentence);
     }
 
     [Fact]

@@ -68,7 +68,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
         var report = ClusterView.Of(await watch.NextAsync(0, Cancel));
 
         Assert.Equal([Moments.Id(1), Moments.Id(2), Moments.Id(3)], report.Nodes.Select(static node => node.Id));
-        Assert.Equal("All 3 nodes are up, and see each other so.", report.Sentence);
+        Assert.Equal("All 3 nodes are up, and they all agree.", report.Sentence);
     }
 
     [Fact]
