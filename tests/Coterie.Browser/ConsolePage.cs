@@ -43,9 +43,6 @@ public sealed class ConsolePage : IAsyncDisposable
         await Page.GotoAsync(Address + query);
         await Assertions.Expect(Page.Locator("[data-live=yes]")).ToBeVisibleAsync();
         await Assertions.Expect(Page.Locator("[aria-busy=true]")).ToHaveCountAsync(0);
-
-        // The page gives its heading the focus once it lives: a key that is pressed before goes astray.
-        await Assertions.Expect(Page.Locator("h1")).ToBeFocusedAsync();
     }
 
     /// <summary>Does to a node what the buttons of the lab do.</summary>

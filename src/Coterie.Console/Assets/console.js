@@ -52,6 +52,14 @@
     }
   });
 
+  // Followed as a link, "#main" would be resolved against the base address and lead to the first page.
+  document.addEventListener("click", (event) => {
+    if (event.target.closest("a.skip")) {
+      event.preventDefault();
+      document.getElementById("main").focus();
+    }
+  }, true);
+
   // A drawn button is pressed by the keys that press any other.
   document.addEventListener("keydown", (event) => {
     const drawn = event.target.closest("svg [role=button]");

@@ -1,0 +1,76 @@
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Coterie.Browser;
+
+/// <summary>What holds for every page in the menu.</summary>
+[Collection(ConsoleInBrowser.Shared)]
+public sealed class EveryPageTests(ConsoleInBrowser console)
+{
+    private const string ScrollsSideways = """
+        () => [...document.querySelectorAll(".scroll, input")].filter(e => e.scrollWidth > e.clientWidth + 1).map(e => e.outerHTML.slice(0, 160))
+        """;
+
+    /// <summary>A link to a document, such as the description of the API, is not a page.</summary>
+    private const string Pages = """
+        () => [...document.querySelectorAll("header nav a")].map(a => a.getAttribute("href")).filter(href => !href.endsWith(".json"))
+        """;
+
+    [Fact]
+    public async Task Tab_reaches_the_menu_first_and_the_skip_link_stays_on_the_page()
+    {
+        await using var page = await console.OpenAsync();
+        foreach (var address in await page.Page.EvaluateAsync<string[]>(Pages))
+        {
+            await page.GoAsync(address);
+            var links = await page.Page.Locator(".skip, .brand, header nav a").AllAsync();
+            foreach (var link in links)
+            {
+                await page.Page.Keyboard.PressAsync("Tab");
+                await Expect(link).ToBeFocusedAsync();
+            }
+
+            await links[0].PressAsync("Enter");
+            await Expect(page.Page.Locator("main")).ToBeFocusedAsync();
+            Assert.Equal($"/{address}", new Uri(page.Page.Url).AbsolutePath);
+        }
+    }
+
+    [Fact]
+    public async Task A_page_that_is_chosen_from_the_menu_focuses_its_heading()
+    {
+        await using var page = await console.OpenAsync("query");
+        foreach (var name in new[] { "Schema", "Query" })
+        {
+            await page.Page.Locator("header nav").GetByRole(AriaRole.Link, new() { Name = name }).PressAsync("Enter");
+            await Expect(page.Page.GetByRole(AriaRole.Heading, new() { Name = name, Level = 1 })).ToBeFocusedAsync();
+        }
+    }
+
+    [Theory]
+    [InlineData(ConsoleInBrowser.TabletWidth)]
+    [InlineData(ConsoleInBrowser.PhoneWidth)]
+    public async Task No_text_is_cut_off_on_a_narrow_screen(int width)
+    {
+        await using var page = await console.OpenAsync(width: width);
+        foreach (var address in await page.Page.EvaluateAsync<string[]>(Pages))
+        {
+            await page.GoAsync(address);
+            await Looks.AreRightAsync(page, $"page-{(address.Length == 0 ? "quorum" : address)}-{Looks.Name(width, ColorScheme.Light)}");
+        }
+    }
+
+    [Theory]
+    [InlineData(ConsoleInBrowser.TabletWidth)]
+    [InlineData(ConsoleInBrowser.PhoneWidth)]
+    public async Task The_tables_of_the_cluster_and_the_name_of_a_table_are_read_without_scrolling_sideways(int width)
+    {
+        await using var page = await console.OpenAsync("cluster", width);
+        await Expect(page.Page.Locator("#equal")).ToBeVisibleAsync();
+        Assert.Empty(await page.Page.EvaluateAsync<string[]>(ScrollsSideways));
+
+        await page.GoAsync("repair");
+        await Expect(page.Page.Locator("#table")).ToHaveValueAsync("coterie_lab_repair.notes");
+        Assert.Empty(await page.Page.EvaluateAsync<string[]>(ScrollsSideways));
+    }
+}
