@@ -82,7 +82,12 @@ public sealed class ThreeNodesTests
     [InlineData(" AND consistency = 'global'")]
     public async Task What_meets_a_TRUNCATE_is_done_again_on_the_emptied_table(string leaders)
     {
-        await using var cluster = await TestCluster.StartAsync(nodes: 3, options => options with { FailureDetection = new FailureDetectionOptions { HeartbeatInterval = TimeSpan.FromHours(1) } });
+        // A node that compares with another learns its epoch from the answer, as it would from a heartbeat.
+        await using var cluster = await TestCluster.StartAsync(nodes: 3, options => options with
+        {
+            FailureDetection = new FailureDetectionOptions { HeartbeatInterval = TimeSpan.FromHours(1) },
+            Repair = options.Repair with { Enabled = false },
+        });
         await using var first = await cluster.ConnectAsync(0);
         await using var third = await cluster.ConnectAsync(2);
         await first.QueryAsync($"CREATE KEYSPACE k WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 3}}{leaders}");
