@@ -56,6 +56,30 @@ public sealed class CoterieClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task Nothing_is_written_to_the_console_whatever_happens_to_the_nodes()
+    {
+        var (output, errors) = (Console.Out, Console.Error);
+        using var written = new StringWriter();
+        Console.SetOut(written);
+        Console.SetError(written);
+        try
+        {
+            await using var cluster = await StartFilledAsync();
+            await cluster.Nodes[1].KillAsync();
+            await cluster.WaitUntilSettledAsync(Cancel);
+            await cluster.Nodes[1].StartAsync(Cancel);
+            await Assert.ThrowsAsync<CqlErrorException>(() => cluster.ExecuteAsync("SELECT nonsense", Cancel));
+        }
+        finally
+        {
+            Console.SetOut(output);
+            Console.SetError(errors);
+        }
+
+        Assert.Equal("", written.ToString());
+    }
+
+    [Fact]
     public async Task All_nodes_can_be_stopped_and_started()
     {
         await using var cluster = await CoterieCluster.StartAsync(3, Cancel);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coterie.Model.Time;
 
 namespace Coterie.WebConsole.Metrics;
 
@@ -19,31 +20,7 @@ internal readonly record struct LatencyWindow(double Count, double? P50, double?
         var ended = last.Select((bucket, i) => (bucket.End, Count: bucket.Count - first[i].Count)).ToList();
         return ended.Any(static bucket => bucket.Count < 0)
             ? null
-            : new LatencyWindow(ended[^1].Count, Quantile(ended, 0.5), Quantile(ended, 0.99));
-    }
-
-    /// <summary>As Prometheus estimates it: within a bucket they are taken to be spread evenly.</summary>
-    internal static double? Quantile(IReadOnlyList<(double End, double Count)> buckets, double part)
-    {
-        var total = buckets[^1].Count;
-        if (total <= 0)
-        {
-            return null;
-        }
-
-        var wanted = total * part;
-        double start = 0, below = 0;
-        foreach (var (end, count) in buckets)
-        {
-            if (count >= wanted && count > below)
-            {
-                return double.IsInfinity(end) ? start : start + ((end - start) * (wanted - below) / (count - below));
-            }
-
-            (start, below) = (double.IsInfinity(end) ? start : end, count);
-        }
-
-        return start;
+            : new LatencyWindow(ended[^1].Count, BucketQuantile.Of(ended, 0.5), BucketQuantile.Of(ended, 0.99));
     }
 
     private static List<(double End, double Count)>? Buckets(MetricSet set, string family, string label)

@@ -1,3 +1,4 @@
+using Coterie.Model.Time;
 using Coterie.WebConsole.Metrics;
 
 namespace Coterie.WebConsole.Tests.Metrics;
@@ -86,8 +87,8 @@ public sealed class MetricsParserTests
     [Fact]
     public void Quantiles_are_taken_from_within_the_bucket_and_never_from_beyond_the_last()
     {
-        Assert.Equal(0.5, LatencyWindow.Quantile([(1, 10), (2, 10), (double.PositiveInfinity, 10)], 0.5)!.Value, 9);
-        Assert.Equal(2, LatencyWindow.Quantile([(1, 0), (2, 1), (double.PositiveInfinity, 10)], 0.99)!.Value, 9);
-        Assert.Null(LatencyWindow.Quantile([(1, 0), (double.PositiveInfinity, 0)], 0.5));
+        Assert.Equal(0.5, BucketQuantile.Of([(1, 10), (2, 10), (double.PositiveInfinity, 10)], 0.5)!.Value, 9);
+        Assert.Equal(2, BucketQuantile.Of([(1, 0), (2, 1), (double.PositiveInfinity, 10)], 0.99)!.Value, 9);
+        Assert.Null(BucketQuantile.Of([(1, 0), (double.PositiveInfinity, 0)], 0.5));
     }
 }

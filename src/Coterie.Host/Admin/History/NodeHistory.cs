@@ -70,28 +70,15 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
 
     private static HistoryLatency? Latency(IReadOnlyList<long> before, IReadOnlyList<long> now)
     {
-        long[] ended = [.. now.Zip(before, static (last, first) => last - first)];
-        var total = ended.Sum();
-        return total == 0 ? null : new HistoryLatency(Milliseconds(ended, total * 0.5), Milliseconds(ended, total * 0.99));
-    }
-
-    /// <summary>As Prometheus estimates it: requests are taken to be spread evenly within a bucket.</summary>
-    /// <param name="rank">Of the request that is looked for, the fastest first.</param>
-    private static double Milliseconds(long[] ended, double rank)
-    {
-        var start = 0.0;
-        for (var i = 0; i < RequestLatencies.Bounds.Count; i++)
+        var buckets = new List<(double End, double Count)>();
+        double ended = 0;
+        for (var i = 0; i < now.Count; i++)
         {
-            var end = RequestLatencies.Bounds[i].TotalMilliseconds;
-            if (rank <= ended[i])
-            {
-                return Math.Round(start + ((end - start) * rank / ended[i]), 3);
-            }
-
-            (start, rank) = (end, rank - ended[i]);
+            ended += now[i] - before[i];
+            buckets.Add((i < RequestLatencies.Bounds.Count ? RequestLatencies.Bounds[i].TotalMilliseconds : double.PositiveInfinity, ended));
         }
 
-        return start;
+        return (BucketQuantile.Of(buckets, 0.5), BucketQuantile.Of(buckets, 0.99)) is ({ } median, { } high) ? new HistoryLatency(Math.Round(median, 3), Math.Round(high, 3)) : null;
     }
 
     private void Forget()
