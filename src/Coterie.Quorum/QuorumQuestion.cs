@@ -42,7 +42,7 @@ public sealed record QuorumQuestion(
         var nodeUp = ParseNumber(words.NodeAvailability, "the node availability", 0, 1, found);
         if (nodeUp is 0 or 1)
         {
-            found.Add("the node availability must be more than 0 and less than 1: nothing is always up");
+            found.Add("the node availability must be more than 0 and less than 1: no node is up all the time");
         }
 
         var remote = ParseNumber(words.RemoteMilliseconds, "the delay between data centres", 0, RemoteMillisecondsMax, found);
@@ -86,7 +86,7 @@ public sealed record QuorumQuestion(
             if (!int.TryParse(part[(colon + 1)..], NumberStyles.AllowLeadingSign | NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var count)
                 || !IsName(name))
             {
-                problems.Add($"N is a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not '{Quoted.Of(text)}'");
+                problems.Add($"N must be a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not '{Quoted.Of(text)}'");
                 return null;
             }
 
@@ -119,7 +119,7 @@ public sealed record QuorumQuestion(
             }
         }
 
-        problems.Add($"there is no data centre '{Quoted.Of(name!)}'; there are {string.Join(", ", layout.Datacenters.Select(static one => one.Name))}");
+        problems.Add($"there is no data centre '{Quoted.Of(name!)}'; the data centres are {string.Join(", ", layout.Datacenters.Select(static one => one.Name))}");
         return 0;
     }
 
@@ -141,7 +141,7 @@ public sealed record QuorumQuestion(
         {
             if (!int.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var node) || node < 1 || node > layout.Replicas)
             {
-                problems.Add($"replicas are numbered from 1 to {layout.Replicas}; '{Quoted.Of(part)}' is none of them");
+                problems.Add($"replicas are numbered from 1 to {layout.Replicas}; '{Quoted.Of(part)}' is not one of them");
                 return NodeSet.Empty;
             }
 

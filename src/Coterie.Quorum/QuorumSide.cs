@@ -41,7 +41,7 @@ public sealed record QuorumSide(RequestQuorum Quorum, ConsistencyLevel? Level)
 
         if (!ConsistencyLevelNames.TryParse(text, out var level))
         {
-            problem = $"{letter} is a number of replicas or one of {ConsistencyLevelNames.All}, not '{Quoted.Of(text)}'";
+            problem = $"{letter} must be a number of replicas or one of {ConsistencyLevelNames.All}, not '{Quoted.Of(text)}'";
             return false;
         }
 
@@ -66,8 +66,8 @@ public sealed record QuorumSide(RequestQuorum Quorum, ConsistencyLevel? Level)
 
     private static string? Problem(ConsistencyLevel level, char letter, ReplicaLayout layout) => level switch
     {
-        ConsistencyLevel.Any when letter == 'R' => "ANY is a level of writes only: a hint can take a write, but cannot answer a read",
-        ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial => $"{ConsistencyLevelNames.Format(level)} is a level of conditional writes and names no number of replicas",
+        ConsistencyLevel.Any when letter == 'R' => "ANY is for writes only: a hint can take a write, but cannot answer a read",
+        ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial => $"{ConsistencyLevelNames.Format(level)} is for conditional writes and does not specify a number of replicas",
         ConsistencyLevel.Two when layout.Replicas < 2 => "TWO needs two replicas, and N is 1",
         ConsistencyLevel.Three when layout.Replicas < 3 => $"THREE needs three replicas, and N is {layout.Replicas}",
         _ => null,

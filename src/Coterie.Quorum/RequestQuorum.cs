@@ -31,7 +31,7 @@ public sealed class RequestQuorum
         {
             if (part.Count < 1 || part.Count > part.Group.Count)
             {
-                throw new ArgumentException($"{part.Count} of {part.Group.Count} replicas cannot be had", nameof(requirement));
+                throw new ArgumentException($"{part.Count} of {part.Group.Count} replicas is not possible", nameof(requirement));
             }
         }
     }

@@ -56,7 +56,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
     {
         await using var page = await console.OpenAsync("?w=1&r=1");
         await Expect(page.Page.Locator(".story-copy")).ToHaveTextAsync(["tea", "tea", "tea"]);
-        await Expect(page.Page.Locator(".may-be-old")).ToHaveTextAsync("Reads may be old");
+        await Expect(page.Page.Locator(".may-be-old")).ToHaveTextAsync("Reads may be stale");
 
         await StepToAsync(page, "return");
         await Expect(page.Page.Locator(".story-copy.is-coffee")).ToHaveCountAsync(1);

@@ -22,7 +22,7 @@ public sealed class TrialFaultTests : IAsyncLifetime
         await page.ActAsync("node3", "kill");
 
         // A quorum of the two that live: no read misses its write, and only what was on its way to the dead one may fail.
-        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^All [0-9,]+ reads saw the write before them\\."));
+        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^All [0-9,]+ reads saw the preceding write\\."));
         await Expect(page.Page.Locator("#trial-problem")).ToContainTextAsync("node3");
         await Expect(page.Page.Locator(".trial-charts svg[role=img] .curve.measured")).ToHaveCountAsync(3);
         await Looks.AreRightAsync(page);

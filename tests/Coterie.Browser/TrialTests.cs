@@ -23,7 +23,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
         await page.Page.Locator("#trials").SelectOptionAsync("300");
         await page.Page.Locator("#trial-start").ClickAsync();
         await Expect(page.Page.Locator("#trial-progress")).ToBeVisibleAsync();
-        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^(All|[0-9.]+ % of) 300 reads saw the write before them\\.$"));
+        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^(All|[0-9.]+ % of) 300 reads saw the preceding write\\.$"));
 
         await Expect(page.Page.Locator("#trial-problem")).ToHaveCountAsync(0);
         await Expect(page.Page.Locator(".trial-charts svg[role=img] .curve.predicted")).ToHaveCountAsync(3);
@@ -63,8 +63,8 @@ public sealed class TrialTests(ConsoleInBrowser console)
     }
 
     [Theory]
-    [InlineData("?n=5", "N is 5 in dc1, which has 3 nodes: each copy takes a node of its own, so it cannot be tried here with more than 3.")]
-    [InlineData("?n=3,3", "The setting has copies in a data centre dc2, and this cluster has dc1 (3 nodes): it cannot be tried here.")]
+    [InlineData("?n=5", "N is 5 in dc1, which has 3 nodes. Each copy needs its own node, so N can be at most 3 here.")]
+    [InlineData("?n=3,3", "The setting has copies in data centre dc2, but this cluster has dc1 (3 nodes), so it cannot be tried here.")]
     public async Task What_this_cluster_cannot_try_is_said(string query, string why)
     {
         await using var page = await console.OpenAsync(query);

@@ -35,7 +35,7 @@ public sealed class PeerQuestionTests(AdminHttpTests.SharedCluster shared) : ICl
         var peer = (await PeersAsync(_client, Contact))[1];
         var seen = await Assert.ThrowsAsync<AdminRefusedException>(() => _client.PostAsync(
             new AdminTarget(Contact, peer), "/accept-loss", new AcceptLossRequest(peer.Id), RepairJson.Default.AcceptLossRequest, RepairJson.Default.AcceptLossAnswer, Cancel));
-        Assert.Equal((409, $"{peer.Id} is this node, which answers"), (seen.Status, seen.Reason));
+        Assert.Equal((409, $"{peer.Id} is this node, and it is running"), (seen.Status, seen.Reason));
 
         var cut = await Assert.ThrowsAsync<AdminRefusedException>(() => _client.PostAsync(
             new AdminTarget(Contact, peer), "/lab/cable", new CableState(true), RepairJson.Default.CableState, RepairJson.Default.CableState, Cancel));

@@ -57,7 +57,7 @@ public sealed class RepairJobsTests
     {
         var metadata = With(Shop with { Consistency = KeyspaceConsistency.Global });
         Assert.Equal(
-            "the keyspace shop is leader-based (consistency = 'global'): its replicas are kept alike by their log, and there is nothing to repair",
+            "the keyspace shop is leader-based (consistency = 'global'): its replicas are kept in sync by their log, and there is nothing to repair",
             RepairJobs.Needless(new RepairRequest("shop", null), metadata));
         Assert.Null(RepairJobs.Needless(new RepairRequest(null, null), metadata));
         Assert.Null(RepairJobs.Needless(new RepairRequest("shop", null), Metadata));

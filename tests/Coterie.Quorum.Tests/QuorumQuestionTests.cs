@@ -11,17 +11,17 @@ public sealed class QuorumQuestionTests
     [InlineData("3,10", "1", "1", "N must be from 1 to 9 in each data centre; dc2 has 10")]
     [InlineData("1,1,1,1,1,1", "1", "1", "there must be from 1 to 5 data centres, not 6")]
     [InlineData("a:1,a:2", "1", "1", "two data centres have the same name")]
-    [InlineData("three", "1", "1", "N is a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not 'three'")]
-    [InlineData("<b>:3", "1", "1", "N is a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not '<b>:3'")]
-    [InlineData("3", "ANY", "1", "ANY is a level of writes only: a hint can take a write, but cannot answer a read")]
-    [InlineData("3", "SERIAL", "1", "SERIAL is a level of conditional writes and names no number of replicas")]
+    [InlineData("three", "1", "1", "N must be a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not 'three'")]
+    [InlineData("<b>:3", "1", "1", "N must be a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not '<b>:3'")]
+    [InlineData("3", "ANY", "1", "ANY is for writes only: a hint can take a write, but cannot answer a read")]
+    [InlineData("3", "SERIAL", "1", "SERIAL is for conditional writes and does not specify a number of replicas")]
     [InlineData("1", "1", "TWO", "TWO needs two replicas, and N is 1")]
     [InlineData("2", "1", "three", "THREE needs three replicas, and N is 2")]
     public void What_makes_no_sense_is_said(string replicas, string read, string write, string problem) =>
         Assert.Equal([problem], Problems(new QuorumWords { Replicas = replicas, Read = read, Write = write }));
 
     [Theory]
-    [InlineData("1", "the node availability must be more than 0 and less than 1: nothing is always up")]
+    [InlineData("1", "the node availability must be more than 0 and less than 1: no node is up all the time")]
     [InlineData("NaN", "the node availability must be a number from 0 to 1, not 'NaN'")]
     [InlineData("99", "the node availability must be a number from 0 to 1, not '99'")]
     public void An_availability_is_a_chance(string text, string problem) => Assert.Equal([problem], Problems(new QuorumWords { NodeAvailability = text }));
@@ -35,8 +35,8 @@ public sealed class QuorumQuestionTests
         Assert.Equal([$"the delay between data centres must be a number from 0 to 10000, not '{text}'"], Problems(new QuorumWords { RemoteMilliseconds = text }));
 
     [Theory]
-    [InlineData("x", "replicas are numbered from 1 to 3; 'x' is none of them")]
-    [InlineData("1,4", "replicas are numbered from 1 to 3; '4' is none of them")]
+    [InlineData("x", "replicas are numbered from 1 to 3; 'x' is not one of them")]
+    [InlineData("1,4", "replicas are numbered from 1 to 3; '4' is not one of them")]
     public void The_dead_are_replicas(string dead, string problem) => Assert.Equal([problem], Problems(new QuorumWords { Dead = dead }));
 
     [Fact]

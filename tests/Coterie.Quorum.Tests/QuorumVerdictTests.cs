@@ -138,9 +138,9 @@ public sealed class QuorumVerdictTests
     }
 
     [Theory]
-    [InlineData("3", "2", "2", "R + W = 2 + 2 = 4 is more than N = 3: the 2 replicas that answer a read and the 2 replicas that took the latest write have at least 1 in common, whichever they are.")]
+    [InlineData("3", "2", "2", "R + W = 2 + 2 = 4 is more than N = 3: the 2 replicas that answer a read and the 2 replicas that took the latest write have at least 1 in common, no matter which they are.")]
     [InlineData("3", "1", "2", "R + W = 1 + 2 = 3 is not more than N = 3: a read may be answered by 1 replica that the latest write has not reached yet.")]
-    [InlineData("3,3", "LOCAL_QUORUM", "LOCAL_QUORUM", "A read is answered by 2 of the 3 in dc1, and the latest write was taken by 2 of the 3 in dc1: they have at least 1 in common, whichever they are. A read from another data centre than the write's may miss it.")]
+    [InlineData("3,3", "LOCAL_QUORUM", "LOCAL_QUORUM", "A read is answered by 2 of the 3 in dc1, and the latest write was taken by 2 of the 3 in dc1: they have at least 1 in common, no matter which they are. A read from a different data centre may miss it.")]
     public void The_reason_is_a_sentence(string replicas, string read, string write, string sentence) =>
         Assert.Equal(sentence, QuorumSentences.Why(Verdict(new QuorumWords { Replicas = replicas, Read = read, Write = write })));
 

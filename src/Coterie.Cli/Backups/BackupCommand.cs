@@ -13,18 +13,18 @@ internal static class BackupCommand
 {
     public static Command Create()
     {
-        var to = new Option<string>("--to") { Description = "A directory that there is on each node's machine: on another disk, or one that all share", HelpName = "DIR", Required = true };
-        var name = new Option<string?>("--name") { Description = "What to call it; the time if none is given", HelpName = "NAME" };
-        var keep = new Option<int?>("--keep") { Description = "Remove older ones when this one is whole, but for so many", HelpName = "N" };
+        var to = new Option<string>("--to") { Description = "A directory that exists on every node's machine, on another disk or shared by all", HelpName = "DIR", Required = true };
+        var name = new Option<string?>("--name") { Description = "The name of the backup (default: the current time)", HelpName = "NAME" };
+        var keep = new Option<int?>("--keep") { Description = "Once this backup is complete, keep only the newest N", HelpName = "N" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var contact = new AdminContact();
-        var command = new Command("backup", "Copy what all nodes have stored to another place; what an earlier backup there has takes no time and no space") { to, name, keep, json };
+        var command = new Command("backup", "Back up the data of all nodes; data that is already in an earlier backup there takes no time or space") { to, name, keep, json };
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(keep) is < 1)
             {
-                result.AddError("--keep is at least 1: this backup");
+                result.AddError("--keep must be at least 1, which keeps this backup");
             }
         });
         command.SetAction((result, cancellationToken) =>

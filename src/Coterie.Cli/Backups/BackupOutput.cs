@@ -36,10 +36,10 @@ internal static class BackupOutput
         foreach (var gap in backup.Gaps)
         {
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"not whole: {gap.Keyspace}{(gap.Table is null ? "" : "." + gap.Table)}, tokens above {gap.After} up to {gap.End}: without {string.Join(", ", gap.Missing)}"));
+                CultureInfo.InvariantCulture, $"incomplete: {gap.Keyspace}{(gap.Table is null ? "" : "." + gap.Table)}, tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing)}"));
         }
 
-        Console.WriteLine(backup.Gaps.Count == 0 ? $"{backup.Name} is whole: it has every write that was acknowledged before it began" : $"{backup.Name} is not whole");
+        Console.WriteLine(backup.Gaps.Count == 0 ? $"{backup.Name} is complete: it has every write that was acknowledged before it began" : $"{backup.Name} is incomplete");
         return backup.Gaps.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
     }
 }

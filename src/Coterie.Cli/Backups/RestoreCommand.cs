@@ -12,20 +12,20 @@ internal static class RestoreCommand
 {
     public static Command Create()
     {
-        var from = new Option<string>("--from") { Description = "The backup's directory, or that of several: then the latest. The node that is asked reads it", HelpName = "DIR[/NAME]", Required = true };
-        var table = new Option<string[]>("--table") { Description = "Only this table; may be given several times", HelpName = "KEYSPACE.TABLE", AllowMultipleArgumentsPerToken = true };
-        var other = new Option<string?>("--as") { Description = "Under this name, in its keyspace, beside the one that there is", HelpName = "NAME" };
-        var replace = new Option<bool>("--replace") { Description = "In place of the tables that there are, which are dropped when all rows are restored" };
-        var incomplete = new Option<bool>("--incomplete") { Description = "Restore what is there, although parts of the backup are missing" };
+        var from = new Option<string>("--from") { Description = "The directory of a backup, or of several (the latest is used). The contact node reads it", HelpName = "DIR[/NAME]", Required = true };
+        var table = new Option<string[]>("--table") { Description = "Only this table; can be repeated", HelpName = "KEYSPACE.TABLE", AllowMultipleArgumentsPerToken = true };
+        var other = new Option<string?>("--as") { Description = "Restore under this name, next to the existing table in its keyspace", HelpName = "NAME" };
+        var replace = new Option<bool>("--replace") { Description = "Replace the existing tables; they are dropped once all rows are restored" };
+        var incomplete = new Option<bool>("--incomplete") { Description = "Restore what is there, even if parts of the backup are missing" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var contact = new AdminContact();
-        var command = new Command("restore", "Make tables of a backup anew, with the rows that they had") { from, table, other, replace, incomplete, json };
+        var command = new Command("restore", "Recreate tables and their rows from a backup") { from, table, other, replace, incomplete, json };
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(other) is not null && result.GetValue(replace))
             {
-                result.AddError("--as and --replace exclude each other");
+                result.AddError("--as and --replace cannot be used together");
             }
         });
         command.SetAction((result, cancellationToken) =>

@@ -14,20 +14,20 @@ internal static class BenchCommand
 
     public static Command Create()
     {
-        var workload = new Option<BenchWorkload>("--workload") { Description = "write, read, mixed (half each), count (adds to counters), or carts or events, which are looked for afterwards", DefaultValueFactory = _ => BenchWorkload.Write };
+        var workload = new Option<BenchWorkload>("--workload") { Description = "write, read, mixed (half each), count (adds to counters), carts or events (both verified afterwards)", DefaultValueFactory = _ => BenchWorkload.Write };
         var consistency = new Option<string>("--consistency") { Description = "The consistency level", HelpName = "LEVEL", DefaultValueFactory = _ => "QUORUM" };
         var connections = new Option<int>("--connections") { Description = "Connections, spread over all nodes", HelpName = "C", DefaultValueFactory = _ => 12 };
         var inFlight = new Option<int>("--in-flight") { Description = "Requests in flight on each connection", HelpName = "K", DefaultValueFactory = _ => 32 };
-        var rate = new Option<string>("--rate") { Description = "Requests a second over all connections, or max", HelpName = "R", DefaultValueFactory = _ => Max };
+        var rate = new Option<string>("--rate") { Description = "Requests per second across all connections, or max", HelpName = "R", DefaultValueFactory = _ => Max };
         var seconds = new Option<double>("--seconds") { Description = "How long to measure", HelpName = "S", DefaultValueFactory = _ => 10 };
         var warmup = new Option<double>("--warmup") { Description = "Seconds of the same load before measuring", HelpName = "S", DefaultValueFactory = _ => 3 };
-        var valueBytes = new Option<int>("--value-bytes") { Description = "Bytes of each value", HelpName = "N", DefaultValueFactory = _ => 100 };
-        var rows = new Option<long>("--rows") { Description = "Rows that are written to or read from, chosen evenly", HelpName = "N", DefaultValueFactory = _ => 10_000 };
-        var leaderBased = new Option<bool>("--leader-based") { Description = "On a leader-based keyspace" };
+        var valueBytes = new Option<int>("--value-bytes") { Description = "The size of each value in bytes", HelpName = "N", DefaultValueFactory = _ => 100 };
+        var rows = new Option<long>("--rows") { Description = "How many rows to write or read, chosen uniformly", HelpName = "N", DefaultValueFactory = _ => 10_000 };
+        var leaderBased = new Option<bool>("--leader-based") { Description = "Use a leader-based keyspace" };
         var contact = new Option<string>("--contact") { Description = "Any node", HelpName = "HOST[:PORT]", DefaultValueFactory = _ => "127.0.0.1" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
-        var limit = new Option<bool>("--limit") { Description = "Measure processes, frames, hops and flushes alone: three nodes of its own, without CQL, merge and storage" };
-        var command = new Command("bench", "Make load and measure it")
+        var limit = new Option<bool>("--limit") { Description = "Measure only processes, frames, hops and flushes: starts three nodes without CQL, merging or storage" };
+        var command = new Command("bench", "Generate load and measure it")
         {
             workload, consistency, connections, inFlight, rate, seconds, warmup, valueBytes, rows, leaderBased, contact, json, limit,
         };
@@ -50,12 +50,12 @@ internal static class BenchCommand
                 result.GetValue(contact)!) { Credentials = Login(server, result, problems) };
             if (result.GetValue(limit) && (settings.LeaderBased || settings.Workload.Checked() is not null))
             {
-                problems.Add("--limit goes with the workloads write, read and mixed alone, and has no keyspace: its nodes store nothing");
+                problems.Add("--limit works only with the write, read and mixed workloads, and has no keyspace: its nodes store nothing");
             }
 
             if (settings.Workload == BenchWorkload.Count && (settings.LeaderBased || result.GetValue(limit)))
             {
-                problems.Add("--workload count needs a leaderless keyspace: counters are nowhere else");
+                problems.Add("--workload count needs a leaderless keyspace: only those have counters");
             }
 
             if (problems.Count > 0)

@@ -28,7 +28,7 @@ internal static class CheckedBench
                 Unread = findings.Unread,
                 FailedFound = findings.FailedFound,
             });
-            foreach (var wrong in findings.Lost.Select(static lost => $"LOST: {lost}").Concat(findings.Returned.Select(static returned => $"there again: {returned}")).Take(20))
+            foreach (var wrong in findings.Lost.Select(static lost => $"LOST: {lost}").Concat(findings.Returned.Select(static returned => $"reappeared: {returned}")).Take(20))
             {
                 await Console.Error.WriteLineAsync($"coterie: {wrong}");
             }
@@ -90,7 +90,7 @@ internal static class CheckedBench
         var began = writes.Elapsed;
         await writes.RunAsync(stop.Token);
         var written = writes.Written;
-        output.Progress(string.Create(CultureInfo.InvariantCulture, $"looking for what {written.Count:N0} writes should have left"));
+        output.Progress(string.Create(CultureInfo.InvariantCulture, $"verifying {written.Count:N0} writes"));
         return ([.. written.Select(write => write with { Due = write.Due - began, Ended = write.Ended - began })], await writes.CheckAsync(cancellationToken));
     }
 }

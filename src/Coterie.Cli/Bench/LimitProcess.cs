@@ -24,7 +24,7 @@ internal sealed class LimitProcess : IAsyncDisposable
 
         var error = await process._process.StandardError.ReadToEndAsync();
         await process.DisposeAsync();
-        throw new IOException($"a process of the limit did not start: {error.Trim()}");
+        throw new IOException($"a --limit process did not start: {error.Trim()}");
     }
 
     /// <summary>What a node has sent since it started.</summary>
@@ -32,7 +32,7 @@ internal sealed class LimitProcess : IAsyncDisposable
     {
         await _process.StandardInput.WriteLineAsync();
         await _process.StandardInput.FlushAsync();
-        var counts = (await ReadLineAsync() ?? throw new IOException("a process of the limit has ended"))
+        var counts = (await ReadLineAsync() ?? throw new IOException("a --limit process has exited"))
             .Split(' ').Select(count => long.Parse(count, CultureInfo.InvariantCulture)).ToArray();
         return new LimitCounts(counts[0], counts[1], counts[2]);
     }

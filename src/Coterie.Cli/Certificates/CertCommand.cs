@@ -15,17 +15,17 @@ internal static class CertCommand
     private const int AuthorityDays = 3_650;
     private const int OtherDays = 730;
 
-    public static Command Create() => new("cert", "Make what TLS takes: an authority of the cluster's own, and certificates of its nodes and users")
+    public static Command Create() => new("cert", "Create what TLS needs: a certificate authority for the cluster, and certificates for its nodes and users")
     {
         CreateAuthority(), CreateNode(), CreateUser(), CreateRevoke(),
     };
 
     private static Command CreateAuthority()
     {
-        var name = new Option<string>("--name") { Description = "What it is called", HelpName = "NAME", DefaultValueFactory = _ => "Coterie authority" };
-        var output = new Option<string>("--out") { Description = "Writes FILE.pem, which all may have, and FILE.key, which nobody else may", HelpName = "FILE", DefaultValueFactory = _ => "authority" };
+        var name = new Option<string>("--name") { Description = "The name of the authority", HelpName = "NAME", DefaultValueFactory = _ => "Coterie authority" };
+        var output = new Option<string>("--out") { Description = "Writes FILE.pem, which is public, and FILE.key, which must stay secret", HelpName = "FILE", DefaultValueFactory = _ => "authority" };
         var days = Days(AuthorityDays);
-        var command = new Command("authority", "Make an authority. Keep its key where no node is") { name, output, days };
+        var command = new Command("authority", "Create a certificate authority. Keep its key off the nodes") { name, output, days };
         command.SetAction(result => Run(() =>
         {
             using var made = new CertificateMaker(TimeProvider.System).MakeAuthority(result.GetValue(name)!, TimeSpan.FromDays(result.GetValue(days)));
@@ -36,11 +36,11 @@ internal static class CertCommand
 
     private static Command CreateNode()
     {
-        var hosts = new Argument<string[]>("HOST") { Description = "The addresses and names that the node is reached by", Arity = ArgumentArity.OneOrMore };
+        var hosts = new Argument<string[]>("HOST") { Description = "The addresses and host names used to reach the node", Arity = ArgumentArity.OneOrMore };
         var authority = Authority();
         var output = new Option<string?>("--out") { Description = "Writes FILE.pem and FILE.key (default: the first HOST)", HelpName = "FILE" };
         var days = Days(OtherDays);
-        var command = new Command("node", "Make the certificate of a node") { hosts, authority, output, days };
+        var command = new Command("node", "Create a node certificate") { hosts, authority, output, days };
         command.SetAction(result => Run(() =>
         {
             using var issuer = Load(result.GetValue(authority)!);
@@ -52,11 +52,11 @@ internal static class CertCommand
 
     private static Command CreateUser()
     {
-        var name = new Argument<string>("NAME") { Description = "Of the user" };
+        var name = new Argument<string>("NAME") { Description = "The user's name" };
         var authority = Authority();
         var output = new Option<string?>("--out") { Description = "Writes FILE.pem and FILE.key (default: NAME)", HelpName = "FILE" };
         var days = Days(OtherDays);
-        var command = new Command("user", "Make the certificate of a user, for clusters with Cql:ClientCertificates") { name, authority, output, days };
+        var command = new Command("user", "Create a user certificate, for clusters with Cql:ClientCertificates") { name, authority, output, days };
         command.SetAction(result => Run(() =>
         {
             using var issuer = Load(result.GetValue(authority)!);
@@ -69,27 +69,27 @@ internal static class CertCommand
     private static Command CreateRevoke()
     {
         var file = new Argument<string>("FILE") { Description = "The certificate: FILE.pem" };
-        var output = new Option<string>("--out") { Description = "The list that it is added to: nodes read it where Tls:Revoked says", HelpName = "FILE", DefaultValueFactory = _ => "revoked.txt" };
-        var command = new Command("revoke", "Add the certificate of a node or a user to the list of those that are believed no more") { file, output };
+        var output = new Option<string>("--out") { Description = "The list to add it to; nodes read it from the path in Tls:Revoked", HelpName = "FILE", DefaultValueFactory = _ => "revoked.txt" };
+        var command = new Command("revoke", "Add a node or user certificate to the list of revoked certificates") { file, output };
         command.SetAction(result => Run(() =>
         {
             var (path, list) = (result.GetValue(file)!, result.GetValue(output)!);
             using var revoked = X509CertificateLoader.LoadCertificateFromFile(path);
             if (revoked.SubjectName.RawData.AsSpan().SequenceEqual(revoked.IssuerName.RawData))
             {
-                throw new IOException($"{path} is an authority, and all its certificates would go with it: take it out of the file that Tls:Authorities names instead");
+                throw new IOException($"{path} is an authority, and revoking it would revoke all its certificates: remove it from the Tls:Authorities file instead");
             }
 
             if (File.Exists(list) && RevokedCertificates.Load(list).Has(revoked))
             {
-                Console.WriteLine($"{list} has {revoked.Subject} already");
+                Console.WriteLine($"{list} already lists {revoked.Subject}");
                 return;
             }
 
             // Line by line: the last one may lack its end.
             string[] before = File.Exists(list) ? File.ReadAllLines(list) : [];
             File.WriteAllLines(list, [.. before, string.Create(CultureInfo.InvariantCulture, $"{RevokedCertificates.FingerprintOf(revoked)} # {revoked.Subject.ReplaceLineEndings(" ")}, until {revoked.NotAfter:yyyy-MM-dd}")]);
-            Console.WriteLine($"{list} has {revoked.Subject}: copy it to every node");
+            Console.WriteLine($"{list} now lists {revoked.Subject}: copy it to every node");
         }));
         return command;
     }
@@ -97,7 +97,7 @@ internal static class CertCommand
     private static Option<string> Authority() =>
         new("--authority") { Description = "The authority: FILE.pem and FILE.key", HelpName = "FILE", DefaultValueFactory = _ => "authority" };
 
-    private static Option<int> Days(int usual) => new("--days") { Description = "How long it lasts", HelpName = "DAYS", DefaultValueFactory = _ => usual };
+    private static Option<int> Days(int usual) => new("--days") { Description = "How long the certificate is valid", HelpName = "DAYS", DefaultValueFactory = _ => usual };
 
     private static int Run(Action make)
     {
@@ -114,14 +114,14 @@ internal static class CertCommand
     }
 
     private static X509Certificate2 Load(string file) =>
-        File.Exists($"{file}.key") ? X509Certificate2.CreateFromPemFile($"{file}.pem", $"{file}.key") : throw new IOException($"there is no {file}.key: 'coterie cert authority' makes an authority");
+        File.Exists($"{file}.key") ? X509Certificate2.CreateFromPemFile($"{file}.pem", $"{file}.key") : throw new IOException($"there is no {file}.key: 'coterie cert authority' creates an authority");
 
     private static void Write(X509Certificate2 certificate, string file)
     {
         using var key = certificate.GetECDsaPrivateKey()!;
         WriteNew($"{file}.key", key.ExportPkcs8PrivateKeyPem(), isSecret: true);
         WriteNew($"{file}.pem", certificate.ExportCertificatePem(), isSecret: false);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{file}.pem and {file}.key, until {certificate.NotAfter:yyyy-MM-dd}"));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{file}.pem and {file}.key, valid until {certificate.NotAfter:yyyy-MM-dd}"));
     }
 
     /// <summary>Nothing is overwritten: an authority that is gone takes all certificates with it.</summary>

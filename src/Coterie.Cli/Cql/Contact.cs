@@ -7,7 +7,7 @@ namespace Coterie.Cli.Cql;
 internal static class Contact
 {
     /// <summary>What to do when nobody answers.</summary>
-    public const string Hint = "start a cluster with 'coterie dev', or name a node of one that runs with --contact HOST[:PORT]";
+    public const string Hint = "start a cluster with 'coterie dev', or name a node of a running cluster with --contact HOST[:PORT]";
 
     /// <exception cref="FormatException">It is not a host, or nothing has that name.</exception>
     public static async Task<IPEndPoint> ResolveAsync(string text, int defaultPort, CancellationToken cancellationToken)

@@ -12,10 +12,10 @@ internal static class CqlCommand
 {
     public static Command Create()
     {
-        var execute = new Option<string?>("--execute", "-e") { Description = "Run these statements and leave", HelpName = "STATEMENT" };
+        var execute = new Option<string?>("--execute", "-e") { Description = "Run these statements and exit", HelpName = "STATEMENT" };
         var consistency = new Option<string>("--consistency") { Description = "The consistency level", HelpName = "LEVEL", DefaultValueFactory = _ => "ONE" };
         var contact = new Option<string>("--contact") { Description = "The node to talk to", HelpName = "HOST[:PORT]", DefaultValueFactory = _ => "127.0.0.1" };
-        var command = new Command("cql", "A shell for CQL. HELP in it says what else it does: COPY to and from CSV files, SOURCE, DESCRIBE") { execute, consistency, contact };
+        var command = new Command("cql", "A CQL shell. Type HELP in it for more: COPY to and from CSV files, SOURCE, DESCRIBE") { execute, consistency, contact };
         var server = new ServerOptions();
         server.AddTo(command);
         command.SetAction((result, cancellationToken) =>
@@ -27,7 +27,7 @@ internal static class CqlCommand
     {
         if (!ConsistencyLevelNames.TryParse(consistency, out var level))
         {
-            return await FailAsync($"{consistency} is not a consistency level; there are {ConsistencyLevelNames.All}", ExitCodes.Usage);
+            return await FailAsync($"{consistency} is not a consistency level; use one of {ConsistencyLevelNames.All}", ExitCodes.Usage);
         }
 
         var speaksTls = false;
@@ -48,7 +48,7 @@ internal static class CqlCommand
         }
         catch (CredentialsNeededException)
         {
-            return await FailAsync("the cluster asks who you are: log in with --user NAME", ExitCodes.Usage);
+            return await FailAsync("the cluster requires a login: log in with --user NAME", ExitCodes.Usage);
         }
         catch (CqlErrorException e)
         {
@@ -57,12 +57,12 @@ internal static class CqlCommand
         catch (TlsNotSpokenException e)
         {
             await Console.Error.WriteLineAsync($"coterie: {e.Message}");
-            return await FailAsync("set Cql:Tls on its nodes; or leave --authority out, and nothing is encrypted", ExitCodes.Unavailable);
+            return await FailAsync("set Cql:Tls on its nodes, or leave out --authority to connect unencrypted", ExitCodes.Unavailable);
         }
         catch (IOException e)
         {
             await Console.Error.WriteLineAsync($"coterie: {e.Message}");
-            return await FailAsync(speaksTls ? Contact.Hint : $"{Contact.Hint}; if it takes TLS alone, name its authority with --authority FILE", ExitCodes.Unavailable);
+            return await FailAsync(speaksTls ? Contact.Hint : $"{Contact.Hint}; if it requires TLS, name its authority with --authority FILE", ExitCodes.Unavailable);
         }
     }
 
@@ -77,7 +77,7 @@ internal static class CqlCommand
 
     private static async Task<int> InteractAsync(CqlShell shell, string server, ConsistencyLevel level)
     {
-        Console.WriteLine($"Connected to {server} at {ConsistencyLevelNames.Format(level)}. HELP for help, EXIT to leave.");
+        Console.WriteLine($"Connected to {server} at {ConsistencyLevelNames.Format(level)}. Type HELP for help, EXIT to leave.");
         Console.TreatControlCAsInput = true;
         var editor = new LineEditor();
         var splitter = new StatementSplitter();

@@ -66,7 +66,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         catch (OperationCanceledException)
         {
             await ForgetConnectionAsync();
-            ShowError("interrupted; the statement may have been done");
+            ShowError("interrupted; the statement may have run");
             return false;
         }
     }
@@ -198,7 +198,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
     {
         if (_sourcesOpen == SourcesOpenMax)
         {
-            throw new FormatException($"files that name each other by SOURCE go no deeper than {SourcesOpenMax}");
+            throw new FormatException($"SOURCE files cannot be nested deeper than {SourcesOpenMax}");
         }
 
         var path = FilePath.Expand(argument.Length > 2 && argument[0] == '\'' && argument[^1] == '\'' ? argument[1..^1].Replace("''", "'", StringComparison.Ordinal) : argument);
@@ -220,7 +220,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         {
             if (!ConsistencyLevelNames.TryParse(name, out var level))
             {
-                ShowError($"{name} is not a consistency level; there are {ConsistencyLevelNames.All}");
+                ShowError($"{name} is not a consistency level; use one of {ConsistencyLevelNames.All}");
                 return false;
             }
 
@@ -236,7 +236,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         {
             if (!ConsistencyLevelNames.TryParse(name, out var level) || level is not (ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial))
             {
-                ShowError($"{name} is not a serial consistency level; there are SERIAL and LOCAL_SERIAL");
+                ShowError($"{name} is not a serial consistency level; use SERIAL or LOCAL_SERIAL");
                 return false;
             }
 

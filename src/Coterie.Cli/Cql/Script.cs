@@ -15,7 +15,7 @@ internal static class Script
             count++;
             if (!await shell.RunAsync(statement.Text, cancellationToken))
             {
-                await Console.Error.WriteLineAsync($"in statement {count}{(file is null ? "" : $" of {file}")}, which begins in line {statement.Line}: {statement.Shown}");
+                await Console.Error.WriteLineAsync($"in statement {count}{(file is null ? "" : $" of {file}")}, starting on line {statement.Line}: {statement.Shown}");
                 return false;
             }
 

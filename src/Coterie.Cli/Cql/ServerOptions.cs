@@ -17,8 +17,8 @@ internal sealed class ServerOptions
     {
         _prefix = prefix;
         User = new Option<string?>($"--{prefix}user") { Description = "The role to log in as", HelpName = "NAME" };
-        PasswordFile = new Option<string?>($"--{prefix}password-file") { Description = "Its password is the first line of this file; it is asked for otherwise", HelpName = "FILE" };
-        Authority = new Option<string?>($"--{prefix}authority") { Description = "Speak TLS, and believe servers whose certificates are of an authority in this file", HelpName = "FILE" };
+        PasswordFile = new Option<string?>($"--{prefix}password-file") { Description = "Read the password from the first line of this file instead of prompting for it", HelpName = "FILE" };
+        Authority = new Option<string?>($"--{prefix}authority") { Description = "Use TLS, and trust servers whose certificates were issued by an authority in this file", HelpName = "FILE" };
         Certificate = new Option<string?>($"--{prefix}certificate") { Description = "A user's certificate, for servers that ask for one: FILE.pem, with its key in FILE.key", HelpName = "FILE" };
     }
 
@@ -58,7 +58,7 @@ internal sealed class ServerOptions
         var (user, file) = (result.GetValue(User), result.GetValue(PasswordFile));
         return user is not null ? new CqlCredentials(user, PasswordInput.Read(file, isNew: false))
             : file is null ? null
-            : throw new FormatException($"--{_prefix}password-file goes with --{_prefix}user");
+            : throw new FormatException($"--{_prefix}password-file requires --{_prefix}user");
     }
 
     /// <summary>What was given, before it is known where the server is.</summary>
@@ -69,7 +69,7 @@ internal sealed class ServerOptions
         var certificate = result.GetValue(Certificate);
         if (result.GetValue(Authority) is null && certificate is not null)
         {
-            throw new FormatException($"--{_prefix}certificate goes with --{_prefix}authority");
+            throw new FormatException($"--{_prefix}certificate requires --{_prefix}authority");
         }
 
         var credentials = ReadLogin(result);

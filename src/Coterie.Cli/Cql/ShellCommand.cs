@@ -17,22 +17,22 @@ internal enum ShellCommandKind
 internal static class ShellCommand
 {
     public const string HelpText = """
-        Statements end with a semicolon and may take several lines.
+        Statements end with a semicolon and can span several lines.
           CONSISTENCY [LEVEL]   show or set the consistency level
           SERIAL CONSISTENCY [SERIAL | LOCAL_SERIAL]
                                 show or set which replicas agree on writes with IF
           TRACING [ON | OFF]    show where each statement spends its time
           PAGING [ON | OFF]     stop after each page of rows, or show all
           DESCRIBE KEYSPACES | TABLES | TABLE t | ...
-                                list what there is, or show the statements that make it
+                                list objects, or show the statements that create them
           SOURCE 'file'         run the statements of a file
           COPY t [(a, b)] TO 'file.csv' [WITH HEADER = true AND ...];
-                                write the rows of a table into a file
+                                export a table to a file
           COPY t [(a, b)] FROM 'file.csv' [WITH NULL = '-' AND ...];
-                                write the rows of a file into a table; what is refused
-                                goes to a file beside it, with the reason
+                                import a file into a table; refused rows
+                                go to a file next to it, with the reason
           HELP                  this text
-          EXIT                  leave; so does Ctrl-D
+          EXIT                  leave the shell (or press Ctrl-D)
 
         """;
 

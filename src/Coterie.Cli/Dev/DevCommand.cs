@@ -19,14 +19,14 @@ internal static class DevCommand
     {
         var nodes = new Option<int>("--nodes") { Description = "How many nodes (default: 3 for each data centre)", HelpName = "N", CustomParser = WholeNumber };
         var data = new Option<string>("--data") { Description = "Where the nodes keep their data", HelpName = "DIR", DefaultValueFactory = _ => Path.Combine(".coterie", "dev") };
-        var fresh = new Option<bool>("--fresh") { Description = "Begin with an empty cluster: removes what the nodes in DIR hold" };
+        var fresh = new Option<bool>("--fresh") { Description = "Start with an empty cluster: deletes the data of the nodes in DIR" };
         var datacenters = new Option<int>("--dcs") { Description = "How many data centres", HelpName = "N", DefaultValueFactory = _ => 1, CustomParser = WholeNumber };
-        var datacenter = new Option<string?>("--datacenter") { Description = "What the data centre is called (default: dc1; drivers that are set up for Apache Cassandra look for datacenter1)", HelpName = "NAME" };
-        var address = new Option<string>("--address") { Description = "The first node's address, in 127.0.0.0/8; the others' follow it", HelpName = "ADDRESS", DefaultValueFactory = _ => "127.0.0.1" };
-        var oneAddress = new Option<bool>("--one-address") { Description = "All nodes on one address, with ports 9042, 9043, ..." };
-        var restart = new Option<bool>("--restart") { Description = "Start a node again when it dies" };
-        var noConsole = new Option<bool>("--no-console") { Description = $"Without the console, which is at the first node's address, port {ConsoleServer.Port}" };
-        var auth = new Option<bool>("--auth") { Description = "Clients must log in, at the console too, with a password that is told" };
+        var datacenter = new Option<string?>("--datacenter") { Description = "The name of the data centre (default: dc1; drivers set up for Apache Cassandra look for datacenter1)", HelpName = "NAME" };
+        var address = new Option<string>("--address") { Description = "The first node's address, in 127.0.0.0/8; the other nodes get the next ones", HelpName = "ADDRESS", DefaultValueFactory = _ => "127.0.0.1" };
+        var oneAddress = new Option<bool>("--one-address") { Description = "Put all nodes on one address, with ports 9042, 9043, ..." };
+        var restart = new Option<bool>("--restart") { Description = "Restart a node when it dies" };
+        var noConsole = new Option<bool>("--no-console") { Description = $"Do not start the console, which runs at the first node's address, port {ConsoleServer.Port}" };
+        var auth = new Option<bool>("--auth") { Description = "Require a login, in the console too; the password is printed at startup" };
         var withParent = new Option<bool>("--exit-with-parent") { Description = "Stop when standard input ends", Hidden = true };
         var command = new Command("dev", "Run a cluster of several processes on this machine")
         {
@@ -74,7 +74,7 @@ internal static class DevCommand
         var first = IPAddress.Parse(settings.Address);
         if (!oneAddress && settings.Nodes > 1 && DevPlan.Following(first, 1) is var second && !CanBind(second))
         {
-            Console.WriteLine($"{second} cannot be bound here: all nodes go to {first}, with ports of their own (--one-address)");
+            Console.WriteLine($"{second} cannot be bound here: all nodes will use {first}, each with its own ports (--one-address)");
             oneAddress = true;
         }
 
@@ -86,7 +86,7 @@ internal static class DevCommand
         if (taken.Count > 0)
         {
             taken.ForEach(problem => Console.Error.WriteLine($"coterie: {problem}"));
-            await Console.Error.WriteLineAsync("coterie: stop what runs there, or start elsewhere: coterie dev --address 127.0.1.1 --data DIR");
+            await Console.Error.WriteLineAsync("coterie: stop what is running there, or start elsewhere: coterie dev --address 127.0.1.1 --data DIR");
             return ExitCodes.Configuration;
         }
 
@@ -141,7 +141,7 @@ internal static class DevCommand
 
         if (settings.Datacenter is not null && settings.Datacenters > 1)
         {
-            return "--datacenter names the only data centre, and there are more with --dcs";
+            return "--datacenter works with one data centre only, but --dcs asks for more";
         }
 
         if (settings.Datacenter is { } name && !settings.Fresh && !DevDirectory.Started(settings.Directory).IsEmpty && DevDirectory.DatacenterOf(settings.Directory) is { } before && before != name)

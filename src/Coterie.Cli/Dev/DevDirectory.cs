@@ -64,7 +64,7 @@ internal static class DevDirectory
             catch (IOException e)
             {
                 var pidFile = Path.Combine(node, "coterie.pid");
-                throw new IOException($"{node}: a node runs there{(File.Exists(pidFile) ? $", process {File.ReadAllText(pidFile).Trim()}" : "")}", e);
+                throw new IOException($"{node}: a node is running there{(File.Exists(pidFile) ? $", process {File.ReadAllText(pidFile).Trim()}" : "")}", e);
             }
         }
     }
@@ -80,7 +80,7 @@ internal static class DevDirectory
             writer.Write($"root\n{RandomNumberGenerator.GetHexString(16, lowercase: true)}\n");
         }
 
-        return File.ReadAllLines(file) is [var name, var password, ..] ? (new CqlCredentials(name, password), file) : throw new IOException($"{file} must have a name in its first line and a password in its second");
+        return File.ReadAllLines(file) is [var name, var password, ..] ? (new CqlCredentials(name, password), file) : throw new IOException($"{file} must have a name on its first line and a password on its second");
     }
 
     /// <param name="firstRole">The file with who may log in; null: nobody is asked.</param>

@@ -42,7 +42,7 @@ internal sealed class DevLab(DevSupervisor supervisor, ImmutableArray<DevNode> p
     public async Task CutOffAsync(string name)
     {
         var node = Node(name);
-        var process = supervisor.ProcessOf(node) ?? throw new IOException($"{name} does not run");
+        var process = supervisor.ProcessOf(node) ?? throw new IOException($"{name} is not running");
         await SetCableAsync(node, isOut: true);
         _cutOff[node.Index] = process;
         supervisor.Say($"{name} is cut off from the others");
@@ -53,7 +53,7 @@ internal sealed class DevLab(DevSupervisor supervisor, ImmutableArray<DevNode> p
         var node = Node(name);
         await SetCableAsync(node, isOut: false);
         _cutOff.TryRemove(node.Index, out _);
-        supervisor.Say($"{name} is joined to the others again");
+        supervisor.Say($"{name} is reconnected to the others");
     }
 
     public void Dispose() => _admin.Dispose();

@@ -138,7 +138,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
     {
         if (ProcessOf(node) is not null)
         {
-            throw new IOException($"{node.Name} runs");
+            throw new IOException($"{node.Name} is already running");
         }
 
         if (_running.TryGetValue(node.Index, out var before))
@@ -171,7 +171,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
     private List<(DevNode Node, int Process)> ByHand() =>
         [.. from node in plan where OwnProcessOf(node) is null let process = HandStarted.ProcessOf(node) where process is not null select (node, process.Value)];
 
-    private int Running(DevNode node) => ProcessOf(node) ?? throw new IOException($"{node.Name} does not run");
+    private int Running(DevNode node) => ProcessOf(node) ?? throw new IOException($"{node.Name} is not running");
 
     /// <summary>Two may want to: the one who looks at deaths, and the lab.</summary>
     /// <exception cref="IOException">It runs already, or the cluster stops.</exception>
@@ -182,7 +182,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         {
             if (_stopping || _running.ContainsKey(node.Index))
             {
-                throw new IOException(_stopping ? "the cluster stops" : $"{node.Name} runs");
+                throw new IOException(_stopping ? "the cluster is stopping" : $"{node.Name} is already running");
             }
 
             process = NodeProcess.Start(node);
@@ -316,7 +316,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         {
             if (await Task.WhenAny(process.Ended, Task.Delay(StopPatience)) != process.Ended)
             {
-                Say($"{process.Node.Name} did not stop within {StopPatience.TotalSeconds} s and is killed");
+                Say($"{process.Node.Name} did not stop within {StopPatience.TotalSeconds} s and is being killed");
                 process.Kill();
             }
 

@@ -63,7 +63,7 @@ internal sealed class NodeProcess : IAsyncDisposable
 
     /// <summary>How it ended, for people: the signal or the exit code.</summary>
     public string DescribeEnd() =>
-        _process.ExitCode > 128 ? $"was killed by {SignalName(_process.ExitCode - 128)}" : $"ended with exit code {_process.ExitCode}";
+        _process.ExitCode > 128 ? $"was killed by {SignalName(_process.ExitCode - 128)}" : $"exited with code {_process.ExitCode}";
 
     public IReadOnlyList<string> LastLines()
     {

@@ -42,7 +42,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
             clusterId ??= report.ClusterId;
             if (report.ClusterId != clusterId)
             {
-                throw new IOException($"{node.Name} is of another cluster ({report.ClusterId}) than the nodes before it ({clusterId})");
+                throw new IOException($"{node.Name} belongs to a different cluster ({report.ClusterId}) than the nodes before it ({clusterId})");
             }
         }
 
@@ -68,7 +68,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
                     return report;
                 }
 
-                throw new IOException($"{node.Name} does not serve CQL yet");
+                throw new IOException($"{node.Name} is not serving CQL yet");
             }
             catch (IOException e)
             {
@@ -121,7 +121,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
         _lastProblem = problem.Message;
         if (Stopwatch.GetElapsedTime(_started) > Patience)
         {
-            throw new TimeoutException($"after {Patience.TotalSeconds} s still: {_lastProblem}", problem);
+            throw new TimeoutException($"still waiting after {Patience.TotalSeconds} s: {_lastProblem}", problem);
         }
 
         await Task.Delay(Pause, stop);

@@ -11,7 +11,7 @@ namespace Coterie.Cli.Formats;
 /// <summary><c>coterie format</c>: which formats the cluster uses, and <c>format raise</c>: the next level now, rather than after a quiet time.</summary>
 internal static class FormatCommand
 {
-    private const string NoWayBack = "After that there is no way back but to the snapshots that are taken first";
+    private const string NoWayBack = "After that, the only way back is the snapshots that are taken first";
 
     /// <summary>All members take a snapshot of their stores before anything else.</summary>
     private static readonly TimeSpan RaisePatience = TimeSpan.FromMinutes(2);
@@ -31,9 +31,9 @@ internal static class FormatCommand
         var contact = new AdminContact();
         var withoutAbsent = new Option<bool>("--without-absent")
         {
-            Description = "Do not wait for members that are not there: they are refused until they run a version that reads the new level",
+            Description = "Do not wait for absent members: they are refused until they run a version that reads the new level",
         };
-        var command = new Command("raise", "Use the next format level from now on. There is no way back but to the snapshots that are taken first") { withoutAbsent };
+        var command = new Command("raise", "Switch to the next format level. The only way back is the snapshots that are taken first") { withoutAbsent };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result, (client, admin) => RaiseAsync(client, admin, result.GetValue(withoutAbsent), cancellationToken), cancellationToken, RaisePatience));
@@ -54,7 +54,7 @@ internal static class FormatCommand
         if (report.LeavesLeft > 0)
         {
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"The node that answers is still reading its rows for the new level: {100 * (report.Leaves - report.LeavesLeft) / report.Leaves} % done"));
+                CultureInfo.InvariantCulture, $"The contact node is still reading its rows for the new level: {100 * (report.Leaves - report.LeavesLeft) / report.Leaves} % done"));
         }
 
         return ExitCodes.Success;
@@ -63,9 +63,9 @@ internal static class FormatCommand
     private static string Since(string? version) => version is null ? "" : $" ({version})";
 
     private static string Outlook(FormatReport report) =>
-        report.Next == report.Level ? "No later one is read by all members."
-        : report.RisesByItself ? $"Level {report.Next} is read by all members, and comes by itself after a quiet time, or now with: coterie format raise. {NoWayBack}"
-        : $"Level {report.Next} waits for members that are not there or hold it back; or comes now with: coterie format raise. {NoWayBack}";
+        report.Next == report.Level ? "No higher level is supported by all members."
+        : report.RisesByItself ? $"Level {report.Next} is supported by all members. The cluster switches to it after a quiet period, or you can switch now with: coterie format raise. {NoWayBack}"
+        : $"Level {report.Next} is waiting for members that are absent or hold it back. You can switch now with: coterie format raise. {NoWayBack}";
 
     private static async Task<int> RaiseAsync(AdminClient client, IPEndPoint contact, bool withoutAbsent, CancellationToken cancellationToken)
     {
@@ -73,7 +73,7 @@ internal static class FormatCommand
         {
             var answer = await client.PostAsync(
                 contact, "/format/raise", new RaiseFormatRequest(withoutAbsent), RepairJson.Default.RaiseFormatRequest, RepairJson.Default.RaiseFormatAnswer, cancellationToken);
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"The cluster uses format level {answer.Level} now. No node can go back to an earlier version alone; all together can, to their snapshots before-format-{answer.Level}."));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"The cluster now uses format level {answer.Level}. A single node cannot go back to an earlier version; all nodes can go back together, to their snapshots before-format-{answer.Level}."));
             return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)

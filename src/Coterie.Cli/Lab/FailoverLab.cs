@@ -124,12 +124,12 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
 
     private void Say(LabFault fault, double[] gaps) => say(string.Create(
         CultureInfo.InvariantCulture,
-        $"round {fault.Round}: {fault.Node} led and was {settings.Fault.Done()}, ready again after {(fault.To - fault.From).TotalSeconds:0.0} s; longest without a write: leaderless {gaps[0]:0} ms, leader-based {gaps[1]:0} ms, leaderless IF {gaps[2]:0} ms"));
+        $"round {fault.Round}: {fault.Node} was the leader and was {settings.Fault.Done()}, ready again after {(fault.To - fault.From).TotalSeconds:0.0} s; longest time without a write: leaderless {gaps[0]:0} ms, leader-based {gaps[1]:0} ms, leaderless IF {gaps[2]:0} ms"));
 
     /// <param name="offset">When the writes began; times in the report are from there.</param>
     private async Task<KeyspaceReport> ReadBackAsync(LabWrites writes, string what, TimeSpan offset, TimeSpan end, CancellationToken cancellationToken)
     {
-        say(string.Create(CultureInfo.InvariantCulture, $"looking for {writes.Written.Count:N0} {what} at QUORUM"));
+        say(string.Create(CultureInfo.InvariantCulture, $"verifying {writes.Written.Count:N0} {what} at QUORUM"));
         var findings = await writes.CheckAsync(cancellationToken);
         return KeyspaceReport.Of(LabFigures.Of(Shift(writes.Written, offset), _faults, end - offset), findings);
     }

@@ -81,7 +81,7 @@ internal sealed class ForeignLabCluster : ILabCluster
     }
 
     public Task CutOffAsync(LabTarget node, CancellationToken cancellationToken) =>
-        throw new IOException("nodes are cut off from each other in a network of the lab's own only, which a cluster that runs already is not in");
+        throw new IOException("nodes can be cut off only in the lab's own network, and an existing cluster is not in it");
 
     public Task HealAsync(LabTarget node, CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -115,7 +115,7 @@ internal sealed class ForeignLabCluster : ILabCluster
         var process = (await _admin.GetAsync(node.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken)).ProcessId;
         return CommandLine(process).Any(static argument => argument.Contains("coterie", StringComparison.OrdinalIgnoreCase))
             ? process
-            : throw new IOException($"{node.Name} says that it is process {process}, and no such node runs on this machine: the lab works where the nodes are");
+            : throw new IOException($"{node.Name} reports process {process}, but no such node is running on this machine: run the lab on the nodes' machine");
     }
 
     private async Task<bool> AnswersAsync(LabTarget node, CancellationToken cancellationToken)

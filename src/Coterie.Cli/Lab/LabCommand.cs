@@ -13,22 +13,22 @@ internal static class LabCommand
 {
     private const int NodesLeast = 3;
 
-    public static Command Create() => new("lab", "Hurt a cluster while writing to it, and measure: leaderless beside leader-based")
+    public static Command Create() => new("lab", "Inject faults while writing to a cluster, and compare leaderless with leader-based")
     {
-        CreateFault("failover", "Kill the node that leads, again and again, and bring it back", LabFaultKind.Kill),
-        CreateFault("pause", "Stop the node that leads for some seconds (SIGSTOP), again and again", LabFaultKind.Pause),
-        CreateFault("partition", "Cut the node that leads off from the other nodes, but not from clients, again and again; in a network namespace of the lab's own", LabFaultKind.Partition),
+        CreateFault("failover", "Repeatedly kill the leader and bring it back", LabFaultKind.Kill),
+        CreateFault("pause", "Repeatedly pause the leader for a few seconds (SIGSTOP)", LabFaultKind.Pause),
+        CreateFault("partition", "Repeatedly cut the leader off from the other nodes, but not from clients; runs in its own network namespace", LabFaultKind.Partition),
     };
 
     private static Command CreateFault(string name, string description, LabFaultKind fault)
     {
         var workload = new Option<WorkloadKind>("--workload") { Description = "plain, carts (sets and maps by user) or events (by device and day, with a time to live)", DefaultValueFactory = static _ => WorkloadKind.Plain };
-        var rounds = new Option<int>("--rounds") { Description = "How often", HelpName = "N", DefaultValueFactory = static _ => 10 };
-        var rate = new Option<double>("--rate") { Description = "Writes a second to each of the two keyspaces, and conditional writes a second to the leaderless one", HelpName = "R", DefaultValueFactory = static _ => 200 };
+        var rounds = new Option<int>("--rounds") { Description = "How many faults to inject", HelpName = "N", DefaultValueFactory = static _ => 10 };
+        var rate = new Option<double>("--rate") { Description = "Writes per second to each of the two keyspaces, and conditional writes per second to the leaderless one", HelpName = "R", DefaultValueFactory = static _ => 200 };
         var calm = new Option<double>("--calm") { Description = "Seconds before each fault", HelpName = "S", DefaultValueFactory = static _ => 5 };
-        var down = new Option<double>("--down") { Description = "Seconds that the node is away", HelpName = "S", DefaultValueFactory = static _ => 4 };
-        var contact = new Option<string>("--contact") { Description = "The admin address of a node of a cluster on this machine (default: a cluster of its own)", HelpName = "HOST[:PORT]", Hidden = fault == LabFaultKind.Partition };
-        var reads = new Option<string>("--register-reads") { Description = "The level at which registers of the leader-based keyspace are read, whose history must be linearizable; at ONE it will not be", HelpName = "LEVEL", DefaultValueFactory = static _ => "QUORUM" };
+        var down = new Option<double>("--down") { Description = "Seconds that the node stays down", HelpName = "S", DefaultValueFactory = static _ => 4 };
+        var contact = new Option<string>("--contact") { Description = "The admin address of a node of a cluster on this machine (default: start a new cluster)", HelpName = "HOST[:PORT]", Hidden = fault == LabFaultKind.Partition };
+        var reads = new Option<string>("--register-reads") { Description = "The consistency level for reading the leader-based keyspace's registers. Their history must be linearizable; at ONE it will not be", HelpName = "LEVEL", DefaultValueFactory = static _ => "QUORUM" };
         var svg = new Option<string>("--svg") { Description = "Also draw the timeline into this file", HelpName = "FILE" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var command = new Command(name, description) { workload, rounds, rate, calm, down, contact, reads, svg, json };
@@ -60,7 +60,7 @@ internal static class LabCommand
         : settings.Rate is not (>= 1 and <= 20_000) ? "--rate must be from 1 to 20000"
         : settings.Calm.TotalSeconds is < 0.1 or > 600 ? "--calm must be from 0.1 to 600"
         : settings.Down.TotalSeconds is < 0.1 or > 600 ? "--down must be from 0.1 to 600"
-        : settings is { Fault: LabFaultKind.Partition, Contact: not null } ? "partition cuts nodes off in a network of the lab's own, which a cluster that runs already is not in: leave out --contact"
+        : settings is { Fault: LabFaultKind.Partition, Contact: not null } ? "partition needs the lab's own network, and an existing cluster is not in it: leave out --contact"
         : null;
 
     private static async Task<int> ProblemAsync(string problem)
@@ -107,7 +107,7 @@ internal static class LabCommand
             if (!report.IsRight && cluster is OwnLabCluster own)
             {
                 own.IsKept = true;
-                await Console.Error.WriteLineAsync($"coterie: what the nodes hold, and their logs, stays in {own.Directory}");
+                await Console.Error.WriteLineAsync($"coterie: the nodes' data and logs are kept in {own.Directory}");
             }
 
             return report.IsRight ? ExitCodes.Success : ExitCodes.Failure;
@@ -119,7 +119,7 @@ internal static class LabCommand
         }
         catch (OperationCanceledException) when (signals.Token.IsCancellationRequested)
         {
-            await Console.Error.WriteLineAsync("coterie: stopped before the end; nothing was looked for");
+            await Console.Error.WriteLineAsync("coterie: stopped early; nothing was verified");
             return ExitCodes.Failure;
         }
     }

@@ -15,7 +15,7 @@ internal sealed class LabLeaders(ILabCluster cluster) : IDisposable
     public async Task<LabTarget> LeaderAsync(CancellationToken cancellationToken)
     {
         LabTarget? leader = null;
-        await UntilAsync("every group has a leader whom all its members know", async () => (leader = Leader(await ReportsAsync(cancellationToken))) is not null, cancellationToken);
+        await UntilAsync("every group has a leader that all its members know", async () => (leader = Leader(await ReportsAsync(cancellationToken))) is not null, cancellationToken);
         return leader!;
     }
 
@@ -35,7 +35,7 @@ internal sealed class LabLeaders(ILabCluster cluster) : IDisposable
         {
             if (patience.IsCancellationRequested)
             {
-                throw new IOException($"within {Patience.TotalSeconds} s it did not come to it that {what}");
+                throw new IOException($"timed out after {Patience.TotalSeconds} s waiting until {what}");
             }
 
             await Task.Delay(Pause, cancellationToken);

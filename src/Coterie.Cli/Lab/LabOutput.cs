@@ -30,7 +30,7 @@ internal sealed class LabOutput(bool json)
             Console.WriteLine(line);
         }
 
-        Console.WriteLine($"a bar a second: writes acknowledged in it, of {report.Rate:0} that were due; {(color ? "red" : Timeline.Missed)}: some were not; {Timeline.Down} the node that led was {Enum.Parse<LabFaultKind>(report.Fault, ignoreCase: true).Done()}; {Timeline.Up} it was ready again");
+        Console.WriteLine($"each bar is one second: writes acknowledged, out of {report.Rate:0} that were due; {(color ? "red" : Timeline.Missed)}: some were not; {Timeline.Down} the leader was {Enum.Parse<LabFaultKind>(report.Fault, ignoreCase: true).Done()}; {Timeline.Up} it was ready again");
         ResultTable.Write(
             ResultTable.CreateConsole(isTerminal),
             [("", false), .. report.Streams.Select(static stream => (stream.Name, true))],
@@ -50,7 +50,7 @@ internal sealed class LabOutput(bool json)
     }
 
     private static void Show(string keyspace, HistoryReport registers) => Console.WriteLine(
-        $"linearizable: {(registers.Linearizable ? "yes" : "NO")} ({Count(registers.Operations)} operations on {LabRegisters.Count} registers of the {keyspace} keyspace, {Count(registers.Unknown)} of them unknown, {Count(registers.Conditional)} conditional writes done; reads at {registers.Reads})");
+        $"linearizable: {(registers.Linearizable ? "yes" : "NO")} ({Count(registers.Operations)} operations on {LabRegisters.Count} registers of the {keyspace} keyspace, {Count(registers.Unknown)} of them unknown, {Count(registers.Conditional)} conditional writes applied; reads at {registers.Reads})");
 
     private static List<string[]> Figures(LabReport report)
     {
@@ -97,7 +97,7 @@ internal sealed class LabOutput(bool json)
 
         if (report.UnknownFound > 0)
         {
-            Console.WriteLine($"{name}: {Count(report.UnknownFound)} of the unknown were done");
+            Console.WriteLine($"{name}: {Count(report.UnknownFound)} of the unknown writes were applied");
         }
 
         if (report.Lost > 0)
@@ -107,17 +107,17 @@ internal sealed class LabOutput(bool json)
 
         if (report.Returned > 0)
         {
-            Console.Error.WriteLine($"coterie: {name}: {Count(report.Returned)} are there that must not be: {string.Join("; ", report.ReturnedWrites)}");
+            Console.Error.WriteLine($"coterie: {name}: {Count(report.Returned)} are present but should not be: {string.Join("; ", report.ReturnedWrites)}");
         }
 
         if (report.Unread > 0)
         {
-            Console.Error.WriteLine($"coterie: {name}: {Count(report.Unread)} acknowledged writes could not be looked for: no answer at QUORUM");
+            Console.Error.WriteLine($"coterie: {name}: {Count(report.Unread)} acknowledged writes could not be verified: no answer at QUORUM");
         }
 
         if (report.FailedFound > 0)
         {
-            Console.Error.WriteLine($"coterie: {name}: of {Count(report.FailedFound)} writes the cluster said that nothing was done, and they are there");
+            Console.Error.WriteLine($"coterie: {name}: {Count(report.FailedFound)} writes were reported as not applied, but are present");
         }
     }
 }

@@ -60,7 +60,7 @@ internal sealed class LabPicture
     private void Draw()
     {
         var done = Enum.Parse<LabFaultKind>(_report.Fault, ignoreCase: true).Done();
-        var title = $"Writes acknowledged each second while the node that leads is {done}";
+        var title = $"Writes acknowledged each second while the leader is {done}";
         Line($"""<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {Width:0} {Height:0}" role="img" aria-labelledby="title description">""");
         Line($"<title id=\"title\">{title}</title>");
         Line($"<desc id=\"description\">{Describe(done)}</desc>");
@@ -81,7 +81,7 @@ internal sealed class LabPicture
 
     private string Describe(string done) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{_report.Rounds} times the node that leads was {done}. Longest time without a write, median and worst: {string.Join(", ", _report.Streams.Select(static stream => string.Create(CultureInfo.InvariantCulture, $"{stream.Name} {stream.Writes.MedianGapMs:0} and {stream.Writes.LongestGapMs:0} ms")))}.");
+        $"The leader was {done} {_report.Rounds} times. Longest time without a write, median and worst: {string.Join(", ", _report.Streams.Select(static stream => string.Create(CultureInfo.InvariantCulture, $"{stream.Name} {stream.Writes.MedianGapMs:0} and {stream.Writes.LongestGapMs:0} ms")))}.");
 
     private void Legend()
     {

@@ -18,7 +18,7 @@ internal static class NodeSignals
     {
         if (Kill(process, (int)signal) != 0)
         {
-            throw new IOException($"process {process} cannot be sent the signal {signal}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
+            throw new IOException($"cannot send signal {signal} to process {process}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
         }
     }
 

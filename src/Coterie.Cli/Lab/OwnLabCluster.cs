@@ -128,7 +128,7 @@ internal sealed class OwnLabCluster : ILabCluster
             }
         }
 
-        throw new IOException($"no loopback addresses are free for the lab's cluster; the last that were tried: {problems[0]}");
+        throw new IOException($"no loopback addresses are free for the lab's cluster; the last attempt: {problems[0]}");
     }
 
     private void Start(DevNode node) => _processes[node.Index - 1] = NodeProcess.Start(node);
@@ -137,7 +137,7 @@ internal sealed class OwnLabCluster : ILabCluster
 
     private Task SignalAsync(LabTarget node, NodeSignal signal)
     {
-        NodeSignals.Send(Running(node)?.Id ?? throw new IOException($"{node.Name} does not run"), signal);
+        NodeSignals.Send(Running(node)?.Id ?? throw new IOException($"{node.Name} is not running"), signal);
         return Task.CompletedTask;
     }
 }

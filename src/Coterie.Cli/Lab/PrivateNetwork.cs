@@ -32,19 +32,19 @@ internal static class PrivateNetwork
     {
         if (!OperatingSystem.IsLinux())
         {
-            return "a partition needs Linux: it is made in a network namespace";
+            return "a partition needs Linux: it uses a network namespace";
         }
 
         if (Tools.Where(static tool => Find(tool) is null).ToList() is { Count: > 0 } missing)
         {
-            return $"a partition needs the commands {string.Join(" and ", missing)}, which are not here (Debian and Ubuntu: apt install util-linux iproute2)";
+            return $"a partition needs the commands {string.Join(" and ", missing)}, which are not installed (Debian and Ubuntu: apt install util-linux iproute2)";
         }
 
         // As root without a user namespace; anybody else is root in one of their own, where the system allows it.
         string[] unshare = Environment.IsPrivilegedProcess ? [Find("unshare")!, "--net"] : [Find("unshare")!, "--user", "--map-root-user", "--net"];
         if (await ErrorOfAsync([.. unshare, "--", Find("sh")!, "-c", SetUp]) is { } problem)
         {
-            return $"a partition needs a network of its own, and the system does not allow one: {problem}; it takes root with CAP_NET_ADMIN and CAP_SYS_ADMIN, or user namespaces";
+            return $"a partition needs its own network, and the system does not allow one: {problem}; this requires root with CAP_NET_ADMIN and CAP_SYS_ADMIN, or user namespaces";
         }
 
         string[] command = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"

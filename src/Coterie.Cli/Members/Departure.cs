@@ -16,13 +16,13 @@ internal sealed class Departure(AdminClient client, IPEndPoint contact, string n
     /// <summary>For an answer that waits until the members have agreed.</summary>
     public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(30);
 
-    public static Option<bool> CreateNoWait() => new("--no-wait") { Description = "Do not wait until others have what the node keeps; 'coterie status' shows how far they are" };
+    public static Option<bool> CreateNoWait() => new("--no-wait") { Description = "Do not wait until the other nodes have this node's data; 'coterie status' shows the progress" };
 
     /// <param name="begun">What is said at once.</param>
     /// <param name="done">What is said when the node is no member any more.</param>
     public async Task<int> RunAsync(bool waits, string begun, string done, CancellationToken cancellationToken)
     {
-        Console.WriteLine($"{begun}; what it keeps is on its way to others");
+        Console.WriteLine($"{begun}; its data is moving to other nodes");
         if (!waits)
         {
             return ExitCodes.Success;
@@ -35,7 +35,7 @@ internal sealed class Departure(AdminClient client, IPEndPoint contact, string n
             var membership = first.Nodes.FirstOrDefault(one => one.Id == node)?.Membership;
             if (membership != Membership.Leaving)
             {
-                Console.WriteLine(membership is null ? done : "The node stays after all: somebody has taken this back");
+                Console.WriteLine(membership is null ? done : "The node is staying after all: someone cancelled its departure");
                 return membership is null ? ExitCodes.Success : ExitCodes.Failure;
             }
 

@@ -10,10 +10,10 @@ internal static class GivenUp
     /// <param name="others">What the others say of themselves.</param>
     public static IEnumerable<string> Describe(RemoveNodeAnswer answer, IEnumerable<NodeView> others) =>
     [
-        "writes that no other replica has acknowledged, as at consistency level ONE, and hints that it kept for other nodes",
-        .. answer.FewerCopies.Select(static one => $"writes to {one.Table} that only {one.Gone} of {one.Copies} replicas have acknowledged: so many are removed before others have their copies"),
-        .. answer.LostTables.Select(static table => $"rows of {table}: no other node has a copy of some"),
-        .. others.Where(static other => other.Report is null).Select(static other => $"rows of which only {other.Node.CqlAddress} should have another copy, if that is lost, too: it does not answer"),
-        .. others.Where(static other => other.Report is { Incomplete: > 0 }).Select(static other => $"rows of which only {other.Node.CqlAddress} should have another copy: it has lost data, and not everything back"),
+        "writes that no other replica has acknowledged, such as those at consistency level ONE, and hints that it kept for other nodes",
+        .. answer.FewerCopies.Select(static one => $"writes to {one.Table} that only {one.Gone} of {one.Copies} replicas have acknowledged: that many nodes are being removed before others have copies of their data"),
+        .. answer.LostTables.Select(static table => $"rows of {table}: some have no copy on any other node"),
+        .. others.Where(static other => other.Report is null).Select(static other => $"rows whose only other copy is on {other.Node.CqlAddress}, if that node is lost too: it does not answer"),
+        .. others.Where(static other => other.Report is { Incomplete: > 0 }).Select(static other => $"rows whose only other copy should be on {other.Node.CqlAddress}: it has lost data and has not recovered all of it"),
     ];
 }

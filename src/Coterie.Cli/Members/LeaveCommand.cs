@@ -9,19 +9,19 @@ namespace Coterie.Cli.Members;
 /// <summary><c>coterie leave</c>: the node at the contact gives others what it keeps, and ends. With <c>--cancel</c> it stays after all.</summary>
 internal static class LeaveCommand
 {
-    private const string Gone = "A node that has left stays gone: it can join again, with an empty data directory";
+    private const string Gone = "A node that has left stays out; it can rejoin with an empty data directory";
 
     public static Command Create()
     {
         var contact = new AdminContact();
         var cancel = new Option<string?>("--cancel")
         {
-            Description = "Take it back: the node stays. Another than the one at the contact, which may be down, is given by its id or one of its addresses",
+            Description = "Cancel the departure, so that the node stays. For a node other than the contact node (it may be down), give its id or one of its addresses",
             HelpName = "NODE",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var noWait = Departure.CreateNoWait();
-        var command = new Command("leave", "Have the node at the contact leave its cluster: others are given what it keeps, then its process ends") { cancel, noWait };
+        var command = new Command("leave", "Take the contact node out of its cluster: it hands its data to the other nodes, then exits") { cancel, noWait };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
@@ -50,7 +50,7 @@ internal static class LeaveCommand
     {
         var answer = await AskAsync(client, contact, new LeaveRequest(), cancellationToken);
         return await new Departure(client, contact, answer.Node).RunAsync(
-            waits, "The node leaves", "The node has left, and its process ends: its data directory can be removed", cancellationToken);
+            waits, "The node is leaving", "The node has left, and its process is exiting. Its data directory can be removed", cancellationToken);
     }
 
     /// <param name="named">Null: the node at the contact.</param>
@@ -72,7 +72,7 @@ internal static class LeaveCommand
         try
         {
             var answer = await AskAsync(client, contact, new LeaveRequest(Cancel: true, id), cancellationToken);
-            Console.WriteLine(answer.Changed ? "The node stays, and has its share again when ranges are at rest" : "The node does not leave: there is nothing to take back");
+            Console.WriteLine(answer.Changed ? "The node is staying, and gets its share back once ranges stop moving" : "The node is not leaving: there is nothing to cancel");
             return ExitCodes.Success;
         }
         catch (IOException) when (named is null)

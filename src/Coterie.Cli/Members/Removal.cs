@@ -15,7 +15,7 @@ internal static class Removal
 
         if (Console.IsInputRedirected)
         {
-            return await RefuseAsync("nothing was removed: say that this is meant with --yes", ExitCodes.Usage);
+            return await RefuseAsync("nothing was removed: confirm with --yes", ExitCodes.Usage);
         }
 
         Console.Write($"{question} (yes or no) ");

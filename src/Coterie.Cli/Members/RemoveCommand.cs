@@ -12,10 +12,10 @@ internal static class RemoveCommand
     public static Command Create()
     {
         var named = new Argument<string>("NODE") { Description = "The id of the node, or one of its addresses" };
-        var yes = new Option<bool>("--yes") { Description = "Give up what only that node may have, without being asked" };
+        var yes = new Option<bool>("--yes") { Description = "Do not ask before giving up data that only this node may have" };
         var noWait = Departure.CreateNoWait();
         var contact = new AdminContact();
-        var command = new Command("remove", "Remove a node that is dead and will not come back: others make the copies that it had") { named, yes, noWait };
+        var command = new Command("remove", "Remove a dead node that will not come back; the other nodes rebuild its copies") { named, yes, noWait };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), !result.GetValue(noWait), cancellationToken), cancellationToken, Departure.Patience));
@@ -33,7 +33,7 @@ internal static class RemoveCommand
         try
         {
             var asked = await AskAsync(client, contact, gone, isConfirmed: false, cancellationToken);
-            Console.WriteLine($"{NamedNode.Describe(gone)} is removed for good. What only it may have is given up:");
+            Console.WriteLine($"{NamedNode.Describe(gone)} will be removed for good. Data that only it may have will be lost:");
             var views = await NodeView.AllAsync(client, contact, status, cancellationToken);
             foreach (var line in GivenUp.Describe(asked, views.Where(view => view.Node.Id != gone.Id)))
             {
@@ -46,7 +46,7 @@ internal static class RemoveCommand
             }
 
             await AskAsync(client, contact, gone, isConfirmed: true, cancellationToken);
-            return await new Departure(client, contact, gone.Id).RunAsync(waits, "The node is removed", "The node is removed, and others have the copies that it had", cancellationToken);
+            return await new Departure(client, contact, gone.Id).RunAsync(waits, "The node is being removed", "The node has been removed, and other nodes now hold its copies", cancellationToken);
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)
         {

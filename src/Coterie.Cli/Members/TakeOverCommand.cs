@@ -11,10 +11,10 @@ internal static class TakeOverCommand
 {
     public static Command Create()
     {
-        var named = new Argument<string[]>("NODE") { Description = "All nodes that will not come back, by their ids or one of their addresses", Arity = ArgumentArity.OneOrMore };
-        var yes = new Option<bool>("--yes") { Description = "Give up what only those nodes may have, without being asked" };
+        var named = new Argument<string[]>("NODE") { Description = "All nodes that will not come back, each by id or address", Arity = ArgumentArity.OneOrMore };
+        var yes = new Option<bool>("--yes") { Description = "Do not ask before giving up data that only these nodes may have" };
         var contact = new AdminContact();
-        var command = new Command("take-over", "Go on without nodes that are gone for good, when so many are that none can be removed") { named, yes };
+        var command = new Command("take-over", "Continue without nodes that are gone for good, when too many are gone to remove them one by one") { named, yes };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), cancellationToken), cancellationToken, Departure.Patience));
@@ -34,21 +34,21 @@ internal static class TakeOverCommand
         try
         {
             var asked = await AskAsync(client, contact, new TakeOverRequest(ids), cancellationToken);
-            Console.WriteLine($"The other {status.Nodes.Count - ids.Count} of {status.Nodes.Count} nodes go on without {string.Join(", ", gone.Select(static node => NamedNode.Describe(node!)))}.");
-            Console.WriteLine("These are removed for good: make sure that they are off. What only they may have is given up:");
-            Console.WriteLine("- writes that no other replica has acknowledged, hints that they kept for other nodes, and changes of the schema that no other node has heard of");
+            Console.WriteLine($"The other {status.Nodes.Count - ids.Count} of {status.Nodes.Count} nodes will continue without {string.Join(", ", gone.Select(static node => NamedNode.Describe(node!)))}.");
+            Console.WriteLine("These nodes will be removed for good: make sure they are off. Data that only they may have will be lost:");
+            Console.WriteLine("- writes that no other replica has acknowledged, hints that they kept for other nodes, and schema changes that no other node has received");
             foreach (var table in asked.LostTables)
             {
-                Console.WriteLine($"- rows of {table}: no other node has a copy of some");
+                Console.WriteLine($"- rows of {table}: some have no copy on any other node");
             }
 
-            if (await Removal.ConfirmAsync(isConfirmed, "Go on without them?") is { } exitCode)
+            if (await Removal.ConfirmAsync(isConfirmed, "Continue without them?") is { } exitCode)
             {
                 return exitCode;
             }
 
             await AskAsync(client, contact, new TakeOverRequest(ids, Confirmed: true), cancellationToken);
-            Console.WriteLine("The others have taken over, and make the copies that are missing: 'coterie status' shows how far they are");
+            Console.WriteLine("The other nodes have taken over and are rebuilding the missing copies; 'coterie status' shows the progress");
             return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)

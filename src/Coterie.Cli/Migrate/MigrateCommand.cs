@@ -18,33 +18,33 @@ internal static class MigrateCommand
     public static Command Create()
     {
         var from = new Option<string>("--from") { Description = "A node of the Cassandra cluster (3.0 or later)", HelpName = "HOST[:PORT]", Required = true };
-        var user = new Option<string?>("--from-user") { Description = "A role of the Cassandra cluster that may read all that is to be copied", HelpName = "NAME" };
+        var user = new Option<string?>("--from-user") { Description = "A role of the Cassandra cluster that can read everything you want to copy", HelpName = "NAME" };
         var password = new Option<string?>("--from-password-file") { Description = "Its password: the first line of this file", HelpName = "FILE" };
         var to = new Option<string>("--to") { Description = "A node of the Coterie cluster", HelpName = "HOST[:PORT]", DefaultValueFactory = _ => "127.0.0.1" };
         var keyspaces = new Option<string[]>("--keyspace")
         {
-            Description = "Only this keyspace; may be given several times",
+            Description = "Only this keyspace; can be repeated",
             HelpName = "NAME",
             DefaultValueFactory = _ => [],
             AllowMultipleArgumentsPerToken = true,
         };
         var replication = new Option<string[]>("--replication")
         {
-            Description = "How many copies new keyspaces get in a data centre of the target; needed if its data centres are not those of the source, and there are several",
+            Description = "The replication factor of new keyspaces in a target data centre; required if the target has several data centres and they differ from the source's",
             HelpName = "DATACENTER:COPIES",
             DefaultValueFactory = _ => [],
             AllowMultipleArgumentsPerToken = true,
         };
-        var rate = new Option<double?>("--rate") { Description = "Read no more rows a second than this from the source", HelpName = "ROWS" };
-        var parallel = new Option<int>("--parallel") { Description = "Ranges of the ring at a time", HelpName = "COUNT", DefaultValueFactory = _ => ParallelDefault };
+        var rate = new Option<double?>("--rate") { Description = "Read at most this many rows per second from the source", HelpName = "ROWS" };
+        var parallel = new Option<int>("--parallel") { Description = "How many token ranges to work on at once", HelpName = "COUNT", DefaultValueFactory = _ => ParallelDefault };
         var state = new Option<string>("--state")
         {
-            Description = "Where progress is kept. The next run goes on from there, or copies what has changed since. Keep it until the application has moved",
+            Description = "The file that records progress. The next run resumes from it, or copies what has changed since. Keep it until the application has moved",
             HelpName = "FILE",
             DefaultValueFactory = _ => "coterie-migrate.state",
         };
         var verify = new Option<bool>("--verify") { Description = "Copy nothing, only compare" };
-        var command = new Command("migrate", "Copy schema and rows of a running Cassandra here; again and again, until the application has moved")
+        var command = new Command("migrate", "Copy the schema and rows of a running Cassandra cluster; repeat until the application has moved")
         {
             from, user, password, to, keyspaces, replication, rate, parallel, state, verify,
         };
@@ -80,7 +80,7 @@ internal static class MigrateCommand
     {
         (null, null) => null,
         ({ } user, { } file) => new CqlCredentials(user, File.ReadLines(file).FirstOrDefault() ?? ""),
-        _ => throw new FormatException("--from-user and --from-password-file belong together"),
+        _ => throw new FormatException("--from-user and --from-password-file must be given together"),
     };
 
     private static async Task<int> RunAsync(Func<MigrateSettings> read, Func<Func<IPEndPoint, CqlServer>> target, CancellationToken cancellationToken)
@@ -107,7 +107,7 @@ internal static class MigrateCommand
         }
         catch (OperationCanceledException)
         {
-            return await FailAsync("ended before it was done; the same command goes on from here", ExitCodes.Failure);
+            return await FailAsync("stopped before it finished; run the same command to resume", ExitCodes.Failure);
         }
         catch (FormatException e)
         {
@@ -123,11 +123,11 @@ internal static class MigrateCommand
         }
         catch (CredentialsNeededException)
         {
-            return await FailAsync("a cluster asks for a name and a password: give them with --from-user and --from-password-file, or with --to-user and --to-password-file", ExitCodes.Usage);
+            return await FailAsync("a cluster requires a name and a password: give them with --from-user and --from-password-file, or with --to-user and --to-password-file", ExitCodes.Usage);
         }
         catch (IOException e)
         {
-            return await FailAsync($"{e.Message}; the same command goes on from here", ExitCodes.Unavailable);
+            return await FailAsync($"{e.Message}; run the same command to resume", ExitCodes.Unavailable);
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProv
     {
         if (done > 0)
         {
-            writer.WriteLine(string.Create(Culture, $"going on after {done:N0} ranges that are done; at the end they are looked through for what has changed since"));
+            writer.WriteLine(string.Create(Culture, $"resuming after {done:N0} finished ranges; they will be checked for changes at the end"));
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProv
 
         foreach (var table in tables.Where(static table => table.Failure is not null))
         {
-            writer.WriteLine($"given up: {table.Shape.FullName}: {ValueText.Escape(table.Failure!)}");
+            writer.WriteLine($"gave up on: {table.Shape.FullName}: {ValueText.Escape(table.Failure!)}");
         }
     }
 

@@ -16,7 +16,7 @@ internal static class QuorumCommand
     public static Command Create()
     {
         var options = new QuorumOptions();
-        var command = new Command("quorum", "Work out what N, R and W promise: consistency, failures, availability, latency and staleness");
+        var command = new Command("quorum", "Work out what N, R and W guarantee: consistency, failures, availability, latency and staleness");
         foreach (var option in options.All)
         {
             command.Options.Add(option);
@@ -73,13 +73,13 @@ internal static class QuorumCommand
         private readonly Option<string> _replicas = Text("--n", "Replicas of each key, 1 to 9", "N");
         private readonly Option<string> _datacenters = Text("--dcs", "Replicas in each of up to five data centres: 3,3 or east:3,west:2", "N,N,…");
         private readonly Option<string> _read = Text("--r", $"Replicas that must answer a read (default: {Usual.Read})", "R");
-        private readonly Option<string> _write = Text("--w", $"Replicas that must have a write (default: {Usual.Write})", "W");
-        private readonly Option<string> _readLevel = Text("--read-level", "The same as --r by the name of a consistency level", "LEVEL");
-        private readonly Option<string> _writeLevel = Text("--write-level", "The same as --w by the name of a consistency level", "LEVEL");
-        private readonly Option<string> _readFrom = Text("--read-from", "The data centre whose nodes are asked to read (default: the first)", "NAME");
-        private readonly Option<string> _writeFrom = Text("--write-from", "The data centre whose nodes are asked to write (default: the first)", "NAME");
-        private readonly Option<string> _up = Text("--node-availability", $"The chance of each node to be up (default: {Usual.NodeAvailability})", "P");
-        private readonly Option<string> _dead = Text("--dead", "Replicas that are dead, numbered from 1 through all data centres", "1,2,…");
+        private readonly Option<string> _write = Text("--w", $"Replicas that must acknowledge a write (default: {Usual.Write})", "W");
+        private readonly Option<string> _readLevel = Text("--read-level", "Like --r, but as a consistency level", "LEVEL");
+        private readonly Option<string> _writeLevel = Text("--write-level", "Like --w, but as a consistency level", "LEVEL");
+        private readonly Option<string> _readFrom = Text("--read-from", "The data centre that coordinates reads (default: the first)", "NAME");
+        private readonly Option<string> _writeFrom = Text("--write-from", "The data centre that coordinates writes (default: the first)", "NAME");
+        private readonly Option<string> _up = Text("--node-availability", $"The probability that each node is up (default: {Usual.NodeAvailability})", "P");
+        private readonly Option<string> _dead = Text("--dead", "Replicas that are dead, numbered from 1 across all data centres", "1,2,…");
         private readonly Option<string> _model = Text(
             "--model", $"How long messages take: lnkd-ssd, lnkd-disk, ymmr, or your own, in ms: 'w=exp(5);ars=uniform(1,2)' (default: {Usual.Model})", "MODEL");
 
@@ -87,12 +87,12 @@ internal static class QuorumCommand
 
         public Option<int> Trials { get; } = new("--trials")
         {
-            Description = "Writes and reads that are tried out to predict latency and staleness",
+            Description = "How many writes and reads to simulate when predicting latency and staleness",
             HelpName = "COUNT",
             DefaultValueFactory = static _ => DelayReport.UsualTrials,
         };
 
-        public Option<ulong> Seed { get; } = new("--seed") { Description = "Of what is drawn by chance: the same seed, the same figures", HelpName = "SEED", DefaultValueFactory = static _ => 1 };
+        public Option<ulong> Seed { get; } = new("--seed") { Description = "The random seed: the same seed gives the same figures", HelpName = "SEED", DefaultValueFactory = static _ => 1 };
 
         public Option<bool> Json { get; } = new("--json") { Description = "Print JSON" };
 
@@ -105,7 +105,7 @@ internal static class QuorumCommand
             {
                 if (result.GetValue(one) is not null && result.GetValue(other) is not null)
                 {
-                    return (null, $"{one.Name} and {other.Name} say the same thing: give one of them");
+                    return (null, $"{one.Name} and {other.Name} set the same thing: give only one of them");
                 }
             }
 

@@ -63,7 +63,7 @@ internal static class QuorumOutput
         if (report.Dead.Replicas.Count > 0)
         {
             console.Write(new Text($"with {string.Join(", ", report.Dead.Replicas)} dead: reads {Works(report.Dead.ReadsWork)}, writes {Works(report.Dead.WritesWork)}, "
-                + (report.Dead.DataMayBeLost ? $"and if {(report.Dead.Replicas.Count == 1 ? "it never comes" : "they never come")} back an acknowledged write may be gone\n" : "and no acknowledged write is gone\n")));
+                + (report.Dead.DataMayBeLost ? $"and if {(report.Dead.Replicas.Count == 1 ? "it never comes" : "they never come")} back, an acknowledged write may be lost\n" : "and no acknowledged write is lost\n")));
         }
     }
 
@@ -101,7 +101,7 @@ internal static class QuorumOutput
 
     /// <summary>Where nothing is promised, that every read tried has seen its write is luck.</summary>
     private static string AtOnce(QuorumPromise promise, double seen) =>
-        seen < 1 ? $"{Percentages.Of(seen)} of reads" : promise == QuorumPromise.Strong ? "every read" : "every read that was tried";
+        seen < 1 ? $"{Percentages.Of(seen)} of reads" : promise == QuorumPromise.Strong ? "every read" : "every read that was simulated";
 
     private static string Time(PercentileReport one) =>
         one.Milliseconds.ToString(one.Milliseconds < 10 ? "0.00" : one.Milliseconds < 100 ? "0.0" : "0", CultureInfo.InvariantCulture);

@@ -76,14 +76,14 @@ internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
                 RepairJson.Default.AcceptLossAnswer,
                 cancellationToken);
             var given = answer.Tables.Count == 0
-                ? $"had not waited for {gone.CqlAddress}: nothing is given up there"
+                ? $"was not waiting for {gone.CqlAddress}: it has nothing to give up"
                 : $"gives up what only {gone.CqlAddress} had: {string.Join(", ", answer.Tables.Select(Describe))}";
             Console.WriteLine($"{node.CqlAddress} {given}");
             return true;
         }
         catch (IOException exception)
         {
-            Console.WriteLine($"{node.CqlAddress} was not told: {exception.Message}");
+            Console.WriteLine($"{node.CqlAddress} could not be notified: {exception.Message}");
             return false;
         }
     }

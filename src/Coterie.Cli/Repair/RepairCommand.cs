@@ -12,16 +12,16 @@ internal static class RepairCommand
     public static Command Create()
     {
         var keyspace = new Argument<string?>("keyspace") { Description = "Only this keyspace", Arity = ArgumentArity.ZeroOrOne };
-        var table = new Argument<string?>("table") { Description = "Only this table of it", Arity = ArgumentArity.ZeroOrOne };
+        var table = new Argument<string?>("table") { Description = "Only this table in the keyspace", Arity = ArgumentArity.ZeroOrOne };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only compare: nothing is sent" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var gone = new Option<string?>("--accept-loss")
         {
-            Description = "Compare nothing: this node is gone for good (its id, or an address of it), and what only it had is given up",
+            Description = "Do not compare: declare this node (id or address) gone for good, and give up the data that only it had",
             HelpName = "NODE",
         };
         var contact = new AdminContact();
-        var command = new Command("repair", "Compare replicas at once, and send each what it lacks (they do so by themselves, too)")
+        var command = new Command("repair", "Compare replicas now and send each the rows it lacks (this also happens automatically)")
         {
             keyspace, table, dryRun, json, gone,
         };
@@ -30,7 +30,7 @@ internal static class RepairCommand
         {
             if (result.GetValue(gone) is not null && (result.GetValue(keyspace) is not null || result.GetValue(dryRun) || result.GetValue(json)))
             {
-                result.AddError("--accept-loss stands alone: it is for all tables, and compares nothing");
+                result.AddError("--accept-loss must be used on its own: it applies to all tables and compares nothing");
             }
         });
         command.SetAction((result, cancellationToken) =>
@@ -81,13 +81,13 @@ internal static class RepairCommand
             ? null
             : request.Table is not null && status.Tables.Any(table => table.Keyspace == request.Keyspace)
                 ? $"there is no table {request.Keyspace}.{request.Table}"
-                : $"there is no keyspace {request.Keyspace}, or it has no table";
+                : $"there is no keyspace {request.Keyspace}, or it has no tables";
 
     private static string WhatGoesOn((PeerReport? Current, IReadOnlyList<PeerReport> Waiting) state)
     {
-        var current = state.Current is { } node ? $"the run on {node.CqlAddress} goes on without being watched" : "no run is under way";
+        var current = state.Current is { } node ? $"the run on {node.CqlAddress} continues in the background" : "no run is under way";
         return state.Waiting.Count == 0
             ? $"coterie: {current}"
-            : $"coterie: {current}; not asked were {string.Join(", ", state.Waiting.Select(static one => one.CqlAddress))}";
+            : $"coterie: {current}; not asked: {string.Join(", ", state.Waiting.Select(static one => one.CqlAddress))}";
     }
 }

@@ -21,7 +21,7 @@ internal static class PasswordInput
         }
 
         var password = Ask("Password: ");
-        return !isNew || Ask("Once more: ") == password ? password : throw new IOException("these are two different passwords");
+        return !isNew || Ask("Repeat the password: ") == password ? password : throw new IOException("the passwords do not match");
     }
 
     private static string Ask(string question)

@@ -9,18 +9,18 @@ namespace Coterie.Cli.Roles;
 /// <summary><c>coterie role</c>: makes the first role of a cluster, and sets a lost password anew, on the machine of a node. Everything else is CQL's.</summary>
 internal static class RoleCommand
 {
-    public static Command Create() => new("role", "Make the first role of a cluster, or set a lost password anew, on the machine of a node")
+    public static Command Create() => new("role", "Create a cluster's first role or reset a lost password; run it on a node's machine")
     {
-        CreateOne("create", "Make a role that can log in. The first one of a cluster may do everything", isNew: true),
-        CreateOne("password", "Set the password of a role anew", isNew: false),
+        CreateOne("create", "Create a role that can log in. A cluster's first role is a superuser", isNew: true),
+        CreateOne("password", "Reset a role's password", isNew: false),
     };
 
     private static Command CreateOne(string verb, string description, bool isNew)
     {
-        var name = new Argument<string>("NAME") { Description = "Of the role" };
-        var data = new Option<string>("--data") { Description = "The data directory of a node that runs here", HelpName = "DIR", DefaultValueFactory = _ => Path.Combine(".coterie", "dev", "node1") };
-        var file = new Option<string?>("--password-file") { Description = "The password is the first line of this file; it is asked for otherwise", HelpName = "FILE" };
-        var superuser = new Option<bool>("--superuser") { Description = "It may do everything" };
+        var name = new Argument<string>("NAME") { Description = "The role's name" };
+        var data = new Option<string>("--data") { Description = "The data directory of a node running on this machine", HelpName = "DIR", DefaultValueFactory = _ => Path.Combine(".coterie", "dev", "node1") };
+        var file = new Option<string?>("--password-file") { Description = "Read the password from the first line of this file instead of prompting for it", HelpName = "FILE" };
+        var superuser = new Option<bool>("--superuser") { Description = "Allow the role to do everything" };
         var command = new Command(verb, description) { name, data, file, superuser };
         command.SetAction((result, cancellationToken) => RunAsync(
             new SetRoleRequest(null, result.GetValue(name), null, isNew, result.GetValue(superuser)), result.GetValue(data)!, result.GetValue(file), cancellationToken));
@@ -41,7 +41,7 @@ internal static class RoleCommand
                 RepairJson.Default.SetRoleRequest,
                 RepairJson.Default.SetRoleAnswer,
                 cancellationToken);
-            Console.WriteLine($"{request.Name} can log in with this password{(answer.Superuser ? ", and may do everything" : "")}.");
+            Console.WriteLine($"{request.Name} can log in with this password{(answer.Superuser ? ", and is a superuser" : "")}.");
             if (answer.Warning is { } warning)
             {
                 await Console.Error.WriteLineAsync($"coterie: {warning}");

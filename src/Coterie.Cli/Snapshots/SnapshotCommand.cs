@@ -15,19 +15,19 @@ internal static class SnapshotCommand
 
     public static Command Create()
     {
-        var name = new Option<string?>("--name") { Description = "What to call it; the time if none is given", HelpName = "NAME" };
-        var list = new Option<bool>("--list") { Description = "Take none: show those that there are" };
-        var clear = new Option<string?>("--clear") { Description = "Take none: remove this one", HelpName = "NAME" };
-        var node = new Option<string?>("--node") { Description = "Only on this node: its id, or an address of it", HelpName = "NODE" };
+        var name = new Option<string?>("--name") { Description = "The name of the snapshot (default: the current time)", HelpName = "NAME" };
+        var list = new Option<bool>("--list") { Description = "List the snapshots instead of taking one" };
+        var clear = new Option<string?>("--clear") { Description = "Remove this snapshot instead of taking one", HelpName = "NAME" };
+        var node = new Option<string?>("--node") { Description = "Only on this node (id or address)", HelpName = "NODE" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var contact = new AdminContact();
-        var command = new Command("snapshot", "Keep what all nodes have stored as it is now, beside their data and without copying it") { name, list, clear, node, json };
+        var command = new Command("snapshot", "Take a snapshot on all nodes; it is kept next to their data, without copying it") { name, list, clear, node, json };
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
             if ((result.GetValue(name) is null ? 0 : 1) + (result.GetValue(list) ? 1 : 0) + (result.GetValue(clear) is null ? 0 : 1) > 1)
             {
-                result.AddError("--name, --list and --clear exclude each other");
+                result.AddError("--name, --list and --clear cannot be used together");
             }
         });
         command.SetAction((result, cancellationToken) =>
@@ -71,7 +71,7 @@ internal static class SnapshotCommand
         // Nodes that go back to different epochs may decide the next one anew, each for itself: two schemas in one cluster.
         if (task.IsTake && before.Concat(await EpochsAsync(client, contact, nodes, cancellationToken)).Distinct().Count() > 1)
         {
-            await Console.Error.WriteLineAsync($"coterie: the schema changed meanwhile, and a cluster must not go back to this: coterie snapshot --clear {task.Name}, and take another");
+            await Console.Error.WriteLineAsync($"coterie: the schema changed during the snapshot, so it must not be restored: run coterie snapshot --clear {task.Name}, and take another");
             return ExitCodes.Failure;
         }
 

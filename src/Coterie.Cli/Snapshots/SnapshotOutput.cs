@@ -23,7 +23,7 @@ internal static class SnapshotOutput
         if (rows.Length > 0)
         {
             ResultTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), Columns, rows);
-            Console.WriteLine("held: what the node would not keep without it");
+            Console.WriteLine("held: space that the node would free without the snapshot");
         }
 
         foreach (var answer in answers)
@@ -34,7 +34,7 @@ internal static class SnapshotOutput
             }
             else if (answer.Snapshots.Count == 0)
             {
-                Console.WriteLine(task.IsClear ? $"{answer.Node}: {task.Name} is removed" : $"{answer.Node}: there are no snapshots");
+                Console.WriteLine(task.IsClear ? $"{answer.Node}: {task.Name} was removed" : $"{answer.Node}: there are no snapshots");
             }
         }
     }

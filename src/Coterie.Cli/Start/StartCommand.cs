@@ -13,7 +13,7 @@ internal static class StartCommand
     {
         var replaced = new Option<string?>("--replace")
         {
-            Description = "With --join: take the place of a node that is dead and will not come back, named by its id or an address", HelpName = "NODE",
+            Description = "With --join: replace a dead node that will not come back, given by id or address", HelpName = "NODE",
         };
         var command = Create("start", "Run one node in the foreground; any setting can be given as --Key=Value or COTERIE__Key", result => result.GetValue(replaced));
         command.Add(replaced);
@@ -28,11 +28,11 @@ internal static class StartCommand
         {
             if (argument.Tokens is [{ Value: ['-', ..] setting }])
             {
-                argument.AddError($"the node whose place is taken comes first, before {setting}");
+                argument.AddError($"the node to replace must come first, before {setting}");
             }
         });
         var command = Create(
-            "replace", "Run a new node, as 'start' does, that takes the place of one that is dead and will not come back; --join names a member", result => result.GetValue(replaced));
+            "replace", "Run a new node, like 'start', to replace a dead one that will not come back; --join names a member", result => result.GetValue(replaced));
         command.Add(replaced);
         return command;
     }
@@ -40,15 +40,15 @@ internal static class StartCommand
     /// <summary><c>coterie check-config</c>: whether a node would start with it.</summary>
     public static Command CreateCheck()
     {
-        var config = new Argument<string>("FILE") { Description = "A JSON file, as 'coterie start --config' takes it" };
-        var command = new Command("check-config", "Say what is wrong with a node's configuration, a line for each problem") { config };
+        var config = new Argument<string>("FILE") { Description = "A JSON file, as for 'coterie start --config'" };
+        var command = new Command("check-config", "Check a node's configuration and print one line per problem") { config };
         command.TreatUnmatchedTokensAsErrors = false;
         command.SetAction(result =>
         {
             var exitCode = NodeHost.Check(new NodeArguments(result.GetValue(config), [.. result.UnmatchedTokens], ExitWithParent: false));
             if (exitCode == ExitCodes.Success)
             {
-                Console.WriteLine("a node starts with this");
+                Console.WriteLine("the configuration is valid");
             }
 
             return exitCode;
@@ -63,11 +63,11 @@ internal static class StartCommand
         var withParent = new Option<bool>("--exit-with-parent") { Description = "Stop when standard input ends", Hidden = true };
         var insecure = new Option<bool>(HostOptionsReader.InsecureFlag)
         {
-            Description = "Allow addresses that others can reach without authentication and TLS",
+            Description = "Allow non-loopback addresses without authentication and TLS",
         };
         var join = new Option<string[]>("--join")
         {
-            Description = "Join the cluster that the node at this peer address is a member of; can be given several times", HelpName = "ADDRESS",
+            Description = "Join the cluster of the node at this peer address; can be repeated", HelpName = "ADDRESS",
         };
         var command = new Command(name, description) { config, join, withParent, insecure };
         command.TreatUnmatchedTokensAsErrors = false;

@@ -58,13 +58,13 @@ internal sealed class AdminContact
         catch (AdminRefusedException e) when (e.IsOfAccess)
         {
             await Console.Error.WriteLineAsync($"coterie: {e.Message}");
-            await Console.Error.WriteLineAsync("coterie: show who you are with --user NAME");
+            await Console.Error.WriteLineAsync("coterie: log in with --user NAME");
             return ExitCodes.Usage;
         }
         catch (IOException e)
         {
             await Console.Error.WriteLineAsync($"coterie: {e.Message}");
-            await Console.Error.WriteLineAsync($"coterie: {Cql.Contact.Hint}; on another machine than this one it speaks TLS: --authority FILE");
+            await Console.Error.WriteLineAsync($"coterie: {Cql.Contact.Hint}; a node on another machine requires TLS: --authority FILE");
             return ExitCodes.Unavailable;
         }
     }

@@ -21,7 +21,7 @@ internal static class EqualityTable
             [.. tables.Select(static table => new[] { $"{table.Keyspace}.{table.Table}", Describe(table), $"{table.Pairs}" })]);
         if (silent.Count > 0)
         {
-            Console.WriteLine($"not counted: what {string.Join(", ", silent)} would say of the pairs that it compares");
+            Console.WriteLine($"not counted: the pairs compared by {string.Join(", ", silent)}");
         }
 
         foreach (var table in tables)

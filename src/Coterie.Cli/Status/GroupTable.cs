@@ -17,7 +17,7 @@ internal static class GroupTable
             ResultTable.CreateConsole(!Console.IsOutputRedirected),
             [("group", false), ("members", false), ("leader", false), ("term", true), ("committed", true), ("applied", false)],
             [.. groups.Select(Row)]);
-        Console.WriteLine("groups: replicas of leader-based keyspaces; applied: by each member, in their order");
+        Console.WriteLine("groups: replicas of leader-based keyspaces; applied: by each member, in the order listed");
     }
 
     private static string[] Row(GroupView group) =>

@@ -17,7 +17,7 @@ internal static class StatusCommand
     public static Command Create()
     {
         var json = new Option<bool>("--json") { Description = "Print JSON" };
-        var ready = new Option<bool>("--ready") { Description = "Only say whether the node at the contact is ready; if not, the exit status is not 0" };
+        var ready = new Option<bool>("--ready") { Description = "Only check whether the contact node is ready; the exit status is non-zero if it is not" };
         var contact = new AdminContact();
         var command = new Command("status", "Show the nodes as each node sees them") { json, ready };
         contact.AddTo(command);
@@ -86,7 +86,7 @@ internal static class StatusCommand
 
         if (first.Nodes.Count == 0)
         {
-            Console.WriteLine($"The node at the contact is not a member of a cluster yet{(first.JoinObstacle is { } obstacle ? $": {obstacle}" : "")}");
+            Console.WriteLine($"The contact node is not a member of a cluster yet{(first.JoinObstacle is { } obstacle ? $": {obstacle}" : "")}");
             return;
         }
 
@@ -97,7 +97,7 @@ internal static class StatusCommand
             rows);
         if (first.JoinObstacle is { } lonely)
         {
-            Console.WriteLine($"The node at the contact does not serve clients: {lonely}");
+            Console.WriteLine($"The contact node is not serving clients: {lonely}");
         }
 
         if (MovingRanges.Describe(views.Select(static view => view.Report).OfType<StatusReport>()) is { } moving)
@@ -107,19 +107,19 @@ internal static class StatusCommand
 
         foreach (var (node, report) in views.Where(static view => view.Report?.Incomplete > 0))
         {
-            Console.WriteLine($"{node.CqlAddress} has not everything back that it lost, and answers no read of {report!.Incomplete} tables and groups of replicas: take no other node's data away before it has");
+            Console.WriteLine($"{node.CqlAddress} has not recovered all the data it lost, and refuses reads of {report!.Incomplete} tables and groups of replicas: do not remove any other node's data until it has");
         }
 
         foreach (var (node, report) in views.Where(static view => view.Report?.ClockIsOff == true))
         {
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{node.CqlAddress} has a clock that is {Math.Abs(report!.ClockOffsetSeconds):0.0} s {(report.ClockOffsetSeconds > 0 ? "ahead of" : "behind")} those of the others: set it right"));
+                $"{node.CqlAddress} has a clock that is {Math.Abs(report!.ClockOffsetSeconds):0.0} s {(report.ClockOffsetSeconds > 0 ? "ahead of" : "behind")} the other nodes' clocks: correct it"));
         }
 
         foreach (var (node, report) in views.Where(static view => view.Report?.CertificateEnds - DateTimeOffset.UtcNow < TlsOptions.WarnsBefore))
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{node.CqlAddress} has a certificate that ends on {report!.CertificateEnds:yyyy-MM-dd}, or one that has signed it does: nobody will connect to it then"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{node.CqlAddress} has a certificate that expires on {report!.CertificateEnds:yyyy-MM-dd} (its own or an issuer's): connections to it will fail after that"));
         }
 
         foreach (var line in views.SelectMany(view => Hints(view.Node, view.Report)))
@@ -127,7 +127,7 @@ internal static class StatusCommand
             Console.WriteLine(line);
         }
 
-        Console.WriteLine("seen: what each node, in the order of the rows, thinks of this one: U up, D down, ? does not answer");
+        Console.WriteLine("seen: how each node, in row order, sees this one: U up, D down, ? does not answer");
     }
 
     private static string State(StatusReport? report) => report switch

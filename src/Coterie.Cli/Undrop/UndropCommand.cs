@@ -20,23 +20,23 @@ internal static class UndropCommand
     {
         var name = new Argument<string?>("NAME")
         {
-            Description = "KEYSPACE.TABLE or KEYSPACE: the last that was dropped or truncated under this name, or exactly one as the list names it. Without it: the list",
+            Description = "KEYSPACE.TABLE or KEYSPACE: the last one dropped or truncated under this name, or an exact name from the list. Leave it out to see the list",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var to = new Option<string?>("--as") { Description = "What it is called from now on; the name that it had if none is given", HelpName = "NAME" };
+        var to = new Option<string?>("--as") { Description = "Its new name (default: the name it had)", HelpName = "NAME" };
         var forget = new Option<bool>("--forget") { Description = "Do not bring it back: remove its rows now, for good" };
         var contact = new AdminContact();
-        var command = new Command("undrop", "Bring back a table or a keyspace that was dropped or truncated within a day") { name, to, forget };
+        var command = new Command("undrop", "Bring back a table or a keyspace that was dropped or truncated in the last day") { name, to, forget };
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(to) is not null && result.GetValue(forget))
             {
-                result.AddError("--as and --forget exclude each other");
+                result.AddError("--as and --forget cannot be used together");
             }
             else if (result.GetValue(name) is null && (result.GetValue(to) is not null || result.GetValue(forget)))
             {
-                result.AddError("Say what is meant: KEYSPACE.TABLE or KEYSPACE");
+                result.AddError("Specify which one: KEYSPACE.TABLE or KEYSPACE");
             }
         });
         command.SetAction((result, cancellationToken) => contact.RunAsync(
@@ -52,7 +52,7 @@ internal static class UndropCommand
         var dropped = (await client.GetAsync(contact, "/api/dropped", DropJson.Default.DropsReport, cancellationToken)).Dropped;
         if (dropped.Count == 0)
         {
-            Console.WriteLine("Nothing that was dropped or truncated can come back");
+            Console.WriteLine("There is nothing dropped or truncated to bring back");
             return ExitCodes.Success;
         }
 
@@ -68,7 +68,7 @@ internal static class UndropCommand
         try
         {
             var answer = await client.PostAsync(contact, "/undrop", request, DropJson.Default.UndropRequest, DropJson.Default.UndropAnswer, cancellationToken);
-            Console.WriteLine(answer.As is { } name ? $"{answer.Name} is back as {name}. Permissions on it are to be granted again" : $"{answer.Name} is gone for good");
+            Console.WriteLine(answer.As is { } name ? $"{answer.Name} is back as {name}. Its permissions must be granted again" : $"{answer.Name} is gone for good");
             return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)

@@ -20,7 +20,7 @@ public sealed class DateTimePattern
         {
             if (i + 1 == pattern.Length || !Known.Contains(pattern[i + 1], StringComparison.Ordinal))
             {
-                throw new FormatException($"'{pattern[i..Math.Min(i + 2, pattern.Length)]}' is no directive of a date; there are %{string.Join(", %", Known.ToCharArray())}");
+                throw new FormatException($"'{pattern[i..Math.Min(i + 2, pattern.Length)]}' is not a date directive; use one of %{string.Join(", %", Known.ToCharArray())}");
             }
         }
     }

@@ -27,7 +27,7 @@ internal static partial class DateTimeText
 
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var milliseconds))
         {
-            return text.Length == 8 && IsCompactDate(text) ? throw new FormatException("it may be a date or a number of milliseconds: say DATETIMEFORMAT") : milliseconds;
+            return text.Length == 8 && IsCompactDate(text) ? throw new FormatException("it may be a date or a number of milliseconds: set DATETIMEFORMAT") : milliseconds;
         }
 
         var match = Match(DateTimeForm(), text, "a time such as 2026-04-13 17:05:00.000+0000");
@@ -50,7 +50,7 @@ internal static partial class DateTimeText
             time = new DateTimeOffset(DateOf(match, text).ToDateTime(TimeOnly.MinValue), TimeSpan.Zero);
             if (NanosecondsOf(match) != 0 || match.Groups["zs"].Success)
             {
-                throw new FormatException("it has a time of day, and the column has none");
+                throw new FormatException("it has a time of day, but the column does not");
             }
         }
 
@@ -75,7 +75,7 @@ internal static partial class DateTimeText
         var isDayFirst = match.Groups["dot"].Success;
         if (!isYearFirst && !isDayFirst && first is >= 1 and <= 12 && second is >= 1 and <= 12 && first != second)
         {
-            throw new FormatException($"it is {year:0000}-{first:00}-{second:00} or {year:0000}-{second:00}-{first:00}: say which by DATETIMEFORMAT, '%m/%d/%Y' or '%d/%m/%Y'");
+            throw new FormatException($"it is {year:0000}-{first:00}-{second:00} or {year:0000}-{second:00}-{first:00}: choose with DATETIMEFORMAT, '%m/%d/%Y' or '%d/%m/%Y'");
         }
 
         if (match.Groups["name"] is { Success: true } name)

@@ -26,7 +26,7 @@ public sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnly
         var header = options.HasHeader == false ? -1 : records.FindIndex(record => IsHeader(record, named ?? table.Columns));
         if (header < 0 && options.HasHeader == true && named is null)
         {
-            throw new FormatException("no line at its beginning names the key columns of the table. Say what its columns are: COPY table (a, b, c) FROM ...");
+            throw new FormatException("no header line names the table's key columns. List the file's columns: COPY table (a, b, c) FROM ...");
         }
 
         return header >= 0
@@ -64,7 +64,7 @@ public sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnly
             names.Add(column?.Name ?? name);
             if (column is null && named is null && name.Length > 0 && name != ReasonColumn && !options.SkippedColumns.Contains(name))
             {
-                throw new FormatException($"the file has a column '{Quoted.Of(name)}', and the table has not. To pass over it: SKIPCOLS='{Quoted.Of(name)}', or name the columns to take: COPY table (a, b, c) FROM ...");
+                throw new FormatException($"the file has a column '{Quoted.Of(name)}' that the table lacks. To skip it: SKIPCOLS='{Quoted.Of(name)}', or name the columns to import: COPY table (a, b, c) FROM ...");
             }
 
             if (column is not null && named?.Contains(column) != false && !options.SkippedColumns.Contains(column.Name))
@@ -83,10 +83,10 @@ public sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnly
     {
         if (Columns.GroupBy(static one => one.Column).FirstOrDefault(static group => group.Count() > 1) is { } twice)
         {
-            throw new FormatException($"the file has two columns '{Quoted.Of(twice.Key.Name)}'");
+            throw new FormatException($"the file has two columns named '{Quoted.Of(twice.Key.Name)}'");
         }
 
         var missing = table.Columns.FirstOrDefault(column => column.Kind == ColumnKind.PartitionKey && Columns.All(one => one.Column != column));
-        return missing is null ? this : throw new FormatException($"the key column {CqlText.Name(missing.Name)} is not among those of the file");
+        return missing is null ? this : throw new FormatException($"the key column {CqlText.Name(missing.Name)} is missing from the file");
     }
 }

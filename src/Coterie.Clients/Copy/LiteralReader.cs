@@ -26,7 +26,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
     {
         if (!Utf8.IsValid(text))
         {
-            throw new FormatException("it is not UTF-8: say ENCODING");
+            throw new FormatException("it is not UTF-8: set ENCODING");
         }
 
         var reader = new LiteralReader(text);
@@ -34,7 +34,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
         reader.SkipSpace();
         if (reader._at < text.Length)
         {
-            throw new FormatException($"there is something behind its end: {Quoted.Of(Encoding.UTF8.GetString(text[reader._at..]))}");
+            throw new FormatException($"there is extra text after its end: {Quoted.Of(Encoding.UTF8.GetString(text[reader._at..]))}");
         }
     }
 
@@ -217,7 +217,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
             _at++;
         }
 
-        throw new FormatException("a text in it has no end");
+        throw new FormatException("a string in it is not closed");
     }
 
     private void ExpectSeparator(bool isFirst)

@@ -26,11 +26,11 @@ internal static class NumberText
 
         if (format.DecimalSeparator == '.')
         {
-            return number.Contains(',', StringComparison.Ordinal) ? throw new FormatException("it has a comma: say DECIMALSEP or THOUSANDSSEP") : number;
+            return number.Contains(',', StringComparison.Ordinal) ? throw new FormatException("it has a comma: set DECIMALSEP or THOUSANDSSEP") : number;
         }
 
         return number.Contains('.', StringComparison.Ordinal)
-            ? throw new FormatException($"it has a point, and the decimal separator of the file is '{format.DecimalSeparator}': say DECIMALSEP or THOUSANDSSEP")
+            ? throw new FormatException($"it has a point, but the decimal separator of the file is '{format.DecimalSeparator}': set DECIMALSEP or THOUSANDSSEP")
             : number.Replace(format.DecimalSeparator, '.');
     }
 

@@ -64,7 +64,7 @@ internal sealed class RowEncoder
 
         return _values.WrittenCount < Limits.CqlFrameBytesMax - Limits.StatementBytesMax
             ? new OutgoingRow(record.Line, insert.Statement, _values.WrittenSpan.ToArray(), record.Raw.ToArray(), insert.Places.Find(_values.WrittenSpan, insert.Parts))
-            : throw new FormatException($"the row has {_values.WrittenCount} bytes, more than one request may have");
+            : throw new FormatException($"the row has {_values.WrittenCount} bytes, too many for one request");
     }
 
     private void CheckFieldCount(CsvReader record)
@@ -78,7 +78,7 @@ internal sealed class RowEncoder
         var hasMore = Enumerable.Range(0, record.FieldCount).Skip(_layout.FieldNames.Count).Any(field => !record.Field(field, out _).IsEmpty);
         if (hasMore || record.FieldCount < _layout.FieldNames.Count)
         {
-            throw new FormatException($"there are {record.FieldCount} fields where {_layout.FieldNames.Count} are needed");
+            throw new FormatException($"expected {_layout.FieldNames.Count} fields, found {record.FieldCount}");
         }
     }
 

@@ -23,7 +23,7 @@ internal static partial class ScalarText
         switch (type.Id)
         {
             case WireTypeId.Varchar:
-                destination.Write(Utf8.IsValid(text) ? text : throw new FormatException("it is not UTF-8: say ENCODING, 'windows-1252' for one"));
+                destination.Write(Utf8.IsValid(text) ? text : throw new FormatException("it is not UTF-8: set ENCODING, for example to 'windows-1252'"));
                 break;
             case WireTypeId.Ascii:
                 destination.Write(Ascii.IsValid(text) ? text : throw new FormatException("it has characters that are not ASCII"));
@@ -105,7 +105,7 @@ internal static partial class ScalarText
                 WriteDuration(destination, text);
                 break;
             default:
-                throw new FormatException("values of this type cannot be read from a text");
+                throw new FormatException("values of this type cannot be read from text");
         }
     }
 
@@ -125,7 +125,7 @@ internal static partial class ScalarText
     private static bool Boolean(string text, ValueFormat format) =>
         text.Equals(format.True, StringComparison.OrdinalIgnoreCase) || (text.Equals(format.False, StringComparison.OrdinalIgnoreCase)
             ? false
-            : throw new FormatException($"it is neither '{format.True}' nor '{format.False}': say BOOLSTYLE='yes,no'"));
+            : throw new FormatException($"it is neither '{format.True}' nor '{format.False}': set BOOLSTYLE='yes,no'"));
 
     private static byte[] Blob(string text) => text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) && text.Length % 2 == 0 && text.AsSpan(2).IndexOfAnyExcept(HexDigits) < 0
         ? Convert.FromHexString(text.AsSpan(2))

@@ -40,12 +40,12 @@ public sealed class CertificateTrust(X509Certificate2Collection authorities, Rev
     {
         if (certificate is not X509Certificate2 shown)
         {
-            return "no certificate was shown";
+            return "no certificate was presented";
         }
 
         if ((errors & SslPolicyErrors.RemoteCertificateNameMismatch) != 0)
         {
-            return $"the certificate is another one's: {shown.Subject}";
+            return $"the certificate belongs to someone else: {shown.Subject}";
         }
 
         return Problem(shown, presented?.ChainElements.Select(static sent => sent.Certificate) ?? [], usages);

@@ -136,7 +136,7 @@ public sealed class CqlClientConnection : IAsyncDisposable
             var header = FrameHeader.Read(headerBytes);
             if (!header.IsResponse || header.Length < 0 || header.Length > Limits.PeerFrameBytesMax)
             {
-                throw new IOException($"What answers at {_server} does not speak CQL's native protocol v4; a node's CQL port is 9042 if it is not set");
+                throw new IOException($"The server at {_server} does not speak CQL's native protocol v4; a node's CQL port is 9042 by default");
             }
 
             var body = new byte[header.Length];

@@ -21,4 +21,4 @@ public sealed record CqlCredentials(string User, string Password)
 }
 
 /// <summary>The server wants to know who asks, and was not told.</summary>
-public sealed class CredentialsNeededException() : IOException("The server asks for a name and a password");
+public sealed class CredentialsNeededException() : IOException("The server requires a name and a password");

@@ -61,7 +61,7 @@ public sealed record CqlResult
             Kind.SetKeyspace => new CqlResult { Keyspace = reader.ReadString() },
             Kind.Prepared => ReadPrepared(ref reader),
             Kind.Rows => ReadRows(ref reader),
-            _ => throw new MalformedDataException($"The kind of result {kind} is not known"),
+            _ => throw new MalformedDataException($"Unknown result kind {kind}"),
         };
     }
 

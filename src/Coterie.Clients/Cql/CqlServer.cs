@@ -43,8 +43,8 @@ public sealed record CqlServer(IPEndPoint Address)
 
             throw e switch
             {
-                SocketException => new IOException($"Nobody answers at {Address}: {e.Message}", e),
-                AuthenticationException => new IOException($"{Address} is not believed: {e.Message}", e),
+                SocketException => new IOException($"Cannot connect to {Address}: {e.Message}", e),
+                AuthenticationException => new IOException($"{Address} is not trusted: {e.Message}", e),
                 _ => e,
             };
         }

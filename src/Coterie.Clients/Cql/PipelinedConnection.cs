@@ -168,7 +168,7 @@ public sealed class PipelinedConnection : IAsyncDisposable
 
             if (!_free.TryPop(out var stream))
             {
-                return Task.FromException<CqlResult>(new IOException($"{InFlightMax} requests are in flight already"));
+                return Task.FromException<CqlResult>(new IOException($"{InFlightMax} requests are already in flight"));
             }
 
             var start = _unsent.WrittenCount;
@@ -245,7 +245,7 @@ public sealed class PipelinedConnection : IAsyncDisposable
                 var header = FrameHeader.Read(headerBytes);
                 if (!header.IsResponse || header.Length < 0 || header.Length > Limits.PeerFrameBytesMax)
                 {
-                    throw new IOException("What answers does not speak CQL's native protocol v4");
+                    throw new IOException("The server does not speak CQL's native protocol v4");
                 }
 
                 var body = new byte[header.Length];
@@ -271,7 +271,7 @@ public sealed class PipelinedConnection : IAsyncDisposable
 
             if (answer is null)
             {
-                throw new IOException($"The server answered what nobody asked, on stream {header.Stream}");
+                throw new IOException($"The server sent an unexpected response on stream {header.Stream}");
             }
 
             _free.Push(header.Stream);

@@ -27,7 +27,7 @@ public static class CsvEncoding
         }
         catch (ArgumentException)
         {
-            throw new FormatException($"there is no encoding '{name}'; there are utf-8, utf-16, windows-1252, iso-8859-1 and others");
+            throw new FormatException($"there is no encoding '{name}'; the encodings are utf-8, utf-16, windows-1252, iso-8859-1 and others");
         }
     }
 

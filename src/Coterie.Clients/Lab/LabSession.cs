@@ -73,7 +73,7 @@ public sealed class LabSession : IAsyncDisposable
         }
 
         return lost.Length == 0
-            ? new LabAnswer(LabOutcome.Failed, unavailable?.CodeName ?? "no node takes it")
+            ? new LabAnswer(LabOutcome.Failed, unavailable?.CodeName ?? "no node accepts it")
             : new LabAnswer(LabOutcome.Unknown, lost, null, WasTriedWithoutAnswer: true);
     }
 

@@ -93,7 +93,7 @@ internal sealed class CartBook
 
         foreach (var nobodys in set.Union(counts.Keys).Except(items.Select(static item => item.Name)))
         {
-            findings.Return($"user {user}: {nobodys}, which nobody has put in");
+            findings.Return($"user {user}: {nobodys}, which nobody added");
         }
     }
 

@@ -97,7 +97,7 @@ internal sealed class EventBook
 
         foreach (var nobodys in found.Keys)
         {
-            findings.Return(string.Create(CultureInfo.InvariantCulture, $"event {nobodys}, which nobody has written into this range"));
+            findings.Return(string.Create(CultureInfo.InvariantCulture, $"event {nobodys}, which nobody wrote to this range"));
         }
     }
 

@@ -58,7 +58,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
         var lived = time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(written.At);
         if (rows is not null && lived < Short - Margin && !rows.Any(row => WireValue.ReadBigint(row[1]) == number && WireValue.ReadText(row[2]) == written.Reading))
         {
-            _early.Lose($"{EventBook.Describe(written)}, before its time was over");
+            _early.Lose($"{EventBook.Describe(written)}, before it expired");
         }
     }
 
@@ -98,7 +98,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
             var rows = await reader.ReadAsync(Range(range), cancellationToken);
             foreach (var row in rows ?? [])
             {
-                findings.Return($"event {WireValue.ReadBigint(row[1])} of device {range.Device}, whose time is over");
+                findings.Return($"event {WireValue.ReadBigint(row[1])} of device {range.Device}, which has expired");
             }
 
             findings.AddUnread(rows is null ? _book.Within(range.Device, range.Day, range.From, range.To).Count : 0);

@@ -66,14 +66,14 @@ internal sealed class RegisterBook
             {
                 if (!writes.ContainsKey(value))
                 {
-                    findings.Return($"register {register}: {value}, which nobody has written there");
+                    findings.Return($"register {register}: {value}, which nobody wrote there");
                     break;
                 }
             }
 
             foreach (var write in writes.Values)
             {
-                findings.Add($"register {register}: {write.Value} in the place of {write.Expected}", write.Outcome, done.Contains(write.Value));
+                findings.Add($"register {register}: {write.Value} instead of {write.Expected}", write.Outcome, done.Contains(write.Value));
             }
         }
     }

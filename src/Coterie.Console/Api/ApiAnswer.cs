@@ -24,5 +24,5 @@ internal static class ApiAnswer
     public static string? RefusalOf(HttpContext context) =>
         context.RequestServices.GetRequiredService<Visitor>().ShowsPassword || context.RequestServices.GetRequiredService<PageToken>().IsIn(context.Request)
         ? null
-        : $"This may change the cluster: the header {PageToken.Header} must have what a page of this console has in its meta element '{PageToken.MetaName}'.";
+        : $"This request can change the cluster, so the header {PageToken.Header} must carry the token from a console page's meta element '{PageToken.MetaName}'.";
 }

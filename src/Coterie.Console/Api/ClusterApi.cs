@@ -33,6 +33,6 @@ internal static class ClusterApi
     {
         ["operationId"] = "cluster",
         ["summary"] = "Shows the ring, who sees whom, and each node's load, rates, latencies, hints and tables. After a pause, the first answer takes a second to measure the rates",
-        ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("The cluster; nodes that do not answer are in it", ClusterJson.Default.ClusterReport) },
+        ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("The cluster; nodes that do not answer are included", ClusterJson.Default.ClusterReport) },
     };
 }

@@ -56,7 +56,7 @@ internal static class ConsoleApi
         routes.Map(path, context =>
         {
             context.Response.Headers.Allow = allowed;
-            return RequestGuard.RefuseAsync(context, StatusCodes.Status405MethodNotAllowed, $"Here is answered: {allowed}\n");
+            return RequestGuard.RefuseAsync(context, StatusCodes.Status405MethodNotAllowed, $"Allowed methods: {allowed}\n");
         });
     }
 
@@ -67,7 +67,7 @@ internal static class ConsoleApi
         {
             ["title"] = "Coterie console",
             ["version"] = typeof(ConsoleApi).Assembly.GetName().Version!.ToString(3),
-            ["description"] = "What the pages of the console show, for programs.",
+            ["description"] = "The data behind the console's pages, for scripts and programs.",
         },
         ["components"] = new JsonObject { ["schemas"] = OpenApiSchemas.TakeFrom(paths), ["securitySchemes"] = OpenApiParts.SecuritySchemes() },
         ["paths"] = paths,

@@ -49,7 +49,7 @@ internal static class LabApi
         var word = context.Request.Query["workload"].ToString();
         return TryParse<WorkloadKind>(word.Length == 0 ? "plain" : word, out var workload)
             ? Conflict(await desk.StartAsync(workload))
-            : new Refusal(StatusCodes.Status400BadRequest, "There is no such workload; there are plain, carts, events.");
+            : new Refusal(StatusCodes.Status400BadRequest, "There is no such workload; use plain, carts or events.");
     }
 
     private static async Task<Refusal?> StopAsync(HttpContext context, ILabDesk desk) => Conflict(await desk.StopAsync());
@@ -58,9 +58,9 @@ internal static class LabApi
     {
         var name = (string)context.Request.RouteValues["name"]!;
         var nodes = desk.Look().Nodes;
-        return nodes.All(node => node.Name != name) ? new Refusal(StatusCodes.Status404NotFound, $"There is no node of that name; there are {string.Join(", ", nodes.Select(static node => node.Name))}.")
+        return nodes.All(node => node.Name != name) ? new Refusal(StatusCodes.Status404NotFound, $"There is no node with that name; the nodes are {string.Join(", ", nodes.Select(static node => node.Name))}.")
             : TryParse<LabAction>((string)context.Request.RouteValues["action"]!, out var action) ? Conflict(await desk.DoAsync(name, action))
-            : new Refusal(StatusCodes.Status400BadRequest, "That cannot be done to a node; what can: kill, pause, resume, cutoff, join, start.");
+            : new Refusal(StatusCodes.Status400BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.");
     }
 
     private static Refusal? Conflict(string? problem) => problem is null ? null : new Refusal(StatusCodes.Status409Conflict, problem);
@@ -93,7 +93,7 @@ internal static class LabApi
         var change = Describe(id, summary, parameters);
         change["security"] = OpenApiParts.NeedsPageToken();
         change["responses"]!["403"] = OpenApiParts.Answer("The page token is missing or wrong", LabJson.Default.LabProblem);
-        change["responses"]!["409"] = OpenApiParts.Answer("Why it was not done", LabJson.Default.LabProblem);
+        change["responses"]!["409"] = OpenApiParts.Answer("It cannot be done; the answer says why", LabJson.Default.LabProblem);
         foreach (var (status, meaning) in refusals)
         {
             change["responses"]![status] = OpenApiParts.Answer(meaning, LabJson.Default.LabProblem);

@@ -26,7 +26,7 @@ internal static class MetricsApi
             await ApiAnswer.WriteAsync(
                 context,
                 StatusCodes.Status400BadRequest,
-                new MetricsProblem($"there is one parameter, '{Filter}', of at most {MetricsView.FilterLengthMax} characters"),
+                new MetricsProblem($"the only parameter is '{Filter}', with at most {MetricsView.FilterLengthMax} characters"),
                 MetricsJson.Default.MetricsProblem);
             return;
         }
@@ -44,7 +44,7 @@ internal static class MetricsApi
             ["parameters"] = new JsonArray(filter),
             ["responses"] = new JsonObject
             {
-                ["200"] = OpenApiParts.Answer($"At most {MetricsView.LinesMax} series; of a family, {MetricsView.LinesOfOneMax} unless it is the only one", MetricsJson.Default.MetricsReport),
+                ["200"] = OpenApiParts.Answer($"At most {MetricsView.LinesMax} series; at most {MetricsView.LinesOfOneMax} per family, unless only one family matches", MetricsJson.Default.MetricsReport),
                 ["400"] = OpenApiParts.Answer("The request is not valid; the answer says why", MetricsJson.Default.MetricsProblem),
             },
         };

@@ -31,13 +31,13 @@ internal static class OpenApiParts
             ["type"] = "apiKey",
             ["in"] = "header",
             ["name"] = PageToken.Header,
-            ["description"] = $"What every page of this console has in its meta element '{PageToken.MetaName}'",
+            ["description"] = $"The token in every console page's meta element '{PageToken.MetaName}'",
         },
         [RoleScheme] = new JsonObject
         {
             ["type"] = "http",
             ["scheme"] = "basic",
-            ["description"] = "Where clients must log in, all that is here takes a role of the cluster; what it may do is what it may do by CQL",
+            ["description"] = "If the cluster requires a login, every route needs a cluster role, with the same permissions as in CQL",
         },
     };
 

@@ -35,8 +35,8 @@ internal static class QueryApi
         catch (BadHttpRequestException e)
         {
             await RefuseAsync(context, e.StatusCode, e.StatusCode == StatusCodes.Status413PayloadTooLarge
-                ? $"the request is too large: a statement may be {QueryLimits.StatementLengthMax} characters long"
-                : "the request is broken");
+                ? $"the request is too large: a statement can have at most {QueryLimits.StatementLengthMax} characters"
+                : "the request is malformed");
             return;
         }
         catch (JsonException e)
@@ -72,7 +72,7 @@ internal static class QueryApi
     private static JsonObject DescribeBody()
     {
         var body = OpenApiParts.Answer(
-            $"The statement has at most {QueryLimits.StatementLengthMax} characters. The rest is optional: consistency, pageSize, and the pagingState of the page before",
+            $"The statement has at most {QueryLimits.StatementLengthMax} characters. The rest is optional: consistency, pageSize, and the pagingState of the previous page",
             QueryJson.Default.QueryRequest);
         body["content"]!["application/json"]!["example"] = new JsonObject { ["statement"] = "SELECT cluster_name, release_version FROM system.local", ["consistency"] = "ONE" };
         return body;

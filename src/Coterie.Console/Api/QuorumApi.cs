@@ -64,7 +64,7 @@ internal static class QuorumApi
     private static JsonObject Describe() => new()
     {
         ["operationId"] = "quorum",
-        ["summary"] = "Works out what N, R and W, or two consistency levels, promise, what they survive and what they cost",
+        ["summary"] = "Works out what N, R and W, or two consistency levels, guarantee, what they survive and what they cost",
         ["parameters"] = new JsonArray(Parameters),
         ["responses"] = new JsonObject
         {

@@ -41,7 +41,7 @@ internal static class RepairApi
     private static void MapLab(IEndpointRouteBuilder routes, JsonObject paths)
     {
         var state = RepairPageJson.Default.RepairLabState;
-        paths[Lab] = new JsonObject { ["get"] = Describe("repairLab", "Shows the difference that was made last", state) };
+        paths[Lab] = new JsonObject { ["get"] = Describe("repairLab", "Shows the most recently created difference", state) };
         paths[Diverge] = new JsonObject { ["post"] = DescribeChange("diverge", "Makes a row differ on one replica", state, OpenApiParts.Parameter("net", "query", true, "What should find the difference", "hints", "readRepair", "trees")) };
         paths[Start] = new JsonObject { ["post"] = DescribeChange("startReplica", "Restarts the node that was killed to make the difference, so that its hint is delivered", state) };
         paths[Read] = new JsonObject { ["post"] = DescribeChange("readRow", "Reads the row at ALL, which repairs it", RepairPageJson.Default.QueryAnswer) };
@@ -65,7 +65,7 @@ internal static class RepairApi
         }
         else if (!await IsRefusedAsync(context))
         {
-            await WriteAsync(context, RepairReply<RepairLabState>.Refused("There is no such net; there are hints, readRepair, trees.", StatusCodes.Status400BadRequest), RepairPageJson.Default.RepairLabState);
+            await WriteAsync(context, RepairReply<RepairLabState>.Refused("There is no such net; use hints, readRepair or trees.", StatusCodes.Status400BadRequest), RepairPageJson.Default.RepairLabState);
         }
     }
 

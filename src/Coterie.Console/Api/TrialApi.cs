@@ -54,7 +54,7 @@ internal static class TrialApi
         }
         else if (wish.Length > 0 && !int.TryParse(wish, NumberStyles.None, CultureInfo.InvariantCulture, out trials))
         {
-            await RefuseAsync(context, StatusCodes.Status400BadRequest, $"{Trials} is a number from 0 to {TrialLimits.TrialsMax}, not '{Quoted.Of(wish)}'");
+            await RefuseAsync(context, StatusCodes.Status400BadRequest, $"{Trials} must be a number from 0 to {TrialLimits.TrialsMax}, not '{Quoted.Of(wish)}'");
         }
         else if (await desk.StartAsync(question, trials, context.RequestAborted) is { } problem)
         {
@@ -80,7 +80,7 @@ internal static class TrialApi
         change["security"] = OpenApiParts.NeedsPageToken();
         change["responses"]!["400"] = OpenApiParts.Answer("The request is not valid; the answer says why", TrialJson.Default.TrialProblem);
         change["responses"]!["403"] = OpenApiParts.Answer("The page token is missing or wrong", TrialJson.Default.TrialProblem);
-        change["responses"]!["409"] = OpenApiParts.Answer("Why it was not done: this cluster cannot try it, or a trial runs already", TrialJson.Default.TrialProblem);
+        change["responses"]!["409"] = OpenApiParts.Answer("This cluster cannot run the trial, or one is already running", TrialJson.Default.TrialProblem);
         return change;
     }
 

@@ -35,7 +35,7 @@
         const response = await fetch(address, { method, headers, body });
         const raw = await response.text();
         const text = response.headers.get("Content-Type")?.includes("json") ? indented(raw) : raw;
-        place.textContent = text.length > shownMax ? `${text.slice(0, shownMax)}\n… The answer goes on. The curl line gets all of it.` : text;
+        place.textContent = text.length > shownMax ? `${text.slice(0, shownMax)}\n… The answer continues. The curl line gets all of it.` : text;
         return response.status;
       } catch {
         return 0;

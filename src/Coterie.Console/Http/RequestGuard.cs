@@ -29,11 +29,11 @@ internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         if (!takesNames && !IsOwnHost(context))
         {
-            await RefuseAsync(context, StatusCodes.Status403Forbidden, "This console answers only under an address of its own machine.\n");
+            await RefuseAsync(context, StatusCodes.Status403Forbidden, "This console only answers requests addressed to its own machine.\n");
         }
         else if (IsForeign(context.Request))
         {
-            await RefuseAsync(context, StatusCodes.Status403Forbidden, "Pages of other sites may not use this console.\n");
+            await RefuseAsync(context, StatusCodes.Status403Forbidden, "Pages on other sites may not use this console.\n");
         }
         else if (context.Request.QueryString.Value is { Length: > QueryLengthMax })
         {
@@ -70,7 +70,7 @@ internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
             return Task.CompletedTask;
         }
 
-        return RefuseAsync(context, StatusCodes.Status414UriTooLong, $"A query is at most {QueryLengthMax} characters long.\n");
+        return RefuseAsync(context, StatusCodes.Status414UriTooLong, $"A query string can have at most {QueryLengthMax} characters.\n");
     }
 
     /// <summary>Says why not, in a line for people.</summary>

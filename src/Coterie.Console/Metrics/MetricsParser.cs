@@ -124,7 +124,7 @@ internal static class MetricsParser
             var name = space < 0 ? rest : rest[..space];
             if (!IsName(name))
             {
-                return "that is no name of a metric";
+                return "the metric name is not valid";
             }
 
             var what = space < 0 ? "" : rest[(space + 1)..].Trim().ToString();
@@ -137,7 +137,7 @@ internal static class MetricsParser
 
             if (!Types.Contains(what))
             {
-                return "there is no such type of a metric";
+                return "the metric type is unknown";
             }
 
             family.Type = what;
@@ -149,7 +149,7 @@ internal static class MetricsParser
             var nameEnd = line.IndexOfAny(' ', '{');
             if (nameEnd < 0 || !IsName(line[..nameEnd]))
             {
-                return "that is no sample";
+                return "it is not a sample";
             }
 
             var name = line[..nameEnd].ToString();
@@ -160,7 +160,7 @@ internal static class MetricsParser
                 var end = LabelsEnd(rest);
                 if (end < 0)
                 {
-                    return "its labels are broken";
+                    return "its labels are malformed";
                 }
 
                 labels = rest[1..end];
@@ -171,7 +171,7 @@ internal static class MetricsParser
             var space = rest.IndexOf(' ');
             if (!TryValue(space < 0 ? rest : rest[..space], out var value))
             {
-                return "its value is no number";
+                return "its value is not a number";
             }
 
             if (_samples == samplesMax)

@@ -43,7 +43,7 @@ internal static class MetricsView
     {
         null => answer.Problem ?? "it does not answer",
         { FirstBroken: { } first } broken => $"{broken.Broken} lines cannot be read: {first}",
-        { IsCut: true } => $"it has more than the {MetricsParser.SamplesMax} series that are read",
+        { IsCut: true } => $"it exceeds the limit of {MetricsParser.SamplesMax} series",
         _ => null,
     });
 

@@ -20,7 +20,7 @@ public sealed partial class MetricsPage
         var asked = QueryHelpers.ParseQuery(Navigation.ToAbsoluteUri(Navigation.Uri).Query).TryGetValue("filter", out var filter) ? filter.ToString() : "";
         if (asked.Length > MetricsView.FilterLengthMax)
         {
-            _problem = $"The link to this page has a filter of more than {MetricsView.FilterLengthMax} characters. All metrics are here instead.";
+            _problem = $"The link to this page has a filter of more than {MetricsView.FilterLengthMax} characters. Showing all metrics instead.";
             return;
         }
 

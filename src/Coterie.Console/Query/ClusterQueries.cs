@@ -23,9 +23,9 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
     {
         { Statement: null or "" } => "there is no statement",
         { Statement.Length: > QueryLimits.StatementLengthMax } =>
-            string.Create(CultureInfo.InvariantCulture, $"the statement is {request.Statement.Length:N0} characters long; it may be {QueryLimits.StatementLengthMax:N0}"),
-        { PageSize: < 1 or > QueryLimits.PageSizeMax } => $"a page has from 1 to {QueryLimits.PageSizeMax} rows, not {request.PageSize}",
-        { Consistency: { } level } when !ConsistencyLevelNames.TryParse(level, out _) => $"there is no such consistency level; there are {ConsistencyLevelNames.All}",
+            string.Create(CultureInfo.InvariantCulture, $"the statement is {request.Statement.Length:N0} characters long; the limit is {QueryLimits.StatementLengthMax:N0}"),
+        { PageSize: < 1 or > QueryLimits.PageSizeMax } => $"a page must have from 1 to {QueryLimits.PageSizeMax} rows, not {request.PageSize}",
+        { Consistency: { } level } when !ConsistencyLevelNames.TryParse(level, out _) => $"there is no such consistency level; use one of {ConsistencyLevelNames.All}",
         { PagingState: { } state } when state.Length > QueryLimits.PagingStateLengthMax || !Base64IsValid(state) => "the paging state did not come from an earlier page",
         _ when string.IsNullOrWhiteSpace(request.Statement) => "there is no statement",
         _ => null,

@@ -40,7 +40,7 @@ internal static class CodeSamples
     }
 
     private static string Shell(Need need) => need.Payload is { } count
-        ? $"-- {count} replicas have no name in CQL: a driver asks for them, with the payload coterie.required\nCONSISTENCY {need.Level};"
+        ? $"-- {count} replicas have no name in CQL: request them from a driver, with the payload coterie.required\nCONSISTENCY {need.Level};"
         : $"CONSISTENCY {need.Level};";
 
     private static string CSharp(Need read, Need write)

@@ -15,12 +15,12 @@ internal static class QuorumQuery
         new("n", "Replicas: a number, or one for each data centre", "3,3", static words => words.Replicas, static (words, text) => words with { Replicas = text }),
         new("r", "What a read needs: a number of replicas, or a consistency level", "LOCAL_QUORUM", static words => words.Read, static (words, text) => words with { Read = text }),
         new("w", "What a write needs: a number of replicas, or a consistency level", "EACH_QUORUM", static words => words.Write, static (words, text) => words with { Write = text }),
-        new("from", "The data centre that reads are asked from; the first if not given", "dc2", static words => words.ReadFrom ?? "", static (words, text) => words with { ReadFrom = text }),
-        new("at", "The data centre that writes are asked from; the first if not given", "dc1", static words => words.WriteFrom ?? "", static (words, text) => words with { WriteFrom = text }),
-        new("up", "The chance of each node to be up", "0.99", static words => words.NodeAvailability, static (words, text) => words with { NodeAvailability = text }),
-        new("model", "How long messages take: lnkd-ssd, lnkd-disk, ymmr, cluster as it was measured last, or your own", "w=exp(5);ars=exp(1)", static words => words.Model, static (words, text) => words with { Model = text }),
+        new("from", "The data centre that coordinates reads; the first if not given", "dc2", static words => words.ReadFrom ?? "", static (words, text) => words with { ReadFrom = text }),
+        new("at", "The data centre that coordinates writes; the first if not given", "dc1", static words => words.WriteFrom ?? "", static (words, text) => words with { WriteFrom = text }),
+        new("up", "The probability that each node is up", "0.99", static words => words.NodeAvailability, static (words, text) => words with { NodeAvailability = text }),
+        new("model", "How long messages take: lnkd-ssd, lnkd-disk, ymmr, cluster (as last measured), or your own", "w=exp(5);ars=exp(1)", static words => words.Model, static (words, text) => words with { Model = text }),
         new("remote", "How many milliseconds longer a message between data centres takes", "40", static words => words.RemoteMilliseconds, static (words, text) => words with { RemoteMilliseconds = text }),
-        new("dead", "Replicas that are dead, numbered from 1 through all data centres", "1,4", static words => words.Dead, static (words, text) => words with { Dead = text }),
+        new("dead", "Replicas that are dead, numbered from 1 across all data centres", "1,4", static words => words.Dead, static (words, text) => words with { Dead = text }),
     ];
 
     public static ImmutableSortedSet<string> Keys { get; } = [.. Parameters.Select(static parameter => parameter.Key)];
@@ -33,13 +33,13 @@ internal static class QuorumQuery
     /// <param name="also">Keys that are somebody else's.</param>
     public static IEnumerable<string> Unknown(IEnumerable<string> keys, params string[] also) =>
         keys.Where(key => !Keys.Contains(key) && !also.Contains(key))
-            .Select(key => $"there is no parameter '{Quoted.Of(key)}'; there are {string.Join(", ", Keys.Concat(also))}");
+            .Select(key => $"there is no parameter '{Quoted.Of(key)}'; the parameters are {string.Join(", ", Keys.Concat(also))}");
 
     /// <summary>Why a query cannot be read that says something twice: which of the two is meant, nobody knows.</summary>
     public static IEnumerable<string> Repeated(Func<string, StringValues> read) =>
         Parameters.Where(parameter => read(parameter.Key).Count > 1).Select(static parameter => SaidTwice(parameter.Key));
 
-    public static string SaidTwice(string key) => $"{key} stands there more than once; for several data centres write n=3,3";
+    public static string SaidTwice(string key) => $"{key} appears more than once; for several data centres write n=3,3";
 
     /// <summary>Only what is not as usual, so that a link is as short as what it says.</summary>
     public static string Link(QuorumQuestion question)

@@ -87,7 +87,7 @@ internal sealed partial class AuditFile : IAuditLog, IAsyncDisposable
         await file.WriteAsync("\n"u8.ToArray());
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The audit log {Path} cannot be written, and lacks what happens now: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The audit log {Path} cannot be written, so current events are missing from it: {Reason}")]
     private partial void LogNotWritten(string path, string reason);
 }
 

@@ -34,8 +34,8 @@ internal sealed partial class BcryptHasher : IPasswordHasher, IDisposable
         }
     }));
 
-    public string? Problem(string hash) => !Form().IsMatch(hash) ? "it is not one of bcrypt, $2a$10$ and 53 characters"
-        : int.Parse(hash.AsSpan(4, 2), CultureInfo.InvariantCulture) is var cost and > CostMax ? $"a cost of {cost} takes too long at each login: {CostMax} is the most"
+    public string? Problem(string hash) => !Form().IsMatch(hash) ? "it is not a bcrypt hash ($2a$10$ and 53 characters)"
+        : int.Parse(hash.AsSpan(4, 2), CultureInfo.InvariantCulture) is var cost and > CostMax ? $"a cost of {cost} takes too long at each login: the maximum is {CostMax}"
         : null;
 
     public void Dispose() => _turns.Dispose();
@@ -45,7 +45,7 @@ internal sealed partial class BcryptHasher : IPasswordHasher, IDisposable
         if (Interlocked.Increment(ref _waiting) > WaitingMax)
         {
             Interlocked.Decrement(ref _waiting);
-            throw new ClientErrorException(ErrorCode.Overloaded, "Too many passwords are being looked at");
+            throw new ClientErrorException(ErrorCode.Overloaded, "Too many passwords are being checked");
         }
 
         try

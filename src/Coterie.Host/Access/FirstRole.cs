@@ -42,7 +42,7 @@ internal sealed partial class FirstRole(string? file, CoterieNode node, RoleSett
         {
             return File.ReadLines(path).Take(2).ToArray() is [var name, var password]
                 ? await roles.MakeFirstAsync(name.Trim(), password.TrimEnd('\r'))
-                : $"{path} must have a name in its first line and a password in its second";
+                : $"{path} must have a name on its first line and a password on its second";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -50,9 +50,9 @@ internal sealed partial class FirstRole(string? file, CoterieNode node, RoleSett
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The cluster's first role was made from {File}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The cluster's first role was created from {File}")]
     private partial void LogMade(string file);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has no role yet, so nobody can log in, and the first one is not made: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has no role yet, so nobody can log in, and the first one cannot be created: {Reason}")]
     private partial void LogNotMade(string reason);
 }

@@ -39,7 +39,7 @@ public sealed record OperatorFile(string Admin, string Secret)
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new IOException($"{dataDirectory} is not the data directory of a node that runs", e);
+            throw new IOException($"{dataDirectory} is not the data directory of a running node", e);
         }
     }
 

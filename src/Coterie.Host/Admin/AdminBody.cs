@@ -78,5 +78,5 @@ internal static class AdminBody
     }
 
     private static AdminAnswer TooLarge { get; } =
-        new(StatusCodes.Status413PayloadTooLarge, AdminAnswer.PlainText, $"The body may have {BytesMax} bytes.\n");
+        new(StatusCodes.Status413PayloadTooLarge, AdminAnswer.PlainText, $"The body can have at most {BytesMax} bytes.\n");
 }

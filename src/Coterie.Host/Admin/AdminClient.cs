@@ -101,7 +101,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
         var there = await AskAtAsync(own, "/api/status", GetAsync, content => content.ReadFromJsonAsync(AdminJson.Default.StatusReport, cancellationToken), cancellationToken);
         return there.Node == peer.Id
             ? await AskAtAsync(own, path, send, read, cancellationToken)
-            : throw new IOException($"another node answers at {own}: {peer.CqlAddress} is on another machine, and of an earlier version, which only programs on that machine can ask");
+            : throw new IOException($"another node answers at {own}: {peer.CqlAddress} is on another machine and runs an earlier version, which can only be queried from that machine");
     }
 
     private async Task<TAnswer> AskAtAsync<TAnswer>(
@@ -122,7 +122,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
                     : new AdminRefusedException(admin, (int)reply.StatusCode, reason) { IsPassedOn = reply.Headers.Contains(AdminAnswer.ByHeader) };
             }
 
-            return await read(reply.Content) ?? throw new IOException($"{admin} answered with nothing");
+            return await read(reply.Content) ?? throw new IOException($"{admin} sent an empty answer");
         }
         catch (Exception e) when (e is HttpRequestException or System.Text.Json.JsonException or TaskCanceledException)
         {
@@ -134,7 +134,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
     private static string Reason(Exception error) => error switch
     {
         HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } or System.Text.Json.JsonException =>
-            "what answers there is not a node's admin port (9180 if it is not set)",
+            "this is not a node's admin port (9180 by default)",
         TaskCanceledException => "it did not answer in time",
         HttpRequestException { InnerException: System.Net.Sockets.SocketException socket } => socket.Message,
         _ => error.Message,

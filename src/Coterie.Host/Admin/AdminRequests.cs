@@ -66,7 +66,7 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
     }
 
     private static AdminAnswer Describe(RoleAuthority? by) => by is null
-        ? new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, "Nobody is asked who they are here.\n")
+        ? new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, "Authentication is not enabled here.\n")
         : new AdminAnswer(StatusCodes.Status200OK, AdminAnswer.Json, JsonSerializer.Serialize(new SelfReport(by.Name, by.IsSuperuser), AdminJson.Default.SelfReport));
 
     private static TimeSpan Patience(IQueryCollection query) =>
@@ -88,7 +88,7 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
         }
         else if (context.Request.ContentLength > 0 || context.Request.Headers.TransferEncoding.Count > 0)
         {
-            await RefuseAsync(context, new AdminAnswer(StatusCodes.Status413PayloadTooLarge, AdminAnswer.PlainText, "No such request has a body.\n"));
+            await RefuseAsync(context, new AdminAnswer(StatusCodes.Status413PayloadTooLarge, AdminAnswer.PlainText, "This request must not have a body.\n"));
         }
         else
         {

@@ -96,7 +96,7 @@ internal static class AdminRoutes
 
         if (node.Incomplete is > 0 and var incomplete)
         {
-            return new AdminAnswer(503, AdminAnswer.PlainText, $"not ready: this node has not everything back that it lost, and answers no read of {incomplete} tables and groups of replicas\n");
+            return new AdminAnswer(503, AdminAnswer.PlainText, $"not ready: this node has not recovered all the data it lost, and refuses reads of {incomplete} tables and groups of replicas\n");
         }
 
         return ClusterReports.SeesMajority(node.Metadata, Opinions(node))

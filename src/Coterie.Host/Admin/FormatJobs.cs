@@ -43,7 +43,7 @@ internal sealed class FormatJobs(CoterieNode node, IStorageEngine engine)
 
         if (request is null)
         {
-            return Text(400, "not a request to raise the format level: that is a JSON object, with without_absent if members that are not there are not waited for");
+            return Text(400, "not a request to raise the format level: expected a JSON object, optionally with without_absent to skip waiting for absent members");
         }
 
         if (!node.IsServing || node.Formats is not { } formats)

@@ -11,14 +11,14 @@ internal sealed class LabCable(PeerCable? cable)
     {
         if (cable is null)
         {
-            return new(Text(403, "this node is not part of a lab (Lab:Enabled): it is not cut off from the others"));
+            return new(Text(403, "this node is not part of a lab (Lab:Enabled): it cannot be cut off from the others"));
         }
 
         var wanted = AdminBody.Parse(body, RepairJson.Default.CableState);
 
         if (wanted is not { Out: { } isOut })
         {
-            return new(Text(400, "not a state of the cable: that is a JSON object with out, true or false"));
+            return new(Text(400, "not a state of the cable: expected a JSON object with out, true or false"));
         }
 
         cable.Set(isOut);

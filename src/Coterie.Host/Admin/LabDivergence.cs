@@ -32,7 +32,7 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
 
         if (request is not { Keyspace: { } keyspace, Table: { } name, Key.Length: > 0, Column: { } cell, Value: not null })
         {
-            return Text(400, "not a request to diverge: that is a JSON object with keyspace, table, key, column and value");
+            return Text(400, "not a request to diverge: expected a JSON object with keyspace, table, key, column and value");
         }
 
         var metadata = node.Metadata;
@@ -48,8 +48,8 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
 
     /// <summary>Why such a cell is not written here; null: it is.</summary>
     internal static string? Unfit(ClusterMetadata metadata, TableSchema table, string column) =>
-        metadata.Keyspaces[table.Keyspace].IsLeaderBased ? $"the keyspace {table.Keyspace} is leader-based: its replicas are kept alike by their log"
-        : table.PartitionKey is not [{ Type.CqlName: "text" }] || table.Clustering.Length > 0 ? $"the key of {table.Keyspace}.{table.Name} is not one text"
+        metadata.Keyspaces[table.Keyspace].IsLeaderBased ? $"the keyspace {table.Keyspace} is leader-based: its replicas are kept in sync by their log"
+        : table.PartitionKey is not [{ Type.CqlName: "text" }] || table.Clustering.Length > 0 ? $"the key of {table.Keyspace}.{table.Name} is not a single text column"
         : table.Regulars.Any(one => one.Name == column && one.Type.CqlName == "text") ? null
         : $"{table.Keyspace}.{table.Name} has no column {column} of type text";
 

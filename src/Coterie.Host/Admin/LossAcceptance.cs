@@ -18,7 +18,7 @@ internal sealed class LossAcceptance(CoterieNode node)
 
         if (request?.Node is null || !Guid.TryParse(request.Node, out var id))
         {
-            return Text(400, "not a request to accept a loss: that is a JSON object with the id of a node as node");
+            return Text(400, "not a request to accept a loss: expected a JSON object with the id of a node as node");
         }
 
         var gone = new NodeId(id);
@@ -47,8 +47,8 @@ internal sealed class LossAcceptance(CoterieNode node)
     /// <summary>Why the loss of this node must not be accepted; null: it may be.</summary>
     internal static AdminAnswer? Problem(NodeId gone, NodeId self, ClusterMetadata metadata, ILiveness liveness) =>
         !metadata.Nodes.ContainsKey(gone) ? Text(404, $"the cluster has no node {gone}")
-        : gone == self ? Text(409, $"{gone} is this node, which answers")
-        : liveness.IsAlive(gone) ? Text(409, $"{gone} is seen alive by this node: what it has is not lost")
+        : gone == self ? Text(409, $"{gone} is this node, and it is running")
+        : liveness.IsAlive(gone) ? Text(409, $"{gone} is alive as far as this node can see: its data is not lost")
         : null;
 
     internal static IReadOnlyList<AcceptedLoss> Describe(IReadOnlyList<StorageId> waited, ClusterMetadata metadata)

@@ -18,7 +18,7 @@ internal sealed class MembershipJobs(CoterieNode node)
         var request = AdminBody.Parse(body, RepairJson.Default.LeaveRequest);
         if (request is null or { Cancel: false, Node: not null } || !Guid.TryParse(request.Node ?? node.Id.ToString(), out var id))
         {
-            return Text(400, "not a request to leave the cluster: that is an empty JSON object; or, for a node to stay after all, one with cancel, and its id as node if it is not the one that is asked");
+            return Text(400, "not a request to leave the cluster: expected an empty JSON object; or, to cancel a departure, one with cancel, and with the id as node if it is a different node");
         }
 
         var member = new NodeId(id);
@@ -31,7 +31,7 @@ internal sealed class MembershipJobs(CoterieNode node)
         var request = AdminBody.Parse(body, RepairJson.Default.RemoveNodeRequest);
         if (request?.Node is null || !Guid.TryParse(request.Node, out var id))
         {
-            return Text(400, "not a request to remove a node: that is a JSON object with the id of a node as node, and confirmed if what only it has is given up");
+            return Text(400, "not a request to remove a node: expected a JSON object with the id of a node as node, and confirmed to give up data that only it has");
         }
 
         if (!node.IsServing || node.Search is not { } search)
@@ -57,7 +57,7 @@ internal sealed class MembershipJobs(CoterieNode node)
     /// <summary>Why this node must not be removed; null: it may be.</summary>
     private static async Task<AdminAnswer?> ProblemAsync(NodeId gone, ClusterMetadata metadata, MemberSearch search) =>
         !metadata.Nodes.TryGetValue(gone, out var known) ? Text(404, $"the cluster has no node {gone}")
-        : await search.AnswersAnyoneAsync(gone, CancellationToken.None) ? Text(409, $"{known.CqlAddress} is alive{(metadata.Ring.Leaving.Contains(gone) ? ", and leaves" : $": have it leave instead, with: coterie leave --contact {known.AdminAddress}")}")
+        : await search.AnswersAnyoneAsync(gone, CancellationToken.None) ? Text(409, $"{known.CqlAddress} is alive{(metadata.Ring.Leaving.Contains(gone) ? ", and is leaving" : $": make it leave instead, with: coterie leave --contact {known.AdminAddress}")}")
         : MetadataTransition.Apply(metadata, new RemoveNode(gone, IsGone: true)) is { Refusal: not ChangeRefusal.None, Message: var refusal } ? Text(409, refusal)
         : null;
 

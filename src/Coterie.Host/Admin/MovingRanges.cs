@@ -19,9 +19,9 @@ public static class MovingRanges
         var progress = total == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"; {ready} of {total} tables and groups of replicas are ready{Straggler(all)}");
         return (who.Length > 0 ? $"{who}: " : "") + moving.Step switch
         {
-            "Filling" => $"step 1 of 2, others are given what is to move{progress}",
+            "Filling" => $"step 1 of 2, copying data to the new replicas{progress}",
             "Joint" => $"step 2 of 2, old and new replicas answer together{progress}",
-            MovingReport.Seats => "others take places in the groups that keep leader-based keyspaces",
+            MovingReport.Seats => "other nodes are joining the groups of leader-based keyspaces",
             _ => Waiting(newest),
         };
     }
@@ -33,8 +33,8 @@ public static class MovingRanges
             : "";
 
     private static string Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.CqlAddress).ToList() is { Count: > 0 } down
-        ? $"what needs {string.Join(" and ", down)} waits until it is back, or removed"
-        : "ranges begin to move in a moment";
+        ? $"work that needs {string.Join(" and ", down)} is waiting until it is back or removed"
+        : "ranges will start moving in a moment";
 
     private static string? Count(StatusReport report, string membership, string one, string more) => report.Nodes.Count(node => node.Membership == membership) switch
     {

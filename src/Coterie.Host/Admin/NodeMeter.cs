@@ -43,16 +43,16 @@ internal sealed class NodeMeter : IDisposable
         PartitionMeter.Add(_meter, node);
         if (certificates is not null)
         {
-            Gauge("certificate_seconds_left", "Until the certificate of this node ends, or one that has signed it", () => (long)(certificates.EndsAt - time.GetUtcNow()).TotalSeconds);
+            Gauge("certificate_seconds_left", "Time until this node's certificate, or an issuer's, expires", () => (long)(certificates.EndsAt - time.GetUtcNow()).TotalSeconds);
         }
 
         Gauge("storage_bytes", "Approximate bytes held on disk", engine.ApproximateBytes);
-        Gauge("row_cache_bytes", "Memory taken for rows that were read lately", () => node.Rows.Bytes);
-        Counter("row_cache_hits", "Rows, and places without one, that were read from memory in one step", () => node.Rows.Lookups.Hits);
-        Counter("row_cache_misses", "Those that were read from the store", () => node.Rows.Lookups.Misses);
-        _meter.CreateObservableGauge("coterie.clock_offset_seconds", () => node.Liveness?.ClockOffset.TotalSeconds ?? 0, null, "How far this node's clock is ahead of those of the others; negative: behind");
+        Gauge("row_cache_bytes", "Memory used by recently read rows", () => node.Rows.Bytes);
+        Counter("row_cache_hits", "Rows, and known absent rows, read from memory in one step", () => node.Rows.Lookups.Hits);
+        Counter("row_cache_misses", "Rows that had to be read from the store", () => node.Rows.Lookups.Misses);
+        _meter.CreateObservableGauge("coterie.clock_offset_seconds", () => node.Liveness?.ClockOffset.TotalSeconds ?? 0, null, "How far this node's clock is ahead of the other nodes' clocks; negative if it is behind");
         Gauge("metadata_epoch", "Epoch of the cluster metadata that this node has", () => node.Metadata.Epoch.Value);
-        _meter.CreateObservableGauge("coterie.node.up", NodesUp, null, "Whether this node sees the other alive: its own opinion");
+        _meter.CreateObservableGauge("coterie.node.up", NodesUp, null, "Whether this node sees the other node as alive");
         _exporter = new MetricsExporter(_meter, Shows);
     }
 
@@ -72,38 +72,38 @@ internal sealed class NodeMeter : IDisposable
         Gauge("cql_connections", "Clients connected now", () => counters.ConnectionsOpen.Value);
         Gauge("cql_prepared_statements", "Prepared statements held", () => _node.PreparedStatements);
         Counter("cql_connections_refused", "Clients refused because there were too many", () => counters.ConnectionsRefused.Value);
-        Counter("cql_connections_dropped", "Clients disconnected because they did not read or did not begin", () => counters.ConnectionsDropped.Value);
-        Counter("cql_logins", "Clients that showed who they are", () => counters.Logins.Value);
+        Counter("cql_connections_dropped", "Clients disconnected because they did not read or did not start a session", () => counters.ConnectionsDropped.Value);
+        Counter("cql_logins", "Successful logins", () => counters.Logins.Value);
         Counter("cql_logins_refused", "Wrong names or passwords, and roles that may not log in", () => counters.LoginsRefused.Value);
         Counter("cql_requests", "Requests", () => counters.Requests.Value);
         Counter("cql_errors", "Requests answered with an error", () => counters.Errors.Value);
         Counter("cql_slow", "Reads and writes that took longer than Cql:SlowAfter", () => counters.Slow.Value);
         Counter("cql_overloaded", "Requests refused for lack of room", () => counters.Overloaded.Value);
-        _meter.CreateObservableCounter("coterie.cql_role_delayed", () => ByRole(static one => one.Delayed), null, "Requests over the limits of their role: they waited");
-        _meter.CreateObservableCounter("coterie.cql_role_refused", () => ByRole(static one => one.Refused), null, "Those of them that were refused");
+        _meter.CreateObservableCounter("coterie.cql_role_delayed", () => ByRole(static one => one.Delayed), null, "Requests delayed because they exceeded their role's limits");
+        _meter.CreateObservableCounter("coterie.cql_role_refused", () => ByRole(static one => one.Refused), null, "Requests refused because they exceeded their role's limits");
         Counter("cql_responses", "Responses", () => counters.Responses.Value);
         Counter("cql_flushes", "Times that output was handed to the network", () => counters.Flushes.Value);
     }
 
     private void AddCoordinator(CoordinatorCounters counters)
     {
-        _meter.CreateObservableCounter("coterie.coordinator.writes", () => ByResult(counters.Writes), null, "Coordinated writes by how they ended");
-        _meter.CreateObservableCounter("coterie.coordinator.reads", () => ByResult(counters.Reads), null, "Coordinated reads by how they ended");
+        _meter.CreateObservableCounter("coterie.coordinator.writes", () => ByResult(counters.Writes), null, "Coordinated writes by outcome");
+        _meter.CreateObservableCounter("coterie.coordinator.reads", () => ByResult(counters.Reads), null, "Coordinated reads by outcome");
         Counter("coordinator_mutations_missed", "Mutations that a replica has missed or may have missed", () => counters.MutationsMissed.Value);
         Counter("coordinator_digest_mismatches", "Reads whose replicas did not agree", () => counters.DigestMismatches.Value);
         Counter("coordinator_entries_repaired", "Rows and deletions sent to a replica that lacked them", () => counters.EntriesRepaired.Value);
         Counter("coordinator_repairs_sent", "Repair mutations", () => counters.RepairsSent.Value);
         Counter("coordinator_repairs_failed", "Repair mutations that were not acknowledged", () => counters.RepairsFailed.Value);
         Counter("coordinator_speculative_reads", "Replicas asked because another was slow", () => counters.SpeculativeReads.Value);
-        Counter("coordinator_short_reads", "Reads asked on because too little was left after merging", () => counters.ShortReads.Value);
+        Counter("coordinator_short_reads", "Follow-up reads because too few rows were left after merging", () => counters.ShortReads.Value);
         Counter("coordinator_malformed_replies", "Replies that could not be decoded", () => counters.MalformedReplies.Value);
     }
 
     private void AddHints(HintCounters counters)
     {
         PerTarget("hints_waiting", "Mutations kept for a replica that missed them", static (hints, _) => hints.Count);
-        PerTarget("hints_waiting_bytes", "Bytes of what is kept for a replica", static (hints, _) => hints.Bytes);
-        PerTarget("hints_oldest_seconds", "Age of the oldest of them", static (hints, now) => (long)hints.AgeAt(now).TotalSeconds);
+        PerTarget("hints_waiting_bytes", "Bytes of hints kept for a replica", static (hints, _) => hints.Bytes);
+        PerTarget("hints_oldest_seconds", "Age of the oldest hint", static (hints, now) => (long)hints.AgeAt(now).TotalSeconds);
         Counter("hints_stored", "Hints made durable", () => counters.Stored.Value);
         Counter("hints_replayed", "Hints acknowledged by the replica that missed them", () => counters.Replayed.Value);
         Counter("hints_replayed_bytes", "Bytes of those", () => counters.ReplayedBytes.Value);
@@ -112,7 +112,7 @@ internal sealed class NodeMeter : IDisposable
             "coterie.hints_dropped",
             () => Enum.GetValues<HintDrop>().Select(reason => new Measurement<long>(counters.Dropped(reason), new KeyValuePair<string, object?>("reason", reason.ToString()))),
             null,
-            "Mutations that were missed and are not kept, or not any more, by why");
+            "Missed mutations that were not kept as hints, or no longer are, by reason");
         Gauge("hints_storing", "Hints on their way to the disk", () => _node.HintsStoring);
         Gauge("batches_held", "Logged batches under way that are kept here", () => _node.BatchesHeld);
         Counter("batches_stored", "Logged batches over several partitions made durable before they were sent", () => counters.BatchesStored.Value);
@@ -129,12 +129,12 @@ internal sealed class NodeMeter : IDisposable
         Counter("replica_mutations_failed", "Mutations not acknowledged: disk full or store failed", () => counters.MutationsFailed.Value);
         Counter("replica_reads", "Reads answered", () => counters.Reads.Value);
         Counter("replica_reads_scheduled", "Reads that went to the I/O pool", () => counters.ReadsScheduled.Value);
-        Counter("replica_expired", "Requests dropped because nobody waited any more", () => counters.Expired.Value);
+        Counter("replica_expired", "Requests dropped because the sender had stopped waiting", () => counters.Expired.Value);
         Counter("replica_overloaded", "Requests refused because a queue was full", () => counters.Overloaded.Value);
         Counter("replica_stale", "Requests for a table that is gone", () => counters.Stale.Value);
         Counter("replica_malformed", "Requests that could not be decoded", () => counters.Malformed.Value);
-        Counter("replica_corrupt", "Reads that met damaged data", () => counters.Corrupt.Value);
-        Counter("replica_mutations_too_old", "Mutations refused because what they were formed before may have been swept", () => counters.MutationsTooOld.Value);
+        Counter("replica_corrupt", "Reads that hit damaged data", () => counters.Corrupt.Value);
+        Counter("replica_mutations_too_old", "Mutations refused because later tombstones may already have been swept", () => counters.MutationsTooOld.Value);
         Counter("replica_repairs_refused", "Read repairs refused because of a later sweep or lost writes here", () => counters.RepairsRefused.Value);
         Counter("replica_reads_incomplete", "Reads refused because writes of the range are lost here and not back yet", () => counters.ReadsIncomplete.Value);
         _meter.CreateObservableGauge("coterie.replica_incomplete_groups", Incomplete, null, "Tables and groups of replicas for which this node answers no read; not there before that is known");
@@ -153,14 +153,14 @@ internal sealed class NodeMeter : IDisposable
 
     private void AddWriter()
     {
-        Gauge("writer_queued_writes", "Writes that wait for the disk", () => _node.WriterCounts.QueuedWrites);
-        Gauge("writer_queued_bytes", "Bytes that wait for the disk", () => _node.WriterCounts.QueuedBytes);
+        Gauge("writer_queued_writes", "Writes waiting for the disk", () => _node.WriterCounts.QueuedWrites);
+        Gauge("writer_queued_bytes", "Bytes waiting for the disk", () => _node.WriterCounts.QueuedBytes);
         Counter("writer_durable_writes", "Writes made durable", () => _node.WriterCounts.DurableWrites);
         Counter("writer_syncs", "Batches made durable, one fsync each", () => _node.WriterCounts.Syncs);
         Counter("writer_synced_bytes", "Bytes of those batches", () => _node.WriterCounts.SyncedBytes);
         Counter("writer_refused_writes", "Writes refused because the queue was full", () => _node.WriterCounts.RefusedWrites);
         Counter("writer_full_writes", "Writes refused because the disk was full", () => _node.WriterCounts.FullWrites);
-        Counter("writer_failed_writes", "Writes that failed with the store", () => _node.WriterCounts.FailedWrites);
+        Counter("writer_failed_writes", "Writes that failed in the store", () => _node.WriterCounts.FailedWrites);
     }
 
     private void AddTransport()
@@ -173,11 +173,11 @@ internal sealed class NodeMeter : IDisposable
         Transport("transport_overloaded", "Requests refused because a peer's queue was full", counters => counters.Overloaded.Value);
         Transport("transport_timeouts", "Requests to peers not answered in time", counters => counters.Timeouts.Value);
         Transport("transport_unreachable", "Requests to peers that could not be reached", counters => counters.Unreachable.Value);
-        Transport("transport_late_replies", "Answers to requests that had been given up", counters => counters.LateReplies.Value);
+        Transport("transport_late_replies", "Answers to requests that had been abandoned", counters => counters.LateReplies.Value);
         Transport("transport_expired", "Requests dropped unread", counters => counters.Expired.Value);
         Transport("transport_failed_requests", "Requests that could not be answered here", counters => counters.FailedRequests.Value);
         Transport("transport_held_requests", "Requests that waited for their epoch", counters => counters.HeldRequests.Value);
-        Transport("transport_malformed_frames", "Frames that were not what they should be", counters => counters.MalformedFrames.Value);
+        Transport("transport_malformed_frames", "Malformed frames", counters => counters.MalformedFrames.Value);
         Transport("transport_connections_opened", "Connections with peers", counters => counters.ConnectionsOpened.Value);
         Transport("transport_connections_lost", "Connections with peers that broke", counters => counters.ConnectionsLost.Value);
         Transport("transport_connect_failures", "Failed attempts to connect", counters => counters.ConnectFailures.Value);

@@ -26,12 +26,12 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
         }
         catch (JsonException)
         {
-            return Text(400, "not a request for a repair: that is a JSON object with keyspace, table and dry_run, each of them optional");
+            return Text(400, "not a request for a repair: expected a JSON object with keyspace, table and dry_run, each of them optional");
         }
 
         if (request is null || (request.Keyspace is null && request.Table is not null))
         {
-            return Text(400, "not a request for a repair: a table has a keyspace");
+            return Text(400, "not a request for a repair: a table needs a keyspace");
         }
 
         if (service() is not { } repair)
@@ -54,7 +54,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
         }
 
         return run is null
-            ? Text(404, "no such repair: this node has started since, or it was long ago")
+            ? Text(404, "no such repair: this node has restarted since, or it was too long ago")
             : new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(Describe(id, run), RepairJson.Default.RepairProgress));
     }
 
@@ -68,7 +68,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
     /// <summary>Why what is named cannot differ from one replica to the next; null: it can.</summary>
     internal static string? Needless(RepairRequest request, ClusterMetadata metadata) =>
         request.Keyspace is { } name && metadata.Keyspaces[name].IsLeaderBased
-            ? $"the keyspace {name} is leader-based (consistency = 'global'): its replicas are kept alike by their log, and there is nothing to repair"
+            ? $"the keyspace {name} is leader-based (consistency = 'global'): its replicas are kept in sync by their log, and there is nothing to repair"
             : null;
 
     internal static RepairProgress Describe(string id, RepairRun run)
@@ -101,7 +101,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
         {
             if (_runs.Count(static one => !one.Run.IsDone) >= RunsMax)
             {
-                return Text(429, $"{RunsMax} repairs are under way on this node; try again when one of them has ended");
+                return Text(429, $"{RunsMax} repairs are under way on this node; try again when one has finished");
             }
 
             if (_runs.Count == RememberedMax)

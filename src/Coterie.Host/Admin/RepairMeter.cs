@@ -22,23 +22,23 @@ internal static class RepairMeter
     private static void AddTrees(Meter meter, CoterieNode node)
     {
         var counters = node.Counters.Trees;
-        Gauge(meter, "tree_leaves", "Leaves of the trees by which replicas compare", () => Sum(node.Leaves, static table => table.Leaves));
+        Gauge(meter, "tree_leaves", "Leaves of the trees that replicas compare", () => Sum(node.Leaves, static table => table.Leaves));
         Gauge(meter, "tree_leaves_dirty", "Leaves written to since they were last read", () => Sum(node.Leaves, static table => table.Dirty));
-        Counter(meter, "tree_clean_leaves_read", "Clean leaves read again, to see whether they are what their hash says", () => counters.CleanLeavesRead.Value);
-        Counter(meter, "tree_leaves_wrong", "Clean leaves that were not what their hash said, and were put right", () => counters.LeavesWrong.Value);
-        Counter(meter, "tree_leaves_rehashed", "Leaves read anew after they were written to", () => counters.LeavesHashed.Value);
+        Counter(meter, "tree_clean_leaves_read", "Clean leaves read again, to verify their hash", () => counters.CleanLeavesRead.Value);
+        Counter(meter, "tree_leaves_wrong", "Clean leaves that did not match their hash and were corrected", () => counters.LeavesWrong.Value);
+        Counter(meter, "tree_leaves_rehashed", "Leaves read again after they were written to", () => counters.LeavesHashed.Value);
         Counter(meter, "tree_rows_read", "Rows read to keep the trees current and to answer other replicas about them", () => counters.RowsRead.Value);
-        Counter(meter, "tree_rows_repaired", "Rows taken from other replicas that had them or had them newer", () => counters.RowsRepaired.Value);
+        Counter(meter, "tree_rows_repaired", "Rows taken from other replicas because they were missing or older here", () => counters.RowsRepaired.Value);
         Counter(meter, "tree_repairs_refused", "Repairs refused because their source knew an older horizon", () => counters.RepairsRefused.Value);
         Counter(meter, "tree_requests_malformed", "Requests of other replicas about trees that could not be decoded", () => counters.Malformed.Value);
-        Counter(meter, "tree_reads_corrupt", "Times that reading for a tree met damaged data", () => counters.Corrupt.Value);
+        Counter(meter, "tree_reads_corrupt", "Times that a read for a tree hit damaged data", () => counters.Corrupt.Value);
         Gauge(meter, "tree_records_damaged", "Records of leaves that could not be read at the start", () => node.Leaves.DamagedRecords);
     }
 
     private static void AddExchanges(Meter meter, RepairCounters counters)
     {
         Counter(meter, "repair_exchanges", "Comparisons with another replica that this node drove", () => counters.Exchanges);
-        Counter(meter, "repair_exchanges_failed", "Of these, those that did not come to their end", () => counters.ExchangesFailed);
+        Counter(meter, "repair_exchanges_failed", "Comparisons that did not finish", () => counters.ExchangesFailed);
         Total("repair_ranges_compared", "Ranges of keys whose hashes were compared", static total => total.RangesCompared);
         Total("repair_rows_read", "Rows that both sides read for these comparisons", static total => total.RowsRead);
         Total("repair_rows_different", "Rows that were different", static total => total.RowsDifferent);
@@ -54,12 +54,12 @@ internal static class RepairMeter
         Gauge(
             meter,
             "repair_pairs_never_equal",
-            "Of these, those not known to have been equal since this node started",
+            "Pairs not known to have been equal since this node started",
             () => Pairs(node).Count(static pair => pair.EqualAt is null));
         Gauge(
             meter,
             "repair_pairs_failed",
-            "Of these, those whose last comparison did not come to its end",
+            "Pairs whose last comparison did not finish",
             () => Pairs(node).Count(static pair => pair.Failure is not null));
         meter.CreateObservableGauge(
             "coterie.repair_since_equal",

@@ -19,7 +19,7 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
 
         if (request is not { Name: { } name, Password: { } password })
         {
-            return Text(400, "not a request to set a role: that is a JSON object with secret, name and password");
+            return Text(400, "not a request to set a role: expected a JSON object with secret, name and password");
         }
 
         if (!file.IsShown(request.Secret))
@@ -49,9 +49,9 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
     }
 
     private static AdminAnswer? Problem(ClusterMetadata metadata, SetRoleRequest request) =>
-        metadata.FormatLevel < RoleChange.Since ? Text(409, $"the cluster uses format level {metadata.FormatLevel}, and roles come with {RoleChange.Since}: see 'coterie format'")
-        : request.Create && metadata.Roles.ContainsKey(request.Name!) ? Text(409, $"there is a role {request.Name} already; 'coterie role password' sets its password anew")
-        : !request.Create && !metadata.Roles.ContainsKey(request.Name!) ? Text(404, $"there is no role {request.Name}; 'coterie role create' makes one")
+        metadata.FormatLevel < RoleChange.Since ? Text(409, $"the cluster uses format level {metadata.FormatLevel}, but roles need {RoleChange.Since}: see 'coterie format'")
+        : request.Create && metadata.Roles.ContainsKey(request.Name!) ? Text(409, $"role {request.Name} already exists; 'coterie role password' resets its password")
+        : !request.Create && !metadata.Roles.ContainsKey(request.Name!) ? Text(404, $"there is no role {request.Name}; 'coterie role create' creates one")
         : PasswordRules.Problem(request.Password!) is { } problem ? Text(400, problem)
         : null;
 

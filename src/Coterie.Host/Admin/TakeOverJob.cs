@@ -15,7 +15,7 @@ internal sealed class TakeOverJob(CoterieNode node)
         var request = AdminBody.Parse(body, RepairJson.Default.TakeOverRequest);
         if (request?.Gone is not { Count: > 0 } named || !named.All(static id => Guid.TryParse(id, out _)))
         {
-            return Text(400, "not a request to take over: that is a JSON object with the ids of all nodes that are gone for good as gone, and confirmed if what only they have is given up");
+            return Text(400, "not a request to take over: expected a JSON object with the ids of all nodes that are gone for good as gone, and confirmed to give up data that only they have");
         }
 
         if (!node.IsServing || node.Liveness is not { } liveness || node.MetadataChanger is not { } changer)
@@ -53,7 +53,7 @@ internal sealed class TakeOverJob(CoterieNode node)
         var unnamed = metadata.Nodes.Values.Where(member => !taking.Gone.Contains(member.Id) && !metadata.Ring.Gone.Contains(member.Id) && !isAlive(member.Id)).ToList();
         return alive.Count > 0 ? $"{Named(alive)}: alive"
             : taking.Problem(metadata) is { } problem ? problem
-            : unnamed.Count > 0 ? $"all others must agree, and these do not answer: {Named(unnamed)}. Start them, or name them, too, if they will not come back"
+            : unnamed.Count > 0 ? $"all other nodes must agree, but these do not answer: {Named(unnamed)}. Start them, or name them too if they will not come back"
             : null;
     }
 

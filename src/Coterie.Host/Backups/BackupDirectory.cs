@@ -18,7 +18,7 @@ internal sealed class BackupDirectory(string root, string node)
     public string? Problem(string name) =>
         !Path.IsPathFullyQualified(root) ? $"{root} is not the full path of a directory"
         : !Directory.Exists(root) ? $"there is no directory {root} on this node's machine"
-        : Directory.Exists(PathOf(name)) ? $"there is a backup {name} in {root} already"
+        : Directory.Exists(PathOf(name)) ? $"backup {name} already exists in {root}"
         : null;
 
     /// <summary>The node's last part, from whose files the next one need not differ; null: there is none.</summary>

@@ -99,7 +99,7 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
         var description = DescriptionOf(path);
         if (description.Version > Version || description.FormatLevel > Model.Formats.FormatLevel.Newest.Number)
         {
-            throw new BackupException($"{path} is of a later version of Coterie: {description.FirstVersion ?? "a newer one than this"} reads it");
+            throw new BackupException($"{path} was written by a later version of Coterie: reading it needs {description.FirstVersion ?? "a newer version"}");
         }
 
         try
@@ -119,7 +119,7 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
         var file = System.IO.Path.Combine(path, DescriptionName);
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(file), PartJson.Default.PartDescription) ?? throw new JsonException("there is nothing in it");
+            return JsonSerializer.Deserialize(File.ReadAllBytes(file), PartJson.Default.PartDescription) ?? throw new JsonException("it is empty");
         }
         catch (Exception exception) when (exception is JsonException or IOException or UnauthorizedAccessException)
         {

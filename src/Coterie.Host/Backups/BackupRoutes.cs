@@ -64,7 +64,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     {
         if (AdminBody.Parse(body, BackupJson.Default.BackupRequest) is not { Keep: null or >= 1 } request || !SnapshotName.IsValid(request.Name))
         {
-            return Text(400, $"not a request for a backup: that is a JSON object with a directory (to), a name, and how many to keep; {SnapshotName.Rule}");
+            return Text(400, $"not a request for a backup: expected a JSON object with a directory (to), a name, and how many to keep; {SnapshotName.Rule}");
         }
 
         var run = new BackupRun(request, () => _node.Metadata, (node, path, part, patience) => _peers.AskAsync(node, path, part, patience, _stopping.Token), _time);
@@ -75,7 +75,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     {
         if (AdminBody.Parse(body, BackupJson.Default.RestoreRequest) is not { } request || (request.As is not null && request.Replace))
         {
-            return Text(400, "not a request to restore: that is a JSON object with a directory (from) and tables");
+            return Text(400, "not a request to restore: expected a JSON object with a directory (from) and tables");
         }
 
         var run = new RestoreRun(request, _node, _datacenter, _time, _logger);
@@ -89,12 +89,12 @@ internal sealed class BackupRoutes : IAsyncDisposable
         {
             if (!_node.IsServing || _stopping.IsCancellationRequested)
             {
-                return Text(503, "not ready: this node does not serve");
+                return Text(503, "not ready: this node is not serving");
             }
 
             if (_runs.Exists(static one => !one.Running.IsCompleted))
             {
-                return Text(409, "a backup or a restore is under way on this node: try again when it has ended");
+                return Text(409, "a backup or a restore is under way on this node: try again when it has finished");
             }
 
             if (_runs.Count == RememberedMax)
@@ -112,7 +112,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     {
         lock (_lock)
         {
-            return _runs.Find(one => one.Id == id).Progress?.Invoke() ?? Text(404, "no such run: this node has started since, or it was long ago");
+            return _runs.Find(one => one.Id == id).Progress?.Invoke() ?? Text(404, "no such run: this node has restarted since, or it was too long ago");
         }
     }
 }

@@ -42,7 +42,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     {
         if (AdminBody.Parse(body, BackupJson.Default.BackupRequest) is not { } request || !SnapshotName.IsValid(request.Name))
         {
-            return BackupRoutes.Text(400, $"not a request for a backup: that is a JSON object with a directory (to) and a name; {SnapshotName.Rule}");
+            return BackupRoutes.Text(400, $"not a request for a backup: expected a JSON object with a directory (to) and a name; {SnapshotName.Rule}");
         }
 
         try
@@ -61,7 +61,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     {
         if (node.Sweeps is not { } sweeps || !node.IsServing)
         {
-            return BackupRoutes.Text(503, "not ready: this node does not serve yet");
+            return BackupRoutes.Text(503, "not ready: this node is not serving yet");
         }
 
         if (DirectoryOf(request).Problem(request.Name) is { } problem)
@@ -71,7 +71,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
 
         if (!Running.IsCompleted)
         {
-            return BackupRoutes.Text(409, "this node still writes its part of another backup");
+            return BackupRoutes.Text(409, "this node is still writing its part of another backup");
         }
 
         sweeps.Hold(HoldPatience);
@@ -84,7 +84,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
         {
             if (!_running.IsCompleted)
             {
-                return BackupRoutes.Text(409, "this node still writes its part of another backup");
+                return BackupRoutes.Text(409, "this node is still writing its part of another backup");
             }
 
             _last = new PartWriter(node, engine, datacenter, time, DirectoryOf(request), request.Name);
@@ -100,7 +100,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
         {
             return _last is { } part && id == _lastId
                 ? BackupRoutes.Json(part.Progress, BackupJson.Default.PartProgress)
-                : BackupRoutes.Text(404, "no such part: this node has started since");
+                : BackupRoutes.Text(404, "no such part: this node has restarted since");
         }
     }
 
@@ -108,7 +108,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     {
         if (request.Keep is not >= 1)
         {
-            return BackupRoutes.Text(400, "at least one backup is kept");
+            return BackupRoutes.Text(400, "at least one backup must be kept");
         }
 
         DirectoryOf(request).Keep(request.Keep.Value);

@@ -33,7 +33,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
             var (taken, metadata) = (time.GetUtcNow(), node.Metadata);
             if (node.Sweeps is not { IsHeld: true } sweeps)
             {
-                throw new BackupException("it took too long to write out what is in memory: the node may have swept meanwhile what others still have");
+                throw new BackupException("it took too long to flush memory to disk: in the meantime the node may have swept tombstones for data that other nodes still have");
             }
 
             sweeps.Release();

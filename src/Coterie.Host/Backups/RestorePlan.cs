@@ -38,8 +38,8 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         if ((!request.Incomplete || request.Replace) && Tables.FirstOrDefault(table => IsHalf(parts, table.Schema))?.Schema is { } half)
         {
             throw new BackupException(
-                $"{WasHalf(half)}, so rows may be missing: take it from {(RestoreMark.Of(half) is { } mark ? $"the backup {mark.Backup}, or from a later one that has it whole" : "another backup")} (--from DIR/NAME). "
-                + (request.Tables.Count == 0 ? "The other tables are restored with --incomplete" : "What this one has is restored with --incomplete, but never with --replace"));
+                $"{WasHalf(half)}, so rows may be missing: restore it from {(RestoreMark.Of(half) is { } mark ? $"the backup {mark.Backup}, or from a later one that has all of it" : "another backup")} (--from DIR/NAME). "
+                + (request.Tables.Count == 0 ? "You can restore the other tables with --incomplete" : "You can restore what this backup has with --incomplete, but never with --replace"));
         }
     }
 
@@ -58,9 +58,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         var backup = Path.GetDirectoryName(parts[0].Path);
         var copy = string.Join("; ", absent.Select(member => $"copy {backup}/{member.Id} from the machine of {member.CqlAddress}, if it took part"));
         throw new BackupException(
-            $"the backup is not all here: {(absent.Count > 0 ? copy : "nodes that had lost data took it")}. "
-            + (gaps.Count == 0 ? "What is here has all that was written at QUORUM" : $"Without it there may be no copy of rows in {gaps.Count} ranges of tokens")
-            + "; what is here is restored with --incomplete");
+            $"the backup is incomplete here: {(absent.Count > 0 ? copy : "it was taken by nodes that had lost data")}. "
+            + (gaps.Count == 0 ? "What is here has everything written at QUORUM" : $"Without it there may be no copy of rows in {gaps.Count} token ranges")
+            + "; restore what is here with --incomplete");
     }
 
     /// <summary>Whose rows are joined, and of which ranges. Replicas of a leader-based range agree by their log, so that one is enough; what one of them has swept another may still have.</summary>
@@ -106,7 +106,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             all.Find(table => $"{table.Keyspace}.{table.Name}" == name) ?? throw new BackupException($"the backup has no table {name}")).ToList();
         return request.As is null || chosen.Count == 1
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
-            : throw new BackupException("one table gets another name: say which with --table");
+            : throw new BackupException("only one table can be renamed: choose it with --table");
 
         // Nobody misses one that was to replace another: the backup has that other one.
         bool IsLeftOut(TableSchema table) => IsHalf(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));

@@ -53,7 +53,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
         catch (Exception exception)
         {
             // Whatever it was: who asked is told.
-            failure = exception is OperationCanceledException ? "this node is stopping; the same command goes on when it is back" : exception.Message;
+            failure = exception is OperationCanceledException ? "this node is stopping; run the same command to resume when it is back" : exception.Message;
         }
 
         lock (_lock)

@@ -59,8 +59,8 @@ internal sealed class RestoreSteps
     /// <summary>What the operator may not expect.</summary>
     public IReadOnlyList<string> Notes =>
     [
-        .. GoesOn ? [$"a restore from the backup {_plan.Backup} was broken off, and goes on"] : Array.Empty<string>(),
-        .. _finished.Select(static table => $"{table.FullName} was finished before, and stays as it is"),
+        .. GoesOn ? [$"resuming an interrupted restore from the backup {_plan.Backup}"] : Array.Empty<string>(),
+        .. _finished.Select(static table => $"{table.FullName} was already restored, and is left as it is"),
         .. _plan.Notes,
         .. _plan.Tables.Select(static table => table.Schema.Keyspace).Distinct().Select(ReplicationNote).OfType<string>(),
     ];
@@ -96,7 +96,7 @@ internal sealed class RestoreSteps
     {
         if (_plan.Replaces && _cluster.FormatLevel < MembershipChange.Since)
         {
-            throw new BackupException("--replace needs format level 7: coterie format says what keeps the cluster below it");
+            throw new BackupException("--replace needs format level 7: coterie format shows what keeps the cluster below it");
         }
 
         _plan.CheckTables();
@@ -105,15 +105,15 @@ internal sealed class RestoreSteps
             if (MarkedFor(step.Table).FirstOrDefault(there => there.Id != step.Id && RestoreMark.IsFilling(there)) is { } other)
             {
                 throw new BackupException(
-                    $"{other.Keyspace}.{other.Name} is half restored from the backup {RestoreMark.Of(other)!.Backup}, and this command cannot go on with it: "
-                    + $"repeat the one that began it if that backup is still there, or drop {other.Keyspace}.{other.Name} to begin anew");
+                    $"{other.Keyspace}.{other.Name} is half restored from the backup {RestoreMark.Of(other)!.Backup}, and this command cannot resume it: "
+                    + $"repeat the original command if that backup is still there, or drop {other.Keyspace}.{other.Name} to start over");
             }
         }
 
         var taken = _left.Where(step => _cluster.Table(step.Table.Schema.Keyspace, step.Target) is { } there && there.Id != step.Id).Select(static step => step.Table.FullName).ToList();
         if (taken.Count > 0)
         {
-            throw new BackupException($"there is {string.Join(", ", taken.Take(NamedMax))} already{(taken.Count > NamedMax ? $", and {taken.Count - NamedMax} more" : "")}: have it replaced (--replace), or restore one table under another name (--as)");
+            throw new BackupException($"the cluster already has {string.Join(", ", taken.Take(NamedMax))}{(taken.Count > NamedMax ? $", and {taken.Count - NamedMax} more" : "")}: replace what is there (--replace), or restore one table under another name (--as)");
         }
 
         foreach (var table in _left.Where(static step => !step.HasRows).Select(static step => step.Table.Schema))

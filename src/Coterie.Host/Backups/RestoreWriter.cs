@@ -89,7 +89,7 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
 
             if (time.GetElapsedTime(began) > PatienceMax)
             {
-                throw new BackupException($"{table.Keyspace}.{table.Name} takes no rows: {Describe(result)}. When it does again, the same command goes on");
+                throw new BackupException($"{table.Keyspace}.{table.Name} is not accepting rows: {Describe(result)}. Once it is, run the same command to resume");
             }
 
             await Task.Delay(Pause, time, cancellationToken);

@@ -44,7 +44,7 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         var (table, name, comment) = step.Table;
         if (filled is not null && Current(step).StorageId != filled.StorageId)
         {
-            throw new BackupException($"{table.Keyspace}.{step.Target} was truncated meanwhile; the same command fills it again");
+            throw new BackupException($"{table.Keyspace}.{step.Target} was truncated in the meantime; run the same command to fill it again");
         }
 
         if (name != step.Target)
@@ -63,7 +63,7 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
     /// <exception cref="BackupException">The table of that name is not the step's.</exception>
     private TableSchema Current(RestoreStep step) => metadata().Table(step.Table.Schema.Keyspace, step.Target) is { } table && table.Id == step.Id
         ? table
-        : throw new BackupException($"{step.Table.Schema.Keyspace}.{step.Target} was dropped or made by somebody else meanwhile");
+        : throw new BackupException($"{step.Table.Schema.Keyspace}.{step.Target} was dropped or created by someone else in the meantime");
 
     private async Task CreateKeyspaceAsync(KeyspaceSchema keyspace, CancellationToken cancellationToken)
     {

@@ -129,7 +129,7 @@ public static class HostOptionsReader
         CheckOthers(settings, peer, initial, joins, formsToo: joins && !first.IsEmpty);
         if (replaces.Length > 0 && !joins)
         {
-            settings.Report(ReplaceKey, "needs Join: a node takes the place of another as it joins their cluster");
+            settings.Report(ReplaceKey, "needs Join: a node replaces another by joining its cluster");
         }
 
         string?[] ofMetrics = [metricsToken.Length > 0 ? null : "Metrics:TokenFile", tls.Files is null ? "Cql:Tls" : null];
@@ -206,7 +206,7 @@ public static class HostOptionsReader
         var interval = settings.Length("Storage:SyncInterval", new StorageWriterOptions().SyncInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1));
         if (mode != SyncMode.Periodic && settings.IsGiven("Storage:SyncInterval"))
         {
-            settings.Report("Storage:SyncInterval", "is of no effect: only with Storage:Sync periodic is there an interval");
+            settings.Report("Storage:SyncInterval", "has no effect unless Storage:Sync is periodic");
         }
 
         return (mode, interval);
@@ -249,7 +249,7 @@ public static class HostOptionsReader
         CheckReach(settings, "Peer:Address", peer, insecure || tls.Peers == PeerTls.Required ? null : "Peer:Tls=Required");
         if (cql is not null && (cql.Equals(peer) || cql.Equals(admin)))
         {
-            settings.Report("Cql:Address", "is also the address of something else");
+            settings.Report("Cql:Address", "is already used by another address setting");
         }
 
         if (peer is not null && peer.Equals(admin))
@@ -264,7 +264,7 @@ public static class HostOptionsReader
         var key = joins ? JoinKey : InitialKey;
         if (formsToo)
         {
-            settings.Report(JoinKey, "is given together with InitialNodes: a node forms a cluster with others, or joins one that is there");
+            settings.Report(JoinKey, "cannot be used with InitialNodes: a node either forms a new cluster or joins an existing one");
         }
 
         if (others.Distinct().Count() != others.Length)
@@ -275,8 +275,8 @@ public static class HostOptionsReader
         if (peer is not null && !others.IsEmpty && others.Contains(peer) == joins)
         {
             settings.Report(key, joins
-                ? $"names this node ({peer}): it takes members of the cluster that the node joins"
-                : $"does not name this node ({peer}); to join a cluster that is there, give --join with the address of a member instead");
+                ? $"names this node ({peer}): it must name members of the cluster to join"
+                : $"does not name this node ({peer}); to join an existing cluster, give --join with the address of a member instead");
         }
     }
 
@@ -284,7 +284,7 @@ public static class HostOptionsReader
     {
         if (address is not null && others.Contains(address))
         {
-            settings.Report(key, "is also the address of something else");
+            settings.Report(key, "is already used by another address setting");
         }
     }
 
@@ -294,7 +294,7 @@ public static class HostOptionsReader
         {
             if (file.Length > 0 && string.IsNullOrWhiteSpace(File.ReadLines(file).FirstOrDefault()))
             {
-                settings.Report("Metrics:TokenFile", "has no token in its first line");
+                settings.Report("Metrics:TokenFile", "has no token on its first line");
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -349,11 +349,11 @@ public static class HostOptionsReader
 
         if (address.Address.Equals(IPAddress.Any) || address.Address.Equals(IPAddress.IPv6Any))
         {
-            settings.Report(key, "stands for every interface; name the one that others reach");
+            settings.Report(key, "stands for every interface; name the address that others use to reach this node");
         }
         else if (!IPAddress.IsLoopback(address.Address) && !string.IsNullOrEmpty(missing))
         {
-            settings.Report(key, $"is not a loopback address, so others can reach it: this takes {missing}{(mayBeOpen ? $", or {InsecureFlag}" : "")}");
+            settings.Report(key, $"is not a loopback address, so others can reach it: this requires {missing}{(mayBeOpen ? $", or {InsecureFlag}" : "")}");
         }
     }
 }

@@ -43,7 +43,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
 
         if (setting.Value.Any(char.IsControl) || setting.Value.Length > 4096)
         {
-            Report(key, setting, "holds control characters or is too long");
+            Report(key, setting, "contains control characters or is too long");
             return otherwise;
         }
 
@@ -79,7 +79,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
             return value;
         }
 
-        Report(key, setting, $"is none of {string.Join(", ", Enum.GetNames<TEnum>())}");
+        Report(key, setting, $"is not one of {string.Join(", ", Enum.GetNames<TEnum>())}");
         return otherwise;
     }
 
@@ -183,7 +183,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
         }
         else if (found.Count > Limits.NodesMax)
         {
-            problems.Add($"{key} names {found.Count} nodes; at most {Limits.NodesMax} are possible");
+            problems.Add($"{key} names {found.Count} nodes; at most {Limits.NodesMax} are allowed");
         }
 
         return [.. found.Select(item => Name(item.Key, item.Setting)).OfType<AddressName>()];

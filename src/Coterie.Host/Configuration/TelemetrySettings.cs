@@ -26,7 +26,7 @@ internal static class TelemetrySettings
 
         if (!Uri.TryCreate(endpoint, UriKind.Absolute, out var uri) || (uri.Scheme != Uri.UriSchemeHttp && uri.Scheme != Uri.UriSchemeHttps))
         {
-            settings.Report("Telemetry:Endpoint", "is not a URL of http or https, as in http://127.0.0.1:4317");
+            settings.Report("Telemetry:Endpoint", "is not an http or https URL, as in http://127.0.0.1:4317");
             return null;
         }
 
@@ -72,7 +72,7 @@ internal static class TelemetrySettings
             }
             catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException)
             {
-                settings.Report(key, $"has something that is no header of a request, name=value, in place {i + 1}");
+                settings.Report(key, $"has an invalid header (expected name=value) at position {i + 1}");
             }
         }
 

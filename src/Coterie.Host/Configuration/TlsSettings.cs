@@ -25,7 +25,7 @@ internal static class TlsSettings
         var revoked = settings.Text("Tls:Revoked", "");
         if (needsCertificate && clients != ClientTls.Required)
         {
-            settings.Report("Cql:ClientCertificates", "takes Cql:Tls=Required: without TLS a client shows nothing");
+            settings.Report("Cql:ClientCertificates", "requires Cql:Tls=Required: without TLS a client cannot present a certificate");
         }
 
         if (clients == ClientTls.Off && peers == PeerTls.Off)
@@ -35,7 +35,7 @@ internal static class TlsSettings
 
         if (certificate.Length == 0 || authorities.Length == 0)
         {
-            settings.Report(certificate.Length == 0 ? "Tls:Certificate" : "Tls:Authorities", "is missing: TLS takes a certificate of this node, and those of the authorities that are believed ('coterie cert' makes both)");
+            settings.Report(certificate.Length == 0 ? "Tls:Certificate" : "Tls:Authorities", "is missing: TLS needs this node's certificate and those of the trusted authorities ('coterie cert' creates both)");
             return TlsOptions.None;
         }
 
@@ -81,18 +81,18 @@ internal static class TlsSettings
         {
             var isUseless = options.Peers == PeerTls.Required && !isAlone;
             Action<string, string> tell = isUseless ? settings.Report : settings.Doubt;
-            tell(Key, $"is not made for a node but for {(IsFor(own, CertificateTrust.OfServers) ? "servers alone" : "a user")}, and is refused where a node's is needed ('coterie cert node' makes one)");
+            tell(Key, $"is not a node certificate: it is for {(IsFor(own, CertificateTrust.OfServers) ? "servers only" : "a user")}, and is refused where a node certificate is needed ('coterie cert node' creates one)");
         }
         else if (TimeProvider.System.GetUtcNow() is var now && (now >= loaded.FirstEnd.At || now < own.NotBefore))
         {
             settings.Doubt(Key, now < own.NotBefore
-                ? string.Create(CultureInfo.InvariantCulture, $"begins only at {own.NotBefore.ToUniversalTime():u}: nobody believes it before")
-                : string.Create(CultureInfo.InvariantCulture, $"is believed by nobody: that of {loaded.FirstEnd.Subject} ended at {loaded.FirstEnd.At.ToUniversalTime():u}"));
+                ? string.Create(CultureInfo.InvariantCulture, $"is not valid until {own.NotBefore.ToUniversalTime():u}: it will not be trusted before then")
+                : string.Create(CultureInfo.InvariantCulture, $"will not be trusted: the certificate of {loaded.FirstEnd.Subject} expired at {loaded.FirstEnd.At.ToUniversalTime():u}"));
         }
         else if ((options.Peers != PeerTls.Off || settings.IsGiven("Console:Address")) && loaded.Trust.Problem(own, loaded.Own.IntermediateCertificates, usages) is { } problem)
         {
             // Whom clients believe is for them to say: a public authority need not be among those that make users.
-            settings.Doubt(Key, $"is not believed by who has the same Tls:Authorities and Tls:Revoked: {problem}");
+            settings.Doubt(Key, $"will not be trusted by nodes with the same Tls:Authorities and Tls:Revoked: {problem}");
         }
 
         var strange = new List<string>();
@@ -109,7 +109,7 @@ internal static class TlsSettings
 
         if (strange.Count > 0)
         {
-            settings.Doubt(Key, $"is not for {string.Join(" and ", strange)}: who looks at names refuses it there");
+            settings.Doubt(Key, $"is not valid for {string.Join(" and ", strange)}: clients that check host names will refuse it there");
         }
     }
 

@@ -165,10 +165,10 @@ internal sealed partial class SocketListener : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "No connection is accepted at {Address} for now: {Why}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Not accepting connections at {Address} for now: {Why}")]
     private partial void LogNotAccepting(System.Net.EndPoint? address, string why);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Connections are accepted again at {Address}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Accepting connections again at {Address}")]
     private partial void LogAcceptingAgain(System.Net.EndPoint? address);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "A connection was reset while it waited to be accepted")]

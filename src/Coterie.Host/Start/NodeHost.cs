@@ -187,10 +187,10 @@ public static partial class NodeHost
             LeftClusterException => (ExitCodes.Success, [text]),
             FormationException => (ExitCodes.Configuration, error.Message.Split(Environment.NewLine)),
             StorageTooNewException or UnreadableFormatException => (ExitCodes.Configuration, [text]),
-            StorageCorruptException => (ExitCodes.Storage, [$"stored data is damaged, and nothing is served from it: {text}"]),
+            StorageCorruptException => (ExitCodes.Storage, [$"stored data is damaged, and will not be served: {text}"]),
             MalformedDataException => (ExitCodes.Storage, [$"stored data cannot be read: {text}"]),
             StorageFailedException => (ExitCodes.Storage, [$"the store has failed: {text}"]),
-            StorageFullException => (ExitCodes.Storage, [$"no space to start with: {text}"]),
+            StorageFullException => (ExitCodes.Storage, [$"not enough disk space to start: {text}"]),
             IOException => (ExitCodes.Storage, [text]),
             _ => (ExitCodes.BrokenInvariant, [$"{error.GetType().Name}: {text}"]),
         };
@@ -222,16 +222,16 @@ public static partial class NodeHost
     [LoggerMessage(Level = LogLevel.Information, Message = "Up: CQL {Cql}, peers {Peer}, admin {Admin}")]
     private static partial void LogReady(ILogger log, System.Net.IPEndPoint cql, System.Net.IPEndPoint peer, System.Net.IPEndPoint admin);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The store is damaged: {Reason}. It is set aside as {Aside}; this node starts with an empty one, and has its data back from the other replicas")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The store is damaged: {Reason}. It was set aside as {Aside}; this node starts with an empty one, and recovers its data from the other replicas")]
     private static partial void LogSetAside(ILogger log, string reason, string aside);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The store is damaged: {Reason}. One was set aside within {While} before: the disk is to be looked at, and this node stays down")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The store is damaged: {Reason}. Another was set aside within the last {While}: check the disk. This node stays down")]
     private static partial void LogNotAgain(ILogger log, string reason, TimeSpan @while);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The store is damaged: {Reason}. It cannot be set aside, and this node stays down: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The store is damaged: {Reason}. It cannot be set aside, so this node stays down: {Problem}")]
     private static partial void LogNotSetAside(ILogger log, string reason, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The configuration is hardly what was meant: {Doubt}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The configuration is probably not what you meant: {Doubt}")]
     private static partial void LogDoubt(ILogger log, string doubt);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Stopping")]

@@ -280,10 +280,10 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Stored data is damaged: {Reason}. The store is set aside as soon as all other nodes are seen alive and have all that it holds; what is intact is served until then")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Stored data is damaged: {Reason}. The store will be set aside once all other nodes are alive and have all its data; until then, intact data is still served")]
     private partial void LogDamaged(string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "How the store was left could not be noted: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Could not record the state the store was left in: {Reason}")]
     private partial void LogStopNotNoted(string reason);
 
     private static NodeOptions Translate(HostOptions options, DescriptorBudget descriptors) => new()

@@ -59,9 +59,9 @@ internal sealed partial class Scrubber(RocksEngine engine, DataDirectory directo
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The store was read again: {Bytes} bytes in {Elapsed}, and every block is what was written")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Scrubbed the store: {Bytes} bytes in {Elapsed}, and every block is intact")]
     private partial void LogScrubbed(long bytes, TimeSpan elapsed);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The store was not read again to its end: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The scrub of the store did not finish: {Reason}")]
     private partial void LogNotScrubbed(string reason);
 }

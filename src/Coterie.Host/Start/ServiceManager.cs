@@ -14,7 +14,7 @@ internal static class ServiceManager
 
     public static void Serving() => Say("STATUS=serving clients");
 
-    public static void Stopping() => Say("STOPPING=1\nSTATUS=answering what is in flight");
+    public static void Stopping() => Say("STOPPING=1\nSTATUS=finishing requests in flight");
 
     private static void Say(string state)
     {

@@ -29,7 +29,7 @@ internal sealed class SyncMarkFile(string path, string bootIdFile)
         if (_boot.Length == 0)
         {
             // One boot would look like any other, and the death of the machine like that of the process.
-            throw new IOException($"{bootIdFile} is empty: which boot of the system this is cannot be told");
+            throw new IOException($"{bootIdFile} is empty: cannot identify the current boot");
         }
 
         _noted = SyncMark.AtStart(found, _boot, mode);

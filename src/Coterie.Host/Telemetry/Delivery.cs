@@ -39,10 +39,10 @@ internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
         return result;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{What} do not arrive at {Endpoint}: {Reason}. They are dropped until they do, and no line says so again")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{What} are not reaching {Endpoint}: {Reason}. They are dropped until they do, and this will not be logged again")]
     private partial void LogFailing(string what, Uri endpoint, string reason);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{What} arrive at {Endpoint} again")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "{What} are reaching {Endpoint} again")]
     private partial void LogArriving(string what, Uri endpoint);
 
     /// <summary>The library says only that something went wrong.</summary>

@@ -79,7 +79,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Metrics or traces are not sent any more")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Metrics or traces are no longer being sent")]
     private partial void LogBroken(Exception error);
 
     private MeterProvider StartMetrics(ResourceBuilder resource)

@@ -15,7 +15,7 @@ public static class QuorumSentences
         var (read, write) = (verdict.Question.Read.Quorum, verdict.Question.Write.Quorum);
         if (write.Requirement.HintSuffices)
         {
-            return "ANY is acknowledged by a hint alone: perhaps no replica has the write yet, and no read can be sure to meet it.";
+            return "With ANY, a hint is enough to acknowledge a write. It may not be on any replica yet, so no read is sure to see it.";
         }
 
         if (read.Parts is [{ Datacenter: null } reads] && write.Parts is [{ Datacenter: null } writes])
@@ -23,7 +23,7 @@ public static class QuorumSentences
             var replicas = read.Layout.Replicas;
             return reads.Count + writes.Count > replicas
                 ? $"R + W = {reads.Count} + {writes.Count} = {reads.Count + writes.Count} is more than N = {replicas}: the {Replicas(reads.Count)} that {(reads.Count == 1 ? "answers" : "answer")} a read and the {Replicas(writes.Count)} "
-                    + $"that took the latest write have at least {verdict.SureToMeet} in common, whichever they are."
+                    + $"that took the latest write have at least {verdict.SureToMeet} in common, no matter which they are."
                 : $"R + W = {reads.Count} + {writes.Count} = {reads.Count + writes.Count} is not more than N = {replicas}: a read may be answered by {Replicas(reads.Count)} that the latest write has not reached yet.";
         }
 
@@ -36,29 +36,29 @@ public static class QuorumSentences
         var cautions = new List<string>();
         if (verdict.Question.Write.Quorum.Requirement.HintSuffices)
         {
-            cautions.Add("Until a replica is back nobody can read a write that only a hint has, and the disk of one coordinator may be all that keeps it.");
+            cautions.Add("A write that exists only as a hint cannot be read until a replica is back, and its only copy may be on one coordinator's disk.");
         }
         else if (verdict.DataMayBeLost.Smallest == 1)
         {
-            cautions.Add("A write may be acknowledged when one replica alone has it: that replica's disk may take it along.");
+            cautions.Add("A write may be acknowledged when only one replica has it. If that replica's disk fails, the write is lost.");
         }
 
         if (!verdict.Question.Write.Quorum.Requirement.HintSuffices)
         {
-            cautions.Add("A hint for a replica that is down does not count as one of the W: it brings the write there later, and no read meets it before.");
+            cautions.Add("A hint for a replica that is down does not count towards W. It delivers the write later, and reads cannot see it there until then.");
         }
 
         if (verdict.WritesSureToMeet == 0)
         {
-            cautions.Add("Two writers may both succeed without a replica in common (2W is not more than N, or they write in different places): neither learns of the other.");
+            cautions.Add("Two writers may both succeed with no replica in common (2W is not more than N, or they write in different places), so neither learns of the other.");
         }
 
         if (verdict.ReadsSureToMeet == 0)
         {
-            cautions.Add("Two reads may have no replica in common: a second may show less than the first did.");
+            cautions.Add("Two reads may have no replica in common, so the second may return older data than the first.");
         }
 
-        cautions.Add("It is not linearizable in general: of two writes the larger timestamp wins, not the later one, and clocks differ.");
+        cautions.Add("It is not linearizable in general: the write with the larger timestamp wins, not the later one, and clocks differ.");
         cautions.Add("A write that timed out is not rolled back: it may be seen later, or never.");
         return cautions;
     }
@@ -66,18 +66,18 @@ public static class QuorumSentences
     /// <summary><c>any 2 of the 3 replicas</c>.</summary>
     public static string Describe(NodeSetFamily family, ReplicaLayout layout) =>
         family.Choices.Count == 0 ? "none"
-        : string.Join(", or ", family.Choices.Select(parts => parts.Count == 0 ? "no replica: a hint may be all there is" : string.Join(" and ", parts.Select(part => Describe(part, layout)))));
+        : string.Join(", or ", family.Choices.Select(parts => parts.Count == 0 ? "no replica: a hint may be the only copy" : string.Join(" and ", parts.Select(part => Describe(part, layout)))));
 
     private static string WhyPlaces(QuorumVerdict verdict, string reads, string writes)
     {
         var here = verdict.SureToMeet > 0
-            ? $"A read is answered by {reads}, and the latest write was taken by {writes}: they have at least {verdict.SureToMeet} in common, whichever they are."
+            ? $"A read is answered by {reads}, and the latest write was taken by {writes}: they have at least {verdict.SureToMeet} in common, no matter which they are."
             : $"A read is answered by {reads}, and the latest write was taken by {writes}: they may have none in common.";
         return verdict.Promise switch
         {
-            QuorumPromise.StrongWithinDatacenter when verdict.SureToMeet > 0 => here + " A read from another data centre than the write's may miss it.",
-            QuorumPromise.StrongWithinDatacenter => here + " Within one data centre a read meets the latest write.",
-            QuorumPromise.Eventual when verdict.SureToMeet > 0 => here + " Not so in every data centre.",
+            QuorumPromise.StrongWithinDatacenter when verdict.SureToMeet > 0 => here + " A read from a different data centre may miss it.",
+            QuorumPromise.StrongWithinDatacenter => here + " Within one data centre, a read sees the latest write.",
+            QuorumPromise.Eventual when verdict.SureToMeet > 0 => here + " This does not hold in every data centre.",
             _ => here,
         };
     }

@@ -70,13 +70,13 @@ public sealed record DelayModel(string Name, string Description, Delay Write, De
 
         if (isMeasured)
         {
-            problem = "the delays of this cluster are not known: the console's Quorum page measures them, and forgets them when it ends";
+            problem = "the delays of this cluster are not known: the console's Quorum page measures them, and keeps them until the console stops";
             return false;
         }
 
         if (text.Length > TextLengthMax || !text.Contains('=', StringComparison.Ordinal))
         {
-            problem = $"the model is one of {string.Join(", ", Known.Select(static known => known.Name))}, or your own: w=exp(5);ars=exp(1); not '{Quoted.Of(text)}'";
+            problem = $"the model must be one of {string.Join(", ", Known.Select(static known => known.Name))}, or your own: w=exp(5);ars=exp(1); not '{Quoted.Of(text)}'";
             return false;
         }
 
@@ -93,7 +93,7 @@ public sealed record DelayModel(string Name, string Description, Delay Write, De
         var missing = string.Concat("wars".Where(letter => !messages.ContainsKey(letter)));
         if (missing.Length > 0)
         {
-            problem = $"a model says how long all of w, a, r and s take; missing: {string.Join(", ", missing.AsEnumerable())}";
+            problem = $"a model must give delays for all of w, a, r and s; missing: {string.Join(", ", missing.AsEnumerable())}";
             return false;
         }
 
@@ -107,19 +107,19 @@ public sealed record DelayModel(string Name, string Description, Delay Write, De
         var letters = equals < 0 ? "" : part[..equals].Trim();
         if (letters.Length == 0 || letters.Any(static letter => !"wars".Contains(letter, StringComparison.Ordinal)))
         {
-            return $"a part of a model begins with which of w, a, r, s it is of, as in ars=exp(1); not '{Quoted.Of(part)}'";
+            return $"each part of a model must start with the letters it applies to (w, a, r, s), as in ars=exp(1); not '{Quoted.Of(part)}'";
         }
 
         if (DelayText.Parse(part[(equals + 1)..], out var problem) is not { } delay)
         {
-            return problem ?? $"a delay in milliseconds is one of {DelayText.Forms}; not '{Quoted.Of(part.AsSpan(equals + 1))}'";
+            return problem ?? $"a delay in milliseconds must be one of {DelayText.Forms}; not '{Quoted.Of(part.AsSpan(equals + 1))}'";
         }
 
         foreach (var letter in letters)
         {
             if (!messages.TryAdd(letter, delay))
             {
-                return $"the model says twice how long {letter} takes";
+                return $"the model gives the delay of {letter} twice";
             }
         }
 

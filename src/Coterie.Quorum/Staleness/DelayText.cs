@@ -66,7 +66,7 @@ public static class DelayText
             _ => null,
         };
         return shape is > 0 and < LeastShape
-            ? string.Create(CultureInfo.InvariantCulture, $"the shape of a Pareto delay must be at least {LeastShape}: with less, its longest delays have no finite length; not '{Quoted.Of(text)}'")
+            ? string.Create(CultureInfo.InvariantCulture, $"the shape of a Pareto delay must be at least {LeastShape}: below that, its longest delays are not finite; not '{Quoted.Of(text)}'")
             : null;
     }
 

@@ -15,9 +15,9 @@ public sealed class GivenUpTests
 
         Assert.Equal(5, lines.Count);
         Assert.StartsWith("writes to shop.cart that only 2 of 3 replicas have acknowledged", lines[1], StringComparison.Ordinal);
-        Assert.Equal("rows of shop.once: no other node has a copy of some", lines[2]);
-        Assert.StartsWith("rows of which only 10.0.0.3:9042 should have another copy, if that is lost, too", lines[3], StringComparison.Ordinal);
-        Assert.StartsWith("rows of which only 10.0.0.2:9042 should have another copy: it has lost data", lines[4], StringComparison.Ordinal);
+        Assert.Equal("rows of shop.once: some have no copy on any other node", lines[2]);
+        Assert.StartsWith("rows whose only other copy is on 10.0.0.3:9042, if that node is lost too", lines[3], StringComparison.Ordinal);
+        Assert.StartsWith("rows whose only other copy should be on 10.0.0.2:9042: it has lost data", lines[4], StringComparison.Ordinal);
     }
 
     /// <param name="incomplete">Null: the node does not answer.</param>

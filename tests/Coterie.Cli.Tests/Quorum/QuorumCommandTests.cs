@@ -27,7 +27,7 @@ public sealed class QuorumCommandTests
 
         Assert.StartsWith("N = 3, R = 1 (ONE), W = 1 (ONE): eventual\n", output, StringComparison.Ordinal);
         Assert.Matches(@"a write is seen at once by 4\d\.\d+ % of reads, by 90 % after \d+(\.\d+)? ms, by 99 % after ", output);
-        Assert.Contains("- A write may be acknowledged when one replica alone has it", output, StringComparison.Ordinal);
+        Assert.Contains("- A write may be acknowledged when only one replica has it", output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class QuorumCommandTests
 
         Assert.Contains(": strong within a data centre\n", output, StringComparison.Ordinal);
         Assert.Equal(["written from east", "1", "0"], Row(output, "written from east"));
-        Assert.Contains("with east/1, east/2 dead: reads stop, writes stop, and if they never come back an acknowledged write may be gone\n", output, StringComparison.Ordinal);
+        Assert.Contains("with east/1, east/2 dead: reads stop, writes stop, and if they never come back, an acknowledged write may be lost\n", output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -74,13 +74,13 @@ public sealed class CellCodecTests
     [Theory]
     [InlineData("int", "1.5", "it is not a whole number")]
     [InlineData("int", "3000000000", "it is not between -2147483648 and 2147483647")]
-    [InlineData("double", "1,5", "it has a comma: say DECIMALSEP or THOUSANDSSEP")]
-    [InlineData("boolean", "ja", "it is neither 'true' nor 'false': say BOOLSTYLE='yes,no'")]
+    [InlineData("double", "1,5", "it has a comma: set DECIMALSEP or THOUSANDSSEP")]
+    [InlineData("boolean", "ja", "it is neither 'true' nor 'false': set BOOLSTYLE='yes,no'")]
     [InlineData("inet", "localhost", "it is not an IP address")]
     [InlineData("uuid", "1", "it is not a UUID")]
     [InlineData("blob", "ff", "it is not of the form 0x00ff")]
     [InlineData("list<int>", "[1, 2", "',' is missing at its end")]
-    [InlineData("list<int>", "[1] 2", "there is something behind its end: 2")]
+    [InlineData("list<int>", "[1] 2", "there is extra text after its end: 2")]
     [InlineData("duration", "5", "it is not a duration such as 1y2mo3d4h5m6s")]
     public void What_is_no_value_is_refused_with_the_reason(string type, string text, string reason) =>
         Assert.Equal(reason, Assert.Throws<FormatException>(() => Encode(new ValueFormat(), type, text)).Message);

@@ -26,7 +26,7 @@ public sealed class FileLayoutTests
     [Theory]
     [InlineData("id,day,colour", null, null, "colour")]
     [InlineData("id,day,id", null, null, "two columns 'id'")]
-    [InlineData("Nummer,Tag", null, true, "names the key columns")]
+    [InlineData("Nummer,Tag", null, true, "names the table's key columns")]
     [InlineData("1,2", "day name", null, "key column id")]
     [InlineData("1,2", "id size", null, "no column size")]
     public void A_file_for_another_table_is_refused_as_a_whole(string text, string? columns, bool? hasHeader, string reason) => Assert.Contains(

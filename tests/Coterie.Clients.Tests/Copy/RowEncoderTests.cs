@@ -21,8 +21,8 @@ public sealed class RowEncoderTests : IDisposable
         Assert.Equal($"INSERT INTO \"k\".\"t\" ({columns}) VALUES ({string.Join(", ", columns.Split(", ").Select(static _ => "?"))}) USING TTL 60", Encode(line).Statement);
 
     [Theory]
-    [InlineData("1,2,a", "there are 3 fields where 4 are needed")]
-    [InlineData("1,2,a,3,4", "there are 5 fields where 4 are needed")]
+    [InlineData("1,2,a", "expected 4 fields, found 3")]
+    [InlineData("1,2,a,3,4", "expected 4 fields, found 5")]
     [InlineData("1,2,a,x", "price: it is not a whole number: 'x'")]
     [InlineData(",2,a,3", "id: a key column must not be empty")]
     [InlineData("1,2,\"a", "a quote is opened and not closed")]

@@ -58,7 +58,7 @@ public sealed class CartBookTests
         var findings = new LabFindings();
         _book.Check(7, new HashSet<string> { "x" }, new Dictionary<string, int> { ["x"] = 1 }, findings);
 
-        Assert.Equal(["user 7: x, which nobody has put in"], findings.Returned);
+        Assert.Equal(["user 7: x, which nobody added"], findings.Returned);
     }
 
     [Theory]

@@ -33,7 +33,7 @@ public sealed class RegisterBookTests
 
     [Fact]
     public void The_last_write_is_lost_if_the_one_before_it_is_there() =>
-        Assert.Equal(["register 0: 3 in the place of 2"], Check(Done(3).Expected).Lost);
+        Assert.Equal(["register 0: 3 instead of 2"], Check(Done(3).Expected).Lost);
 
     [Fact]
     public void A_write_is_lost_if_another_came_in_the_place_of_what_it_had_replaced()
@@ -49,7 +49,7 @@ public sealed class RegisterBookTests
         End(last);
 
         Assert.Equal(first.Value, last.Expected);
-        Assert.Equal([$"register 0: {lost.Value} in the place of {first.Value}"], Check(last.Value).Lost);
+        Assert.Equal([$"register 0: {lost.Value} instead of {first.Value}"], Check(last.Value).Lost);
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class RegisterBookTests
     {
         Done(1);
 
-        Assert.Equal(["register 0: 99, which nobody has written there"], Check(99).Returned);
+        Assert.Equal(["register 0: 99, which nobody wrote there"], Check(99).Returned);
     }
 
     [Fact]

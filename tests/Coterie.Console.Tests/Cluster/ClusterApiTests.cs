@@ -56,7 +56,7 @@ public sealed class ClusterApiTests : IAsyncLifetime
     {
         using var answer = await _console.Client.GetAsync(_console.Address($"/api/metrics{query.Replace("{long}", new string('x', 201), StringComparison.Ordinal)}"), Cancel);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
-        Assert.Equal("there is one parameter, 'filter', of at most 200 characters", (string)JsonNode.Parse(await answer.Content.ReadAsStringAsync(Cancel))!["problem"]!);
+        Assert.Equal("the only parameter is 'filter', with at most 200 characters", (string)JsonNode.Parse(await answer.Content.ReadAsStringAsync(Cancel))!["problem"]!);
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class ClusterViewTests
         var report = ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 3), Moving(3, 4)));
 
         Assert.Equal("node3 is joining. node1 is leaving.", report.Sentence);
-        Assert.Equal("1 node joins and 1 node leaves: step 1 of 2, others are given what is to move; 7 of 12 tables and groups of replicas are ready", report.Moving);
+        Assert.Equal("1 node joins and 1 node leaves: step 1 of 2, copying data to the new replicas; 7 of 12 tables and groups of replicas are ready", report.Moving);
         Assert.EndsWith("10 of 12 tables and groups of replicas are ready, the rest is up to 127.0.0.3:9042", ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 6), Moving(3, 4))).Moving, StringComparison.Ordinal);
         Assert.Null(ClusterView.Of(Moments.Calm()).Moving);
 
@@ -71,8 +71,8 @@ public sealed class ClusterViewTests
     }
 
     [Theory]
-    [InlineData(false, "what needs 127.0.0.3:9042 waits until it is back, or removed")]
-    [InlineData(true, "ranges begin to move in a moment")]
+    [InlineData(false, "work that needs 127.0.0.3:9042 is waiting until it is back or removed")]
+    [InlineData(true, "ranges will start moving in a moment")]
     public void What_ranges_wait_for_has_a_name_unless_it_was_removed(bool isRemoved, string expected)
     {
         var report = ClusterView.Of(Moments.Of(Waiting(1), Waiting(2), Moments.Silent(3)));

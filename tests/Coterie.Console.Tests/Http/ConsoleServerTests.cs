@@ -92,7 +92,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     public async Task A_host_that_is_not_this_machine_is_refused(string host)
     {
         var (status, text, _) = await GetAsync("/api/quorum", ("Host", host.Replace("{port}", $"{_server.Address.Port}", StringComparison.Ordinal)));
-        Assert.Equal((HttpStatusCode.Forbidden, "This console answers only under an address of its own machine.\n"), (status, text));
+        Assert.Equal((HttpStatusCode.Forbidden, "This console only answers requests addressed to its own machine.\n"), (status, text));
     }
 
     [Theory]
@@ -141,8 +141,8 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     [Theory]
     [InlineData("?r=4", "R must be from 1 to 3, the number of replicas, not 4")]
     [InlineData("?w=0", "W = 0 would acknowledge a write that no replica has; W must be at least 1")]
-    [InlineData("?n=3&n=5", "n stands there more than once; for several data centres write n=3,3")]
-    [InlineData("?model=w%3Dpareto(0.2,0.001);ars%3D1", "the shape of a Pareto delay must be at least 0.1: with less, its longest delays have no finite length; not 'pareto(0.2,0.001)'")]
+    [InlineData("?n=3&n=5", "n appears more than once; for several data centres write n=3,3")]
+    [InlineData("?model=w%3Dpareto(0.2,0.001);ars%3D1", "the shape of a Pareto delay must be at least 0.1: below that, its longest delays are not finite; not 'pareto(0.2,0.001)'")]
     [InlineData("?x=1", "there is no parameter 'x'; there are at, dead, from, model, n, r, remote, up, w")]
     public async Task A_question_that_makes_no_sense_gets_its_reasons(string query, string problem)
     {
@@ -191,7 +191,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
         Assert.Contains("<h1>That link is too long</h1>", page, StringComparison.Ordinal);
         Assert.Contains("4,096 characters", page, StringComparison.Ordinal);
         Assert.Equal(RequestGuard.ContentPolicy, Assert.Single(headers.GetValues("Content-Security-Policy")));
-        Assert.Equal((HttpStatusCode.RequestUriTooLong, "A query is at most 4096 characters long.\n"), (await GetAsync("/api/quorum" + query)) is var (refused, text, _) ? (refused, text) : default);
+        Assert.Equal((HttpStatusCode.RequestUriTooLong, "A query string can have at most 4096 characters.\n"), (await GetAsync("/api/quorum" + query)) is var (refused, text, _) ? (refused, text) : default);
         Assert.Equal(HttpStatusCode.RequestUriTooLong, (await GetAsync("/?n=" + new string('3', 50_000))).Status);
     }
 
@@ -201,7 +201,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
         foreach (var (path, allowed) in new[] { ("/api/quorum", "GET"), ("/api/quorum/trial", "GET, POST, DELETE"), ("/api/openapi.json", "GET") })
         {
             using var answer = await _client.PutAsync($"http://{_server.Address}{path}", null, Cancel);
-            Assert.Equal((HttpStatusCode.MethodNotAllowed, $"Here is answered: {allowed}\n"), (answer.StatusCode, await answer.Content.ReadAsStringAsync(Cancel)));
+            Assert.Equal((HttpStatusCode.MethodNotAllowed, $"Allowed methods: {allowed}\n"), (answer.StatusCode, await answer.Content.ReadAsStringAsync(Cancel)));
             Assert.Equal(allowed.Split(", "), answer.Content.Headers.Allow);
         }
     }

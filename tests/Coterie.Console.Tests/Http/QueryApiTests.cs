@@ -29,8 +29,8 @@ public sealed class QueryApiTests : IAsyncLifetime
     [InlineData("null", "the request is null")]
     [InlineData("{}", "there is no statement")]
     [InlineData("{\"statement\":\"  \"}", "there is no statement")]
-    [InlineData("{\"statement\":\"SELECT\",\"pageSize\":0}", "a page has from 1 to 1000 rows, not 0")]
-    [InlineData("{\"statement\":\"SELECT\",\"consistency\":\"MOST\"}", "there is no such consistency level; there are ")]
+    [InlineData("{\"statement\":\"SELECT\",\"pageSize\":0}", "a page must have from 1 to 1000 rows, not 0")]
+    [InlineData("{\"statement\":\"SELECT\",\"consistency\":\"MOST\"}", "there is no such consistency level; use one of ")]
     [InlineData("{\"statement\":\"SELECT\",\"pagingState\":\"*\"}", "the paging state did not come from an earlier page")]
     public async Task A_request_that_makes_no_sense_is_told_why(string body, string reason)
     {
@@ -44,7 +44,7 @@ public sealed class QueryApiTests : IAsyncLifetime
     {
         var token = await _console.TokenAsync("/query");
         var (status, answer) = await PostAsync(JsonSerializer.Serialize(new { statement = new string('x', 20_000) }), token);
-        Assert.Equal((HttpStatusCode.BadRequest, "the statement is 20,000 characters long; it may be 16,384"), (status, (string)answer["message"]!));
+        Assert.Equal((HttpStatusCode.BadRequest, "the statement is 20,000 characters long; the limit is 16,384"), (status, (string)answer["message"]!));
 
         (status, answer) = await PostAsync(JsonSerializer.Serialize(new { statement = new string('x', 100_000) }), token);
         Assert.Equal((HttpStatusCode.RequestEntityTooLarge, "Refused"), (status, (string)answer["code"]!));

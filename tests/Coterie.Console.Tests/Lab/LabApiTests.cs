@@ -56,10 +56,10 @@ public sealed class LabApiTests : IAsyncLifetime
     [InlineData("nodes/node1/start", HttpStatusCode.Conflict, "node1 is not dead.")]
     [InlineData("nodes/node1/resume", HttpStatusCode.Conflict, "node1 is not paused.")]
     [InlineData("nodes/node1/join", HttpStatusCode.Conflict, "node1 is not cut off.")]
-    [InlineData("nodes/node9/kill", HttpStatusCode.NotFound, "There is no node of that name; there are node1, node2, node3.")]
-    [InlineData("nodes/node1/0", HttpStatusCode.BadRequest, "That cannot be done to a node; what can: kill, pause, resume, cutoff, join, start.")]
-    [InlineData("nodes/node1/explode", HttpStatusCode.BadRequest, "That cannot be done to a node; what can: kill, pause, resume, cutoff, join, start.")]
-    [InlineData("stream?workload=poems", HttpStatusCode.BadRequest, "There is no such workload; there are plain, carts, events.")]
+    [InlineData("nodes/node9/kill", HttpStatusCode.NotFound, "There is no node with that name; the nodes are node1, node2, node3.")]
+    [InlineData("nodes/node1/0", HttpStatusCode.BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.")]
+    [InlineData("nodes/node1/explode", HttpStatusCode.BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.")]
+    [InlineData("stream?workload=poems", HttpStatusCode.BadRequest, "There is no such workload; use plain, carts or events.")]
     public async Task What_makes_no_sense_gets_its_reason(string path, HttpStatusCode refused, string reason)
     {
         var (status, answer) = await _console.SendAsync("POST", $"/api/lab/{path}", await _console.TokenAsync());

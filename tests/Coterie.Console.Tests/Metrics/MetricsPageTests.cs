@@ -46,7 +46,7 @@ public sealed class MetricsPageTests : BunitContext
 
         page.Find("#filter").Input("pears");
         Assert.Empty(page.FindAll("table"));
-        Assert.Contains("Nothing has all of these words.", page.Markup, StringComparison.Ordinal);
+        Assert.Contains("No metric matches all of these words.", page.Markup, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -46,18 +46,18 @@ public sealed class MetricsParserTests
     }
 
     [Theory]
-    [InlineData("1abc 5", "line 2: that is no sample")]
-    [InlineData("abc", "line 2: that is no sample")]
-    [InlineData("abc x", "line 2: its value is no number")]
-    [InlineData("abc ", "line 2: that is no sample")]
-    [InlineData("abc{", "line 2: its labels are broken")]
-    [InlineData("abc{a=1} 2", "line 2: its labels are broken")]
-    [InlineData("abc{a=\"1} 2", "line 2: its labels are broken")]
-    [InlineData("abc{a=\"1\\", "line 2: its labels are broken")]
-    [InlineData("abc{=\"1\"} 2", "line 2: its labels are broken")]
-    [InlineData("abc{a=\"1\"}", "line 2: its value is no number")]
-    [InlineData("# TYPE abc sandwich", "line 2: there is no such type of a metric")]
-    [InlineData("# HELP <b> x", "line 2: that is no name of a metric")]
+    [InlineData("1abc 5", "line 2: it is not a sample")]
+    [InlineData("abc", "line 2: it is not a sample")]
+    [InlineData("abc x", "line 2: its value is not a number")]
+    [InlineData("abc ", "line 2: it is not a sample")]
+    [InlineData("abc{", "line 2: its labels are malformed")]
+    [InlineData("abc{a=1} 2", "line 2: its labels are malformed")]
+    [InlineData("abc{a=\"1} 2", "line 2: its labels are malformed")]
+    [InlineData("abc{a=\"1\\", "line 2: its labels are malformed")]
+    [InlineData("abc{=\"1\"} 2", "line 2: its labels are malformed")]
+    [InlineData("abc{a=\"1\"}", "line 2: its value is not a number")]
+    [InlineData("# TYPE abc sandwich", "line 2: the metric type is unknown")]
+    [InlineData("# HELP <b> x", "line 2: the metric name is not valid")]
     public void A_broken_line_is_told_and_the_others_are_read(string broken, string problem)
     {
         var set = MetricsParser.Parse($"a 1\n{broken}\nb 2\n");

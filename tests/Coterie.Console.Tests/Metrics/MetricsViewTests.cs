@@ -60,7 +60,7 @@ public sealed class MetricsViewTests
     [Fact]
     public void What_cannot_be_read_is_told()
     {
-        Assert.Equal("2 lines cannot be read: line 1: that is no sample", MetricsView.Of(Moments.Of(With(1, "<html>\n</html>\n")), "").Nodes[0].Problem);
+        Assert.Equal("2 lines cannot be read: line 1: it is not a sample", MetricsView.Of(Moments.Of(With(1, "<html>\n</html>\n")), "").Nodes[0].Problem);
     }
 
     private static NodeAnswer With(int number, string text) => Moments.Answer(number) with { Metrics = MetricsParser.Parse(text) };

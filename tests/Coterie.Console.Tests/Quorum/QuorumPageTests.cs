@@ -37,10 +37,10 @@ public sealed class QuorumPageTests : BunitContext
 
     [Theory]
     [InlineData("", null)]
-    [InlineData("?w=1&r=1", "Reads may be old")]
-    [InlineData("?w=2&r=1", "Reads may be old")]
+    [InlineData("?w=1&r=1", "Reads may be stale")]
+    [InlineData("?w=2&r=1", "Reads may be stale")]
     [InlineData("?w=1&r=2&dead=1,2", null)]
-    [InlineData("?n=3,3&w=LOCAL_QUORUM&r=LOCAL_QUORUM", "Reads may be old across data centres")]
+    [InlineData("?n=3,3&w=LOCAL_QUORUM&r=LOCAL_QUORUM", "Reads may be stale across data centres")]
     public void A_badge_beside_the_ticks_says_when_reads_may_be_old(string query, string? badge) =>
         Assert.Equal(badge, Open(query).FindAll(".states .may-be-old").SingleOrDefault()?.TextContent.Trim());
 
@@ -151,7 +151,7 @@ public sealed class QuorumPageTests : BunitContext
     [Fact]
     public void That_no_read_tried_has_missed_a_write_is_not_said_of_all_reads()
     {
-        Assert.Contains("No read of 100,000 tried missed a write that had just been acknowledged.", Open("?n=9&r=5&w=4").Find(".seen").TextContent, StringComparison.Ordinal);
+        Assert.Contains("No read in 100,000 trials missed a write that had just been acknowledged.", Open("?n=9&r=5&w=4").Find(".seen").TextContent, StringComparison.Ordinal);
         Assert.Contains("All reads see a write the moment it is acknowledged.", Open("?n=9&r=5&w=5").Find(".seen").TextContent, StringComparison.Ordinal);
     }
 
@@ -177,7 +177,7 @@ public sealed class QuorumPageTests : BunitContext
     public void An_availability_beyond_the_slider_is_said_and_marked_at_the_edge(string up, string shown, string mark)
     {
         var panel = Open($"?up={up}").Find("[aria-labelledby=availability-title]");
-        Assert.Equal($"The slider goes from 90 % to 99.999 %; what counts here is {shown}, beyond the edge of the chart.", panel.QuerySelector("#up-beyond")!.TextContent);
+        Assert.Equal($"The slider goes from 90 % to 99.999 %; the figures use {shown}, which is off the chart.", panel.QuerySelector("#up-beyond")!.TextContent);
         Assert.Equal("up-beyond", panel.QuerySelector("#up")!.GetAttribute("aria-describedby"));
         Assert.StartsWith(mark, panel.QuerySelector("path.mark")!.GetAttribute("d"), StringComparison.Ordinal);
     }
@@ -188,19 +188,19 @@ public sealed class QuorumPageTests : BunitContext
         var page = Open("?n=5&r=1&w=1&model=cluster&up=2&dead=1&remote=7");
         Assert.Contains("N = 5 · W = 1 · R = 1", page.Find(".eyebrow").TextContent, StringComparison.Ordinal);
         Assert.Contains("with 1 dead", page.Find(".states").TextContent, StringComparison.Ordinal);
-        Assert.StartsWith("Part of this link makes no sense, so the page uses the default for it", page.Find("[role=alert] b").TextContent, StringComparison.Ordinal);
+        Assert.StartsWith("Part of this link is not valid, so the page uses the default for it", page.Find("[role=alert] b").TextContent, StringComparison.Ordinal);
         Assert.Equal(
             [
                 "up: the node availability must be a number from 0 to 1, not '2'",
-                "model: the delays of this cluster are not known: the console's Quorum page measures them, and forgets them when it ends",
+                "model: the delays of this cluster are not known: the console's Quorum page measures them, and keeps them until the console stops",
             ],
             page.FindAll("[role=alert] li").Select(static item => item.TextContent));
     }
 
     [Theory]
-    [InlineData("?n=3&n=4&r=3", "n stands there more than once; for several data centres write n=3,3", "N = 3 · W = 2 · R = 3")]
+    [InlineData("?n=3&n=4&r=3", "n appears more than once; for several data centres write n=3,3", "N = 3 · W = 2 · R = 3")]
     [InlineData("?n=5&rr=2&r=1", "there is no parameter 'rr'; there are at, dead, from, model, n, r, remote, up, w", "N = 5 · W = 3 · R = 1")]
-    [InlineData("?n=x&r=3&w=4", "n: N is a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not 'x'|w: W must be from 1 to 3, the number of replicas, not 4", "N = 3 · W = 2 · R = 3")]
+    [InlineData("?n=x&r=3&w=4", "n: N must be a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not 'x'|w: W must be from 1 to 3, the number of replicas, not 4", "N = 3 · W = 2 · R = 3")]
     [InlineData("?n=3,3&r=LOCAL_QUORUM&from=dc3&at=dc2", "from: there is no data centre 'dc3'; there are dc1, dc2", "N = 6 · W = 4 · R = 2")]
     public void What_a_link_says_twice_or_in_unknown_words_is_named_and_the_rest_is_kept(string link, string problems, string setting)
     {
@@ -253,9 +253,9 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Theory]
-    [InlineData("?dead=1,2", "Reads and writes stop now: too few replicas are up. The setting promises, once enough of them are back:")]
-    [InlineData("?w=ALL&r=1&dead=1", "Writes stop now: too few replicas are up. The setting promises, once enough of them are back:")]
-    [InlineData("?r=3&w=1&dead=1", "Reads stop now: too few replicas are up. The setting promises, once enough of them are back:")]
+    [InlineData("?dead=1,2", "Reads and writes are stopped: too few replicas are up. Once enough are back, this setting guarantees:")]
+    [InlineData("?w=ALL&r=1&dead=1", "Writes are stopped: too few replicas are up. Once enough are back, this setting guarantees:")]
+    [InlineData("?r=3&w=1&dead=1", "Reads are stopped: too few replicas are up. Once enough are back, this setting guarantees:")]
     public void While_too_few_are_up_the_verdict_says_that_requests_stop(string link, string now)
     {
         var page = Open(link);
@@ -273,7 +273,7 @@ public sealed class QuorumPageTests : BunitContext
     {
         var page = Open("?r=1&w=ALL&dead=1");
         Assert.Contains("the 1 replica that answers a read and the 3 replicas that took the latest write have", page.Find(".why").TextContent, StringComparison.Ordinal);
-        Assert.Contains("As soon as it is known to be down writes are refused at once", page.Find("[aria-labelledby=failure-title]").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Once it is known to be down, writes are refused immediately", page.Find("[aria-labelledby=failure-title]").TextContent, StringComparison.Ordinal);
 
         page = Open("?r=ALL&w=1&dead=1");
         Assert.Contains("If it loses its disk before the others have the write", page.Find("[aria-labelledby=failure-title]").TextContent, StringComparison.Ordinal);

@@ -50,9 +50,9 @@ public sealed class RepairApiTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("diverge?net=magic", HttpStatusCode.BadRequest, "There is no such net; there are hints, readRepair, trees.")]
-    [InlineData("diverge?net=0", HttpStatusCode.BadRequest, "There is no such net; there are hints, readRepair, trees.")]
-    [InlineData("diverge", HttpStatusCode.BadRequest, "There is no such net; there are hints, readRepair, trees.")]
+    [InlineData("diverge?net=magic", HttpStatusCode.BadRequest, "There is no such net; use hints, readRepair or trees.")]
+    [InlineData("diverge?net=0", HttpStatusCode.BadRequest, "There is no such net; use hints, readRepair or trees.")]
+    [InlineData("diverge", HttpStatusCode.BadRequest, "There is no such net; use hints, readRepair or trees.")]
     [InlineData("start", HttpStatusCode.Conflict, "No node is waiting to be started.")]
     [InlineData("read", HttpStatusCode.Conflict, "There is no difference to read yet.")]
     public async Task What_makes_no_sense_gets_its_reason(string path, HttpStatusCode refused, string reason)

@@ -120,7 +120,7 @@ public sealed class RestoreStepsTests
         var cluster = new MadeUpCluster(Empty, Part("two", source.Metadata));
         var half = All with { Tables = ["shop.x"], Incomplete = true };
 
-        Assert.EndsWith("The other tables are restored with --incomplete", await cluster.RefusalAsync(All), StringComparison.Ordinal);
+        Assert.EndsWith("You can restore the other tables with --incomplete", await cluster.RefusalAsync(All), StringComparison.Ordinal);
         Assert.EndsWith("never with --replace", await cluster.RefusalAsync(half with { Replace = true }), StringComparison.Ordinal);
         Assert.EndsWith("it is left out", Assert.Single((await cluster.RestoreAsync(All with { Incomplete = true })).Notes), StringComparison.Ordinal);
         Assert.EndsWith("rows may be missing", Assert.Single((await cluster.RestoreAsync(half)).Notes), StringComparison.Ordinal);
@@ -156,7 +156,7 @@ public sealed class RestoreStepsTests
     {
         var cluster = new MadeUpCluster(Empty, Part("one", Shop)) { Meanwhile = new CreateTable(Table("b"), IfNotExists: true) };
 
-        Assert.StartsWith("shop.b was dropped or made by somebody else", await cluster.RefusalAsync(All), StringComparison.Ordinal);
+        Assert.StartsWith("shop.b was dropped or created by someone else", await cluster.RefusalAsync(All), StringComparison.Ordinal);
         Assert.Equal(["a"], cluster.Filled);
     }
 
@@ -165,7 +165,7 @@ public sealed class RestoreStepsTests
     {
         var cluster = new MadeUpCluster(Empty, Part("one", Shop)) { Meanwhile = new TruncateTable("shop", "a") };
 
-        Assert.StartsWith("shop.a was truncated meanwhile", await cluster.RefusalAsync(All), StringComparison.Ordinal);
+        Assert.StartsWith("shop.a was truncated in the meantime", await cluster.RefusalAsync(All), StringComparison.Ordinal);
     }
 
     [Fact]

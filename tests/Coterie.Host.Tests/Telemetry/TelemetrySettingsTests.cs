@@ -57,8 +57,8 @@ public sealed class TelemetrySettingsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--Telemetry:Endpoint=collector:4317", "'collector:4317' is not a URL of http or https, as in http://127.0.0.1:4317")]
-    [InlineData("--Telemetry:Endpoint=/v1", "is not a URL of http or https")]
+    [InlineData("--Telemetry:Endpoint=collector:4317", "'collector:4317' is not an http or https URL, as in http://127.0.0.1:4317")]
+    [InlineData("--Telemetry:Endpoint=/v1", "is not an http or https URL")]
     [InlineData("--Telemetry:Protocol=http/json", "'http/json' is neither grpc nor http/protobuf")]
     [InlineData("--Telemetry:Interval=2h", "is not between 0s and 1h")]
     [InlineData("--Telemetry:HeadersFile=/nowhere/at/all", "cannot be read")]
@@ -76,7 +76,7 @@ public sealed class TelemetrySettingsTests : IDisposable
     {
         Read([("OTEL_EXPORTER_OTLP_ENDPOINT", "http://all:4318"), ("OTEL_EXPORTER_OTLP_HEADERS", headers)], out var problems);
         Assert.DoesNotContain("secret", Assert.Single(problems), StringComparison.Ordinal);
-        Assert.StartsWith("OTEL_EXPORTER_OTLP_HEADERS has something that is no header", problems[0], StringComparison.Ordinal);
+        Assert.StartsWith("OTEL_EXPORTER_OTLP_HEADERS has an invalid header", problems[0], StringComparison.Ordinal);
     }
 
     private static TelemetryOptions? Read((string Name, string Value)[] environment, out List<string> problems, params string[] arguments)

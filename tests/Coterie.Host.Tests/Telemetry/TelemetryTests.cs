@@ -161,7 +161,7 @@ public sealed class TelemetryTests : IDisposable
         await Until.TrueAsync("several tries", () => collector.Refused > 3);
         collector.Refuses = false;
         await Until.TrueAsync("the log says that they arrive", () => log.With("Metrics arrive at").Any());
-        Assert.Contains("503 Service Unavailable", Assert.Single(log.With("do not arrive at")), StringComparison.Ordinal);
+        Assert.Contains("503 Service Unavailable", Assert.Single(log.With("are not reaching")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -169,7 +169,7 @@ public sealed class TelemetryTests : IDisposable
     {
         var log = new HeardLines();
         await using var cluster = await StartAsync(new Uri($"http://{FreeAddress.Take()}"), log: log);
-        await Until.TrueAsync("the log says so", () => log.With("Metrics do not arrive at").Any());
+        await Until.TrueAsync("the log says so", () => log.With("Metrics are not reaching").Any());
         await using (var client = await Client.ConnectAsync(cluster.ContactPoints[0]))
         {
             await client.CreateTableAsync(replicas: 1);

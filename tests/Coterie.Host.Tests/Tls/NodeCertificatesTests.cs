@@ -44,7 +44,7 @@ public sealed class NodeCertificatesTests : IDisposable
         var files = Write(own, ending);
         var certificates = new NodeCertificates(files, _time, heard);
         Assert.Equal(ending.NotAfter, certificates.EndsAt);
-        Assert.Single(heard.With("The certificate of CN=one, which is this node's or has signed it, ends at"));
+        Assert.Single(heard.With("The certificate of CN=one, which is this node's or an issuer's, expires at"));
 
         // The same one, renewed.
         File.WriteAllText(files.Authorities, $"{ending.ExportCertificatePem()}\n{_authority.ExportCertificatePem()}");

@@ -232,7 +232,7 @@ public sealed class TlsNetworkTests : IDisposable
         using var heard = new HeardLines();
         await using var listener = await ListenAsync(Node("a", authority, authority), PeerTls.Required, heard);
         Assert.False(await IsServedAsync(_sockets));
-        await Until(() => heard.With("was refused: This server takes TLS alone").Any());
+        await Until(() => heard.With("was refused: This server requires TLS").Any());
         Assert.False(await IsServedAsync(Network(Node("b", foreign, authority), PeerTls.Offered)));
         await Until(() => heard.With("A connection from 127.0.0.1:").Count() == 2);
     }

@@ -40,7 +40,7 @@ public sealed class TlsSettingsTests : IDisposable
         using var user = _maker.MakeUser(_authority, "ann", Year);
         var (problems, doubts) = Read(user, [_authority], peers);
         var line = isRefused ? Assert.Single(problems) : doubts[0];
-        Assert.StartsWith($"command line: Tls:Certificate '{PathOf("own.pem")}' is not made for a node but for a user", line, StringComparison.Ordinal);
+        Assert.StartsWith($"command line: Tls:Certificate '{PathOf("own.pem")}' is not a node certificate: it is for a user", line, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class TlsSettingsTests : IDisposable
         var longAgo = new CertificateMaker(new FakeTimeProvider(TimeProvider.System.GetUtcNow() - Year));
         using var authority = longAgo.MakeAuthority("one", 10 * Year);
         using var own = longAgo.MakeNode(authority, ["127.0.0.1"], TimeSpan.FromDays(1));
-        AssertDoubt("is believed by nobody: that of CN=127.0.0.1 ended at ", Read(own, [authority], "Required"));
+        AssertDoubt("will not be trusted: the certificate of CN=127.0.0.1 expired at ", Read(own, [authority], "Required"));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class TlsSettingsTests : IDisposable
     {
         using var other = _maker.MakeAuthority("two", 10 * Year);
         using var own = _maker.MakeNode(other, ["127.0.0.1"], Year);
-        AssertDoubt("is not believed by who has the same Tls:Authorities and Tls:Revoked: CN=127.0.0.1: ", Read(own, [_authority], "Required"));
+        AssertDoubt("will not be trusted by nodes with the same Tls:Authorities and Tls:Revoked: CN=127.0.0.1: ", Read(own, [_authority], "Required"));
 
         // Clients may believe others than those that make users.
         AssertRight(Read(own, [_authority], "Off"));
@@ -67,8 +67,8 @@ public sealed class TlsSettingsTests : IDisposable
     public void One_for_another_address_is_a_doubt()
     {
         using var own = _maker.MakeNode(_authority, ["127.0.0.99", "localhost"], Year);
-        AssertDoubt("is not for 127.0.0.1 (Cql:Address) and 127.0.0.1 (Peer:Address): who looks at names refuses it there", Read(own, [_authority], "Required"));
-        AssertDoubt("is not for 127.0.0.1 (Peer:Address): who looks at names refuses it there", Read(own, [_authority], "Required", "--Cql:Address=localhost:9042"));
+        AssertDoubt("is not valid for 127.0.0.1 (Cql:Address) and 127.0.0.1 (Peer:Address): clients that check host names will refuse it there", Read(own, [_authority], "Required"));
+        AssertDoubt("is not valid for 127.0.0.1 (Peer:Address): clients that check host names will refuse it there", Read(own, [_authority], "Required", "--Cql:Address=localhost:9042"));
         AssertRight(Read(own, [_authority], "Off", "--Cql:Address=localhost:9042"));
     }
 

@@ -35,7 +35,7 @@ public sealed class RowDescriptionTests
             EntryKey.WriteClustering(Table.Clustering[0], [0, 0, 0, 2], entry);
         })));
         Assert.Equal("(1, x): its static columns", RowDescription.KeyOf(Table, Key(static entry => entry.Write(EntryKey.Static))));
-        Assert.Equal("(1, x): what is deleted of the whole partition", RowDescription.KeyOf(Table, Key(static entry => entry.Write(EntryKey.Header))));
+        Assert.Equal("(1, x): deletion of the whole partition", RowDescription.KeyOf(Table, Key(static entry => entry.Write(EntryKey.Header))));
     }
 
     [Theory]
@@ -67,10 +67,10 @@ public sealed class RowDescriptionTests
 
         Assert.Equal(
         [
-            new RowCellReport("all that was written before", null, "deletion", "3"),
+            new RowCellReport("everything written earlier", null, "deletion", "3"),
             new RowCellReport("m[k]", "5", "value", "10"),
             new RowCellReport("v", null, "tombstone", "11"),
-            new RowCellReport("a column that is gone (9)", "0x0102", "value", "12"),
+            new RowCellReport("a dropped column (9)", "0x0102", "value", "12"),
         ], version.Cells);
         Assert.Equal(32, version.Hash.Length);
     }

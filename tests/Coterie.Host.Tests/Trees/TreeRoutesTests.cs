@@ -106,9 +106,9 @@ public sealed class TreeRoutesTests(LabCluster lab) : IClassFixture<LabCluster>,
     [InlineData("compare", "&lower=&upper=", "lower and upper must be hex")]
     [InlineData("compare", "&lower=ff&upper=00", "lower and upper must be hex")]
     [InlineData("compare", "&lower=00&upper=ff", "lower and upper must be hex")]
-    [InlineData("row", "", "key must be that of a row")]
-    [InlineData("row", "&key=00000000000000000000000000000000", "key must be that of a row")]
-    [InlineData("row", "&key=x", "key must be that of a row")]
+    [InlineData("row", "", "key must be a row's key")]
+    [InlineData("row", "&key=00000000000000000000000000000000", "key must be a row's key")]
+    [InlineData("row", "&key=x", "key must be a row's key")]
     public async Task Ranges_and_keys_that_are_none_are_refused(string route, string rest, string reason)
     {
         var pair = (await _client.GetAsync(_cluster.Nodes[0].AdminAddress, $"/api/trees?{Query}", TreeJson.Default.TreesReport, Cancel)).Pairs[0];

@@ -44,7 +44,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
         {
             var taken = await RunAsync("--name", "moving");
             await RunAsync("--clear", "moving");
-            return taken.ExitCode == 1 && taken.Error.Contains("the schema changed meanwhile", StringComparison.Ordinal);
+            return taken.ExitCode == 1 && taken.Error.Contains("the schema changed during the snapshot", StringComparison.Ordinal);
         });
         await stop.CancelAsync();
         await changing;
@@ -64,7 +64,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
 
     [Theory]
     [InlineData("../../store", "a name has 1 to 64 letters")]
-    [InlineData("before-format-1", "names that begin with before-format- are for what a node keeps by itself")]
+    [InlineData("before-format-1", "names that begin with before-format- are reserved for the snapshots that a node takes")]
     public async Task A_name_that_cannot_be_is_refused_by_each_node(string name, string why)
     {
         var refused = await RunAsync("--name", name);

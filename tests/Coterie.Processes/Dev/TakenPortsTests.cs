@@ -37,7 +37,7 @@ public sealed class TakenPortsTests
         var refused = await CoterieCommand.RunAsync("dev", "--nodes", "1", "--address", Addresses.First().ToString(), "--data", other.Data, "--fresh");
 
         Assert.Equal(78, refused.ExitCode);
-        Assert.Contains($"node1: a node runs there, process {other.ProcessId(1)}", Assert.Single(refused.ErrorLines), StringComparison.Ordinal);
+        Assert.Contains($"node1: a node is running there, process {other.ProcessId(1)}", Assert.Single(refused.ErrorLines), StringComparison.Ordinal);
         Assert.Equal(before, await File.ReadAllTextAsync(configuration, TestContext.Current.CancellationToken));
     }
 

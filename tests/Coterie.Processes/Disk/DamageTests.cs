@@ -37,7 +37,7 @@ public sealed class DamageTests : IDisposable
         {
             Assert.Equal(StorageExitCode, await damaged.ExitAsync());
             var reason = damaged.Lines[^1];
-            Assert.StartsWith("coterie: stored data is damaged, and nothing is served from it: ", reason, StringComparison.Ordinal);
+            Assert.StartsWith("coterie: stored data is damaged, and will not be served: ", reason, StringComparison.Ordinal);
             Assert.Contains(Path.GetFileName(log), reason, StringComparison.Ordinal);
             Assert.DoesNotContain(damaged.Lines, line => line.Contains(" Up: ", StringComparison.Ordinal));
         }
@@ -66,7 +66,7 @@ public sealed class DamageTests : IDisposable
 
         await using var damaged = await nodes[2].StartUpAsync(OftenCompared);
 
-        Assert.Contains(Path.GetFileName(log), await damaged.LineAsync("It is set aside as "), StringComparison.Ordinal);
+        Assert.Contains(Path.GetFileName(log), await damaged.LineAsync("It was set aside as "), StringComparison.Ordinal);
         await IsRefilledAsync(nodes[2], writes, first, second);
         var aside = Assert.Single(Directory.EnumerateDirectories(nodes[2].DataDirectory, "store.corrupt-*"));
         Assert.True(File.Exists(Path.Combine(aside, Path.GetFileName(log))));
@@ -77,7 +77,7 @@ public sealed class DamageTests : IDisposable
         Flip(Largest(nodes[2], "*.log"));
         await using var again = nodes[2].Start(OftenCompared);
         Assert.Equal(StorageExitCode, await again.ExitAsync());
-        Assert.Contains(again.Lines, line => line.Contains("this node stays down", StringComparison.Ordinal));
+        Assert.Contains(again.Lines, line => line.Contains("This node stays down", StringComparison.Ordinal));
         Assert.Single(Directory.EnumerateDirectories(nodes[2].DataDirectory, "store.corrupt-*"));
     }
 
@@ -107,7 +107,7 @@ public sealed class DamageTests : IDisposable
             // The only quorum needs the damaged rows: an error, and not an answer without them.
             var failure = await Assert.ThrowsAsync<CqlErrorException>(() => through.AllRowsAsync("SELECT id, v FROM shop.cart"));
             Assert.Equal("ReadFailure", failure.CodeName);
-            var said = await damaged.LineAsync("is set aside as soon as");
+            var said = await damaged.LineAsync("will be set aside once");
             Assert.Contains(Path.GetFileName(table), said, StringComparison.Ordinal);
             Assert.Contains("offset", said, StringComparison.Ordinal);
 
@@ -119,7 +119,7 @@ public sealed class DamageTests : IDisposable
         }
 
         await using var back = await nodes[0].StartUpAsync(OftenCompared);
-        await damaged.LineAsync("It is set aside as ");
+        await damaged.LineAsync("It was set aside as ");
         await IsRefilledAsync(nodes[2], writes, back, second);
         var aside = Assert.Single(Directory.EnumerateDirectories(nodes[2].DataDirectory, "store.corrupt-*"));
         Assert.True(File.Exists(Path.Combine(aside, Path.GetFileName(table))));
@@ -144,18 +144,18 @@ public sealed class DamageTests : IDisposable
         // Intact: read to its end, and nothing is left behind.
         await using (var scrubbed = await nodes[2].StartUpAsync("--Repair:Enabled=false", "--Trees:ScrubInterval=1s"))
         {
-            await scrubbed.LineAsync("every block is what was written");
+            await scrubbed.LineAsync("every block is intact");
             scrubbed.Signal(PosixSignalNumber.Terminate);
             Assert.Equal(0, await scrubbed.ExitAsync());
-            Assert.DoesNotContain(scrubbed.Lines, line => line.Contains("not read again", StringComparison.Ordinal));
+            Assert.DoesNotContain(scrubbed.Lines, line => line.Contains("scrub of the store did not finish", StringComparison.Ordinal));
         }
 
         Assert.False(Directory.Exists(nodes[2].StoreDirectory + ".scrub"));
         var table = Largest(nodes[2], "*.sst");
         Flip(table);
         await using var damaged = await nodes[2].StartUpAsync(OftenCompared, "--Trees:ScrubInterval=1s");
-        Assert.Contains(Path.GetFileName(table), await damaged.LineAsync("The store was not read again to its end"), StringComparison.Ordinal);
-        await damaged.LineAsync("It is set aside as ");
+        Assert.Contains(Path.GetFileName(table), await damaged.LineAsync("The scrub of the store did not finish"), StringComparison.Ordinal);
+        await damaged.LineAsync("It was set aside as ");
         await IsRefilledAsync(nodes[2], writes, first, second);
     }
 
@@ -178,7 +178,7 @@ public sealed class DamageTests : IDisposable
         processes = [.. nodes.Select(static node => node.Start(OftenCompared))];
         foreach (var process in processes)
         {
-            await process.LineAsync("It is set aside as ");
+            await process.LineAsync("It was set aside as ");
             await process.LineAsync("No cluster is formed: ");
             Assert.DoesNotContain(process.Lines, static line => line.Contains(" Up: ", StringComparison.Ordinal));
         }

@@ -60,7 +60,7 @@ public sealed class UndropTests
         await client.AskAsync("DROP TABLE old.cart");
         Assert.Contains("gone for good", (await RunAsync(cluster, "old.cart", "--forget")).Output, StringComparison.Ordinal);
         Assert.Contains("nothing named old.cart was dropped", await RefusedAsync(cluster, "old.cart"), StringComparison.Ordinal);
-        Assert.Contains("Nothing that was dropped", (await RunAsync(cluster)).Output, StringComparison.Ordinal);
+        Assert.Contains("There is nothing dropped", (await RunAsync(cluster)).Output, StringComparison.Ordinal);
     }
 
     [Fact]

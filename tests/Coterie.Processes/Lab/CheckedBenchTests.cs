@@ -50,6 +50,6 @@ public sealed class CheckedBenchTests(SharedCluster shared)
     {
         var refused = await CoterieCommand.RunAsync(["bench", "--limit", .. options]);
         Assert.Equal(64, refused.ExitCode);
-        Assert.Contains("--limit goes with the workloads write, read and mixed alone", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("--limit works only with the write, read and mixed workloads", refused.Error, StringComparison.Ordinal);
     }
 }

@@ -47,9 +47,9 @@ public sealed class LabTests
         var lab = await CoterieCommand.RunAsync("lab", "pause", "--contact", cluster.Admin(2).ToString(), "--rounds", "1", "--calm", "1", "--down", "3", "--rate", "100", "--svg", picture);
 
         Assert.True(lab.ExitCode == 0, lab.ToString());
-        Assert.Contains("while the node that leads is paused", File.ReadAllText(picture), StringComparison.Ordinal);
+        Assert.Contains("while the leader is paused", File.ReadAllText(picture), StringComparison.Ordinal);
         var lines = lab.Output.Split('\n');
-        Assert.Contains(lines, line => line.StartsWith("round 1: ", StringComparison.Ordinal) && line.Contains("led and was paused, ready again after", StringComparison.Ordinal));
+        Assert.Contains(lines, line => line.StartsWith("round 1: ", StringComparison.Ordinal) && line.Contains("was the leader and was paused, ready again after", StringComparison.Ordinal));
         Assert.Contains(lines, line => line.StartsWith("leader", StringComparison.Ordinal) && line.Contains('█', StringComparison.Ordinal));
         Assert.All(["leaderless  ", "leader-based", "leaderless IF"], name => Assert.Matches($"(?m)^{name}  .*[▁-█]", lab.Output));
         Assert.Contains(lines, line => line.Contains('✗', StringComparison.Ordinal) && line.Contains('▲', StringComparison.Ordinal));
@@ -138,7 +138,7 @@ public sealed class LabTests
         Assert.All(violation, call => Assert.Matches(@"^register \d: (read|write) \d+( if \d+)? at 127\.\d+\.\d+\.\d+:\d+, from \d+\.\d+ s to (\d+\.\d+ s|unknown)$", call));
 
         // What the nodes hold stays after a failure.
-        var kept = lab.ErrorLines.Single(line => line.Contains("stays in ", StringComparison.Ordinal)).Split("stays in ")[1];
+        var kept = lab.ErrorLines.Single(line => line.Contains("are kept in ", StringComparison.Ordinal)).Split("are kept in ")[1];
         Directory.Delete(kept, recursive: true);
     }
 

@@ -52,12 +52,12 @@ public sealed class MembershipTests : IDisposable
         await five.ExitAsync();
         var asked = alive;
         await Until.TrueAsync("node 5 is seen down", async () => (asked = await AskAsync("remove", nodes[0], nodes[4].Cql.ToString())).ExitCode == Usage);
-        Assert.Contains("rows of once.t: no other node has a copy of some", asked.Output, StringComparison.Ordinal);
+        Assert.Contains("rows of once.t: some have no copy on any other node", asked.Output, StringComparison.Ordinal);
         Assert.Contains("hints that it kept for other nodes", asked.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("rows of shop.cart", asked.Output, StringComparison.Ordinal);
         var removed = await AskAsync("remove", nodes[0], nodes[4].Cql.ToString(), "--yes");
         Assert.True(removed.ExitCode == 0, removed.ToString());
-        Assert.Contains("The node is removed", removed.Output, StringComparison.Ordinal);
+        Assert.Contains("The node has been removed", removed.Output, StringComparison.Ordinal);
         await RefusesToStartAsync(nodes[4], join);
 
         var needed = await AskAsync("leave", nodes[2]);
@@ -83,19 +83,19 @@ public sealed class MembershipTests : IDisposable
         await Until.TrueAsync("node 3 is to leave", async () => (await AskAsync("ring", nodes[0])).Output.Contains("leaving", StringComparison.Ordinal));
         var kept = await AskAsync("leave", nodes[0], "--cancel", nodes[2].Cql.ToString());
         Assert.True(kept.ExitCode == 0, kept.ToString());
-        Assert.Contains("The node stays", kept.Output, StringComparison.Ordinal);
+        Assert.Contains("The node is staying", kept.Output, StringComparison.Ordinal);
         var told = await leaving;
         Assert.Equal(1, told.ExitCode);
-        Assert.Contains("The node stays after all: somebody has taken this back", told.Output, StringComparison.Ordinal);
-        Assert.Contains("there is nothing to take back", (await AskAsync("leave", nodes[2], "--cancel")).Output, StringComparison.Ordinal);
+        Assert.Contains("The node is staying after all: someone cancelled its departure", told.Output, StringComparison.Ordinal);
+        Assert.Contains("there is nothing to cancel", (await AskAsync("leave", nodes[2], "--cancel")).Output, StringComparison.Ordinal);
         await writes.VerifyAsync(client, ConsistencyLevel.All);
 
         Assert.Equal(0, (await AskAsync("leave", nodes[2])).ExitCode);
         Assert.Equal(0, await three.ExitAsync());
         var late = await AskAsync("leave", nodes[2], "--cancel");
         Assert.Equal(Unavailable, late.ExitCode);
-        Assert.Contains("A node that has left stays gone", late.Error, StringComparison.Ordinal);
-        Assert.Contains("A node that has left stays gone", (await AskAsync("leave", nodes[0], "--cancel", nodes[2].Cql.ToString())).Error, StringComparison.Ordinal);
+        Assert.Contains("A node that has left stays out", late.Error, StringComparison.Ordinal);
+        Assert.Contains("A node that has left stays out", (await AskAsync("leave", nodes[0], "--cancel", nodes[2].Cql.ToString())).Error, StringComparison.Ordinal);
         await writes.VerifyAsync(client, ConsistencyLevel.All);
     }
 
@@ -161,7 +161,7 @@ public sealed class MembershipTests : IDisposable
         await Task.WhenAll(one.ExitAsync(), two.ExitAsync());
         var asked = alive;
         await Until.TrueAsync("the two are seen down", async () => (asked = await AskAsync("take-over", nodes[2], gone)).ExitCode == Usage);
-        Assert.Contains("make sure that they are off", asked.Output, StringComparison.Ordinal);
+        Assert.Contains("make sure they are off", asked.Output, StringComparison.Ordinal);
         var taken = await AskAsync("take-over", nodes[2], [.. gone, "--yes"]);
         Assert.True(taken.ExitCode == 0, taken.ToString());
 

@@ -45,7 +45,7 @@ public sealed class AcceptLossTests : IDisposable
         var accepted = await AcceptAsync(nodes[0], nodes[2].Address.ToString());
 
         Assert.True(accepted.ExitCode == 0, accepted.ToString());
-        Assert.Contains($"{nodes[0].Cql} had not waited for {nodes[2].Cql}: nothing is given up there", accepted.Output, StringComparison.Ordinal);
+        Assert.Contains($"{nodes[0].Cql} was not waiting for {nodes[2].Cql}: it has nothing to give up", accepted.Output, StringComparison.Ordinal);
         Assert.Contains($"{nodes[1].Cql} gives up what only {nodes[2].Cql} had: shop.cart (1 group of replicas)", accepted.Output, StringComparison.Ordinal);
         await Until.TrueAsync("node 2 is complete", async () => await NodeMetrics.OfAsync(nodes[1], NodeMetrics.IncompleteGroups) == 0);
         first.Signal(PosixSignalNumber.Kill);

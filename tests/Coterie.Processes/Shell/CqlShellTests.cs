@@ -44,7 +44,7 @@ public sealed class CqlShellTests(SharedCluster shared)
         Assert.DoesNotContain("cluster_name", ran.Output, StringComparison.Ordinal);
         Assert.Equal(2, ran.ErrorLines.Length);
         Assert.StartsWith("SyntaxError: line 2:", ran.ErrorLines[0], StringComparison.Ordinal);
-        Assert.Equal("in statement 2, which begins in line 4: SELECT key, FROM system.local", ran.ErrorLines[1]);
+        Assert.Equal("in statement 2, starting on line 4: SELECT key, FROM system.local", ran.ErrorLines[1]);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class CqlShellTests(SharedCluster shared)
 
         var bad = await shared.Cluster.ShellAsync("--consistency", "MOST", "-e", "CONSISTENCY");
         Assert.Equal(64, bad.ExitCode);
-        Assert.Contains("MOST is not a consistency level; there are ALL, ANY", bad.Error, StringComparison.Ordinal);
+        Assert.Contains("MOST is not a consistency level; use one of ALL, ANY", bad.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class CqlShellTests(SharedCluster shared)
         Assert.Equal(1, ran.ExitCode);
         Assert.Contains("Serial consistency level LOCAL_SERIAL", ran.Output, StringComparison.Ordinal);
         Assert.Contains("[applied]", ran.Output, StringComparison.Ordinal);
-        Assert.Equal("QUORUM is not a serial consistency level; there are SERIAL and LOCAL_SERIAL", ran.ErrorLines[0]);
+        Assert.Equal("QUORUM is not a serial consistency level; use SERIAL or LOCAL_SERIAL", ran.ErrorLines[0]);
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class CqlShellTests(SharedCluster shared)
 
         var other = await CoterieCommand.RunAsync("cql", "--contact", shared.Cluster.Admin(1).ToString(), "-e", "SELECT 1");
         Assert.Equal(69, other.ExitCode);
-        Assert.Contains($"What answers at {shared.Cluster.Admin(1)} does not speak CQL", other.ErrorLines[0], StringComparison.Ordinal);
+        Assert.Contains($"The server at {shared.Cluster.Admin(1)} does not speak CQL", other.ErrorLines[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class CqlShellTests(SharedCluster shared)
             var refused = await shared.Cluster.ShellAsync("--authority", $"{authority}.pem", "-e", "SELECT key FROM system.local");
             Assert.Equal(69, refused.ExitCode);
             Assert.Equal(
-                [$"coterie: {shared.Cluster.Cql(1)}: the server does not speak TLS", "coterie: set Cql:Tls on its nodes; or leave --authority out, and nothing is encrypted"],
+                [$"coterie: {shared.Cluster.Cql(1)}: the server does not speak TLS", "coterie: set Cql:Tls on its nodes, or leave out --authority to connect unencrypted"],
                 refused.ErrorLines);
         }
         finally

@@ -23,7 +23,7 @@ public sealed class CqlTerminalTests(SharedCluster shared)
         await terminal.TypeAsync("SELECT id FROM", "FROM");
         await terminal.TypeAsync(ControlC, "^C");
         await terminal.TypeAsync("CONSISTENCY QUORUM\r", "Consistency level QUORUM");
-        await terminal.TypeAsync("HELP\r", "leave; so does Ctrl-D");
+        await terminal.TypeAsync("HELP\r", "leave the shell (or press Ctrl-D)");
         await terminal.TypeAsync(ControlD, "\n");
         Assert.Equal(0, await terminal.ExitAsync());
     }

@@ -116,7 +116,7 @@ public sealed class ReportTests(SharedCluster shared)
         var refused = await CoterieCommand.RunAsync(command, "--contact", nobody.ToString());
         Assert.Equal(69, refused.ExitCode);
         Assert.Equal($"coterie: no node answers at the admin address {nobody}:{Addresses.AdminPort}: Connection refused", refused.ErrorLines[0]);
-        Assert.Equal("coterie: start a cluster with 'coterie dev', or name a node of one that runs with --contact HOST[:PORT]; on another machine than this one it speaks TLS: --authority FILE", refused.ErrorLines[1]);
+        Assert.Equal("coterie: start a cluster with 'coterie dev', or name a node of a running cluster with --contact HOST[:PORT]; a node on another machine requires TLS: --authority FILE", refused.ErrorLines[1]);
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class ReportTests(SharedCluster shared)
     {
         var refused = await CoterieCommand.RunAsync("status", "--contact", shared.Cluster.Cql(1).ToString());
         Assert.Equal(69, refused.ExitCode);
-        Assert.Contains("is not a node's admin port (9180 if it is not set)", refused.ErrorLines[0], StringComparison.Ordinal);
+        Assert.Contains("is not a node's admin port (9180 by default)", refused.ErrorLines[0], StringComparison.Ordinal);
     }
 
     private static Task AllSeeAllAsync(CoterieCluster cluster) => Until.TrueAsync("all nodes see all nodes", async () =>

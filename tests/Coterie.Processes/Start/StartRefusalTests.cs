@@ -73,10 +73,10 @@ public sealed class StartRefusalTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Cql:Address", "192.0.2.1:9042", "is not a loopback address, so others can reach it: this takes Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
-    [InlineData("Peer:Address", "192.0.2.1:7000", "is not a loopback address, so others can reach it: this takes Peer:Tls=Required, or --insecure-no-auth-no-tls")]
-    [InlineData("Cql:Address", "0.0.0.0:9042", "stands for every interface; name the one that others reach")]
-    [InlineData("Admin:Address", "192.0.2.1:9180", "is not a loopback address, so others can reach it: this takes Authentication:Enabled=true and Cql:Tls")]
+    [InlineData("Cql:Address", "192.0.2.1:9042", "is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
+    [InlineData("Peer:Address", "192.0.2.1:7000", "is not a loopback address, so others can reach it: this requires Peer:Tls=Required, or --insecure-no-auth-no-tls")]
+    [InlineData("Cql:Address", "0.0.0.0:9042", "stands for every interface; name the address that others use to reach this node")]
+    [InlineData("Admin:Address", "192.0.2.1:9180", "is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls")]
     public async Task Addresses_that_others_reach_are_refused(string key, string value, string why)
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
@@ -103,7 +103,7 @@ public sealed class StartRefusalTests : IDisposable
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         var right = await CoterieCommand.RunAsync("check-config", node.Write());
-        Assert.Equal((0, "a node starts with this"), (right.ExitCode, right.Output.Trim()));
+        Assert.Equal((0, "the configuration is valid"), (right.ExitCode, right.Output.Trim()));
         var wrong = await CoterieCommand.RunAsync("check-config", node.Write(), "--Cql:Tls=Required");
         Assert.Equal(Refused, wrong.ExitCode);
         Assert.Contains("Tls:Certificate is missing", wrong.Error, StringComparison.Ordinal);
@@ -119,7 +119,7 @@ public sealed class StartRefusalTests : IDisposable
         Assert.Equal(0, (await CoterieCommand.RunAsync("cert", "node", "192.0.2.1", "--authority", authority, "--out", own)).ExitCode);
         var wrong = await CoterieCommand.RunAsync("check-config", node.Write(), "--Cql:Tls=Required", $"--Tls:Certificate={own}.pem", $"--Tls:Key={own}.key", $"--Tls:Authorities={authority}.pem");
         Assert.Equal(Refused, wrong.ExitCode);
-        Assert.Contains("(Cql:Address): who looks at names refuses it there", Assert.Single(wrong.ErrorLines), StringComparison.Ordinal);
+        Assert.Contains("(Cql:Address): clients that check host names will refuse it there", Assert.Single(wrong.ErrorLines), StringComparison.Ordinal);
     }
 
     [Theory]

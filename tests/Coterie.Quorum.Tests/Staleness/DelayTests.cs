@@ -106,13 +106,13 @@ public sealed class DelayTests
     public void Nonsense_is_no_delay(string text) => Assert.Null(DelayText.Parse(text));
 
     [Theory]
-    [InlineData("fast", "the model is one of lnkd-ssd, lnkd-disk, ymmr, or your own: w=exp(5);ars=exp(1); not 'fast'")]
-    [InlineData("w=exp(5)", "a model says how long all of w, a, r and s take; missing: a, r, s")]
-    [InlineData("w=1;wars=2", "the model says twice how long w takes")]
-    [InlineData("x=1", "a part of a model begins with which of w, a, r, s it is of, as in ars=exp(1); not 'x=1'")]
-    [InlineData("w=pareto(0.2,0.0001);ars=1", "the shape of a Pareto delay must be at least 0.1: with less, its longest delays have no finite length; not 'pareto(0.2,0.0001)'")]
-    [InlineData("w=mix(0.5,0.2,0.01,1);ars=1", "the shape of a Pareto delay must be at least 0.1: with less, its longest delays have no finite length; not 'mix(0.5,0.2,0.01,1)'")]
-    [InlineData("wars=soon", "a delay in milliseconds is one of 2, uniform(1,5), exp(10), pareto(0.2,3), mix(0.9,0.2,10,1.7); not 'soon'")]
+    [InlineData("fast", "the model must be one of lnkd-ssd, lnkd-disk, ymmr, or your own: w=exp(5);ars=exp(1); not 'fast'")]
+    [InlineData("w=exp(5)", "a model must give delays for all of w, a, r and s; missing: a, r, s")]
+    [InlineData("w=1;wars=2", "the model gives the delay of w twice")]
+    [InlineData("x=1", "each part of a model must start with the letters it applies to (w, a, r, s), as in ars=exp(1); not 'x=1'")]
+    [InlineData("w=pareto(0.2,0.0001);ars=1", "the shape of a Pareto delay must be at least 0.1: below that, its longest delays are not finite; not 'pareto(0.2,0.0001)'")]
+    [InlineData("w=mix(0.5,0.2,0.01,1);ars=1", "the shape of a Pareto delay must be at least 0.1: below that, its longest delays are not finite; not 'mix(0.5,0.2,0.01,1)'")]
+    [InlineData("wars=soon", "a delay in milliseconds must be one of 2, uniform(1,5), exp(10), pareto(0.2,3), mix(0.9,0.2,10,1.7); not 'soon'")]
     public void A_model_that_makes_no_sense_is_refused(string text, string problem)
     {
         Assert.False(DelayModel.TryParse(text, null, out _, out var said));

@@ -76,8 +76,8 @@ test('a wrong password is refused', () => refused({ ...root, password: 'wrong' }
 test('no password is refused', () => refused(undefined, ann, AuthenticationError, /requires authentication/));
 
 for (const [name, sslOptions, reason] of [
-  ['no certificate of the client', () => authority, /takes the certificate of a user: no certificate was shown/],
-  ['no TLS', () => undefined, /takes TLS alone/],
+  ['no certificate of the client', () => authority, /requires a user certificate: no certificate was presented/],
+  ['no TLS', () => undefined, /requires TLS/],
 ]) {
   test(`${name} is refused, and the driver is told why`, () => refused(root, sslOptions(), ResponseError, reason));
 }

@@ -33,12 +33,12 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
         progress.Finish("written");
         if (result.Failure is { } failure)
         {
-            await Console.Error.WriteLineAsync($"The rest was not read: {failure}. What is written may be written again, so the same COPY can be run once more.");
+            await Console.Error.WriteLineAsync($"The rest was not read: {failure}. Writing a row twice is harmless, so you can run the same COPY again.");
         }
 
         if (result.Refused > 0)
         {
-            await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{result.Refused:N0} row{(result.Refused == 1 ? " was" : "s were")} refused: {result.RefusedPath} has them with the reasons. COPY FROM reads it when they are corrected."));
+            await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{result.Refused:N0} row{(result.Refused == 1 ? " was" : "s were")} refused: {result.RefusedPath} lists them with the reasons. Correct them, then load that file with COPY FROM."));
         }
 
         return result is { Refused: 0, Failure: null };

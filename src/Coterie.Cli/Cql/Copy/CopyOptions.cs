@@ -67,24 +67,24 @@ internal sealed class CopyOptions
         return export;
     }
 
-    private static bool? Boolean(string text) => bool.TryParse(text, out var value) ? value : throw new FormatException("it is 'true' or 'false'");
+    private static bool? Boolean(string text) => bool.TryParse(text, out var value) ? value : throw new FormatException("must be 'true' or 'false'");
 
     private static EmptyCell Empty(string text) => text.ToUpperInvariant() switch
     {
         "NULL" => EmptyCell.Null,
         "TEXT" => EmptyCell.Text,
-        _ => throw new FormatException("it is 'null' or 'text'"),
+        _ => throw new FormatException("must be 'null' or 'text'"),
     };
 
-    private static long? Number(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw new FormatException("it is a number");
+    private static long? Number(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw new FormatException("must be a number");
 
     private static long? NumberOrNone(string text) => text == "-1" ? null : Number(text);
 
-    private static long? Token(string text) => long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var token) ? token : throw new FormatException("it is a token");
+    private static long? Token(string text) => long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var token) ? token : throw new FormatException("must be a token");
 
     private ValueFormat Format()
     {
-        var words = Take("BOOLSTYLE", static text => text.Split(',') is { Length: 2 } both ? both : throw new FormatException("it is two words, 'yes,no' for one")) ?? ["True", "False"];
+        var words = Take("BOOLSTYLE", static text => text.Split(',') is { Length: 2 } both ? both : throw new FormatException("must be two words, such as 'yes,no'")) ?? ["True", "False"];
         return new ValueFormat { True = words[0].Trim(), False = words[1].Trim(), DateTime = Take("DATETIMEFORMAT", static text => new DateTimePattern(text)) };
     }
 
@@ -94,7 +94,7 @@ internal sealed class CopyOptions
         @"\t" => (byte)'\t',
         @"\\" => (byte)'\\',
         [< (char)128 and not ('\n' or '\r') and var sign] => (byte)sign,
-        _ => throw new FormatException("it is one character"),
+        _ => throw new FormatException("must be one character"),
     });
 
     private T? Take<T>(string name, Func<string, T> read)
@@ -114,7 +114,7 @@ internal sealed class CopyOptions
     {
         if (_left.Keys.Except(_known).Except(WithoutEffect).FirstOrDefault() is { } unknown)
         {
-            throw new FormatException($"COPY {direction} has no option {Quoted.Of(unknown)}; there are {string.Join(", ", _known.Distinct().Order(StringComparer.Ordinal))}");
+            throw new FormatException($"COPY {direction} has no option {Quoted.Of(unknown)}; the options are {string.Join(", ", _known.Distinct().Order(StringComparer.Ordinal))}");
         }
     }
 }

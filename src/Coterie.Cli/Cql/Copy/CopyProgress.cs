@@ -25,7 +25,7 @@ internal sealed class CopyProgress : IDisposable
     public static string Line(long written, long refused, TimeSpan elapsed)
     {
         var rate = elapsed > TimeSpan.Zero ? written / elapsed.TotalSeconds : 0;
-        return string.Create(CultureInfo.InvariantCulture, $"{written:N0} row{(written == 1 ? "" : "s")}{(refused > 0 ? $", {refused:N0} refused" : "")}, {rate:N0} a second");
+        return string.Create(CultureInfo.InvariantCulture, $"{written:N0} row{(written == 1 ? "" : "s")}{(refused > 0 ? $", {refused:N0} refused" : "")}, {rate:N0} per second");
     }
 
     public void Finish(string done)

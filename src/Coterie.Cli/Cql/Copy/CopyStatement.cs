@@ -33,7 +33,7 @@ internal sealed partial record CopyStatement(
             words.Expect("=");
             if (!options.TryAdd(name, words.Value()))
             {
-                throw new FormatException($"the option {Quoted.Of(name)} is there twice");
+                throw new FormatException($"the option {Quoted.Of(name)} is given twice");
             }
         }
 
@@ -108,8 +108,8 @@ internal sealed partial record CopyStatement(
         private Match Next() => Word().Match(text, _at);
 
         private FormatException Wrong(string wanted) => new(string.IsNullOrWhiteSpace(text[_at..])
-            ? $"COPY ends where {wanted} is needed"
-            : $"COPY has {Quoted.Of(text[_at..].Trim())} where {wanted} is needed");
+            ? $"COPY ends where {wanted} is expected"
+            : $"COPY has {Quoted.Of(text[_at..].Trim())} where {wanted} is expected");
 
         [GeneratedRegex("""\G\s*(?:(?<quoted>'(?:[^']|'')*'|"(?:[^"]|"")+")|(?<word>[\w+-]+|[(),.=;]))""", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
         private static partial Regex Word();

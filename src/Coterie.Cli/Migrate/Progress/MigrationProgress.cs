@@ -16,7 +16,7 @@ internal sealed class MigrationProgress(string path, MigrationState state, TimeP
         var state = StateFile.Read(path);
         if (state is not null && (state.Source != source || state.Target != target))
         {
-            throw new InvalidDataException($"{path} is of a migration from {state.Source} to {state.Target}, and this one is from {source} to {target}: name another file with --state");
+            throw new InvalidDataException($"{path} belongs to a migration from {state.Source} to {state.Target}, but this one is from {source} to {target}: name another file with --state");
         }
 
         state ??= MigrationState.Begin(source, target, time.GetUtcNow());

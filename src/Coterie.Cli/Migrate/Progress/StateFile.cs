@@ -20,13 +20,13 @@ internal static class StateFile
         if (lines is not [var json, var sum, ""] || Sum(json) != sum)
         {
             throw new InvalidDataException(
-                $"{path} is damaged, or is no state of a migration. Name another one with --state, or remove it: then a migration begins anew, and does not delete what was deleted in the source meanwhile");
+                $"{path} is damaged, or is not a migration state file. Name another with --state, or remove it: the migration then starts over, and will not delete rows that were deleted in the source in the meantime");
         }
 
         var state = JsonSerializer.Deserialize(json, MigrationStateJson.Default.MigrationState)!;
         return state.Version == MigrationState.CurrentVersion
             ? state
-            : throw new InvalidDataException($"{path} is of another version of this program ({state.Version}; this one reads {MigrationState.CurrentVersion})");
+            : throw new InvalidDataException($"{path} was written by another version of this program ({state.Version}; this one reads {MigrationState.CurrentVersion})");
     }
 
     public static void Write(string path, MigrationState state)

@@ -15,7 +15,7 @@ internal sealed class ReplicationFit(IReadOnlyDictionary<string, int> datacenter
         var factors = chosen.Count > 0 ? chosen : Fitted(keyspace);
         if (factors.Keys.FirstOrDefault(name => !datacenters.ContainsKey(name)) is { } unknown)
         {
-            throw new FormatException($"there is no data centre {unknown} in the target, but {Known}");
+            throw new FormatException($"there is no data centre {unknown} in the target, only {Known}");
         }
 
         // More copies than nodes could never all be written.

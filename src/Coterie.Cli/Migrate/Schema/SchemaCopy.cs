@@ -60,7 +60,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             }
             else if (leaderBased.Contains(table.Keyspace))
             {
-                _skipped.Add(new SkippedItem("table", table.FullName, "its keyspace in the target is leader-based, and would not keep the write times that tell old from new"));
+                _skipped.Add(new SkippedItem("table", table.FullName, "its keyspace in the target is leader-based, and would not keep the write times that distinguish old values from new ones"));
             }
             else if (await DifferenceAsync(table, copy, mayAddColumns, cancellationToken) is { } difference)
             {
@@ -98,7 +98,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             var other = copy.Columns.FirstOrDefault(one => one.Name == column.Name);
             if (other is null && column.Role is ColumnRole.Regular or ColumnRole.Static)
             {
-                var refusal = mayAddColumns ? await RefusalAsync(SchemaStatements.AddColumn(copy, column), cancellationToken) : "it comes with the next copy";
+                var refusal = mayAddColumns ? await RefusalAsync(SchemaStatements.AddColumn(copy, column), cancellationToken) : "it will be included in the next copy";
                 if (refusal is not null)
                 {
                     return $"the target lacks the column {column.Name}: {refusal}";
@@ -106,12 +106,12 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             }
             else if (other is null || other.Role != column.Role || other.Position != column.Position || other.Descending != column.Descending || Plain(other.Type) != Plain(column.Type))
             {
-                return $"the target has it with another column {column.Name}";
+                return $"the target table has a different column {column.Name}";
             }
         }
 
         return copy.Columns.Any(column => column.Role is ColumnRole.PartitionKey or ColumnRole.Clustering && !table.Columns.Any(one => one.Name == column.Name))
-            ? "the target has it with another key"
+            ? "the target table has a different key"
             : null;
     }
 

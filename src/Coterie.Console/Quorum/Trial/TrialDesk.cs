@@ -31,7 +31,7 @@ internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions,
 
         try
         {
-            return _run is { IsActive: true } ? "A trial runs already: there is one at a time."
+            return _run is { IsActive: true } ? "A trial is already running. Only one can run at a time."
                 : _ending ? "The console ends."
                 : await BeginAsync(queries, question, trials, cancellationToken);
         }
@@ -91,7 +91,7 @@ internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions,
 
     private async Task<(IReadOnlyList<TrialNode>? Nodes, string Problem)> NodesAsync(CancellationToken cancellationToken)
     {
-        var problem = "This console stands beside no cluster.";
+        var problem = "This console is not connected to a cluster.";
         foreach (var node in cluster.Nodes)
         {
             try
@@ -100,7 +100,7 @@ internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions,
             }
             catch (IOException e)
             {
-                problem = $"The cluster cannot be asked: {e.Message}.";
+                problem = $"The cluster cannot be queried: {e.Message}.";
             }
         }
 

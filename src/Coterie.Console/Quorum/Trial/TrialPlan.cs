@@ -48,7 +48,7 @@ internal sealed record TrialPlan(
     /// <param name="problem">Why it cannot be tried, in a sentence; null: it can.</param>
     public static TrialPlan? Make(QuorumQuestion question, IReadOnlyList<TrialNode> nodes, int trials, DateTimeOffset now, out string? problem)
     {
-        problem = trials is < 0 or > TrialLimits.TrialsMax ? string.Create(CultureInfo.InvariantCulture, $"There may be from 0 to {Figures.Count(TrialLimits.TrialsMax)} trials, not {trials}.") : null;
+        problem = trials is < 0 or > TrialLimits.TrialsMax ? string.Create(CultureInfo.InvariantCulture, $"The number of trials must be from 0 to {Figures.Count(TrialLimits.TrialsMax)}, not {trials}.") : null;
         var names = problem is null ? NamesOf(question.Layout, nodes, out problem) : null;
         if (names is null)
         {
@@ -59,7 +59,7 @@ internal sealed record TrialPlan(
         var readers = Coordinators(nodes, names[question.Read.Quorum.Datacenter]);
         if (writers.Count == 0 || readers.Count == 0)
         {
-            problem = $"No node is up in {names[writers.Count == 0 ? question.Write.Quorum.Datacenter : question.Read.Quorum.Datacenter]}: nobody could coordinate.";
+            problem = $"No node is up in {names[writers.Count == 0 ? question.Write.Quorum.Datacenter : question.Read.Quorum.Datacenter]}, so there is no coordinator.";
             return null;
         }
 
@@ -109,9 +109,9 @@ internal sealed record TrialPlan(
         {
             var name = layout.Datacenters.Count == 1 && sizes.Count == 1 ? sizes.Keys.Single() : datacenter.Name;
             problem = !sizes.TryGetValue(name, out var size)
-                    ? $"The setting has copies in a data centre {name}, and this cluster has {known}: it cannot be tried here."
+                    ? $"The setting has copies in data centre {name}, but this cluster has {known}, so it cannot be tried here."
                 : size < datacenter.Replicas
-                    ? $"N is {datacenter.Replicas} in {name}, which has {Nodes(size)}: each copy takes a node of its own, so it cannot be tried here with more than {size}."
+                    ? $"N is {datacenter.Replicas} in {name}, which has {Nodes(size)}. Each copy needs its own node, so N can be at most {size} here."
                 : null;
             if (problem is not null)
             {

@@ -26,7 +26,7 @@ internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyLis
         {
             lock (_gate)
             {
-                return _lost.Count == 0 ? null : $"{string.Join("; ", _lost.Values)}. {(_lost.Count == 1 ? "It is" : "They are")} not asked any more.";
+                return _lost.Count == 0 ? null : $"{string.Join("; ", _lost.Values)}. {(_lost.Count == 1 ? "It is" : "They are")} no longer used.";
             }
         }
     }

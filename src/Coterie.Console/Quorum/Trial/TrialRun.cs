@@ -76,7 +76,7 @@ internal sealed class TrialRun : IDisposable
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            Note($"The trial has ended by an error: {e.Message}.");
+            Note($"The trial ended with an error: {e.Message}.");
         }
         finally
         {
@@ -117,7 +117,7 @@ internal sealed class TrialRun : IDisposable
         {
             if ((await _queries.AskAsync(new QueryRequest(statement), _stopping.Token)).Problem is { } problem)
             {
-                Note($"The keyspace cannot be made: {problem.Message}");
+                Note($"The keyspace cannot be created: {problem.Message}");
                 return false;
             }
         }
@@ -143,7 +143,7 @@ internal sealed class TrialRun : IDisposable
             }
             else if (!_stopping.IsCancellationRequested)
             {
-                _problem ??= $"The delays cannot be measured, since not every replica answers ({_tally.LastProblem ?? "it took too long"}).";
+                _problem ??= $"The delays cannot be measured because not every replica answers ({_tally.LastProblem ?? "it took too long"}).";
             }
         }
     }
@@ -170,7 +170,7 @@ internal sealed class TrialRun : IDisposable
         await Task.WhenAll(lanes.Select(lane => RunAsync(lane, first, count, began, step, either.Token)));
         if (late.IsCancellationRequested && phase == TrialPhase.Trying)
         {
-            Note($"It was ended after {most.TotalSeconds:0} s.");
+            Note($"The trial was stopped after {most.TotalSeconds:0} s.");
         }
     }
 
@@ -188,7 +188,7 @@ internal sealed class TrialRun : IDisposable
 
                 if (step(id) is not { } next)
                 {
-                    Note("No node is left that could be asked.");
+                    Note("No reachable node is left.");
                     return;
                 }
 
@@ -227,7 +227,7 @@ internal sealed class TrialRun : IDisposable
 
             if (_phase == TrialPhase.Trying)
             {
-                _problem = $"It was ended since {TrialLimits.FailuresInARowMax} requests in a row failed. {_tally.LastProblem}";
+                _problem = $"The trial was stopped because {TrialLimits.FailuresInARowMax} requests in a row failed. {_tally.LastProblem}";
             }
 
             return false;
@@ -255,7 +255,7 @@ internal sealed class TrialRun : IDisposable
     {
         if ((await _queries.AskAsync(new QueryRequest(_plan.Removal), CancellationToken.None)).Problem is { } problem)
         {
-            Note($"The keyspace {_plan.Keyspace} could not be removed ({problem.Message.TrimEnd('.')}). The next trial does it, or: {_plan.Removal}");
+            Note($"The keyspace {_plan.Keyspace} could not be dropped ({problem.Message.TrimEnd('.')}). The next trial will drop it, or you can run: {_plan.Removal}");
         }
     }
 

@@ -8,7 +8,7 @@ internal static class TrialSentence
     public static string Of(TrialPhase phase, TrialPlan plan, TrialResult? result, bool stopped) => phase switch
     {
         TrialPhase.Idle => "",
-        TrialPhase.Preparing => "Making a keyspace of its own.",
+        TrialPhase.Preparing => "Creating a temporary keyspace.",
         TrialPhase.Measuring => "Measuring how long each replica takes.",
         TrialPhase.Trying => $"Writing with W = {plan.Question.Write.Text}, reading with R = {plan.Question.Read.Text}.",
         TrialPhase.Removing => "Removing the keyspace.",
@@ -18,8 +18,8 @@ internal static class TrialSentence
     private static string Outcome(TrialPlan plan, TrialResult? result) => result switch
     {
         null => plan.Trials == 0 ? "The delays between the nodes of this cluster have been measured." : "Nothing was tried.",
-        { Trials: 0 } => $"Nothing came of it.{Failures(result)}",
-        _ => $"{(result.SeenShare >= 1 ? "All" : Percentages.Of(result.SeenShare) + " of")} {Figures.Count(result.Trials)} reads saw the write before them.{Failures(result)}",
+        { Trials: 0 } => $"The trial produced no results.{Failures(result)}",
+        _ => $"{(result.SeenShare >= 1 ? "All" : Percentages.Of(result.SeenShare) + " of")} {Figures.Count(result.Trials)} reads saw the preceding write.{Failures(result)}",
     };
 
     private static string Failures(TrialResult result) => (result.FailedWrites, result.FailedReads) switch

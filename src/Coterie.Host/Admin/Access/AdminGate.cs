@@ -28,7 +28,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
     {
         if (need == AdminNeed.Presence && !isLocal)
         {
-            return Refused(StatusCodes.Status403Forbidden, "This is done on the machine of a node alone.");
+            return Refused(StatusCodes.Status403Forbidden, "This can only be done on a node's own machine.");
         }
 
         if (need is AdminNeed.Nothing or AdminNeed.Presence || (need == AdminNeed.Metrics && IsWatcher(context)) || (!needsLogin && need != AdminNeed.Metrics))
@@ -40,7 +40,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
         {
             return isLocal && need is AdminNeed.Metrics or AdminNeed.Watching
                 ? default
-                : Refused(StatusCodes.Status401Unauthorized, need == AdminNeed.Metrics ? "Metrics take the token, a user's certificate, or a role's name and password." : "This takes the name and the password of a role.");
+                : Refused(StatusCodes.Status401Unauthorized, need == AdminNeed.Metrics ? "Metrics require the token, a user's certificate, or a role's name and password." : "This requires a role's name and password.");
         }
 
         if (logins() is not { } doors)
@@ -63,7 +63,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
 
     private static string? Problem(RoleAuthority by, AdminNeed need, IQueryCollection query) => need switch
     {
-        AdminNeed.Operating when !by.IsSuperuser => $"{by.Name} is no superuser, and this takes one.",
+        AdminNeed.Operating when !by.IsSuperuser => $"{by.Name} is not a superuser. Only superusers can do this.",
         AdminNeed.Reading when query["keyspace"].ToString() is { Length: > 0 } keyspace && query["table"].ToString() is { Length: > 0 } table
             && !by.Has(Permissions.Select, Resource.OfTable(keyspace, table)) => $"{by.Name} has no SELECT permission on {Resource.OfTable(keyspace, table)} or any of its parents.",
         _ => null,

@@ -26,7 +26,7 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
     {
         if (AdminBody.Parse(body, DropJson.Default.UndropRequest) is not { } request || (request.Forget && request.As is not null))
         {
-            return Text(400, "not a request about what was dropped: that is a JSON object with a name, and with as or forget if there is more to say");
+            return Text(400, "not a request about what was dropped: expected a JSON object with a name, and optionally as or forget");
         }
 
         if (!node.IsServing || node.MetadataChanger is not { } changer)
@@ -38,9 +38,9 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         if (DroppedThing.Find(metadata, request.Name) is not { } thing)
         {
             return Text(404, metadata.FormatLevel < MembershipChange.Since
-                ? $"nothing that is dropped can come back before format level {MembershipChange.Since}, and the cluster uses {metadata.FormatLevel}: it rises when all nodes run {MembershipChange.Since.FirstVersion} or later"
+                ? $"undrop needs format level {MembershipChange.Since}, but the cluster uses {metadata.FormatLevel}: it rises when all nodes run {MembershipChange.Since.FirstVersion} or later"
                 : DroppedThing.Like(metadata, request.Name) is { Count: > 0 } like ? WhatToType(request, like)
-                : $"nothing named {request.Name} was dropped or truncated in the last {Duration.Format(keepFor)}; what was dropped before is gone, and so is all of it where a disk has run full");
+                : $"nothing named {request.Name} was dropped or truncated in the last {Duration.Format(keepFor)}; anything older is gone, and everything is gone on a node whose disk filled up");
         }
 
         if (request.Forget)
@@ -49,7 +49,7 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         }
 
         var (change, name) = Undropping(metadata, thing.Name, request.As, Guid.NewGuid());
-        return change is null ? Text(400, "a keyspace takes the name of one, and no table's") : await ChangeAsync(changer, thing, change, name);
+        return change is null ? Text(400, "a keyspace needs a keyspace name, not a table name") : await ChangeAsync(changer, thing, change, name);
     }
 
     /// <param name="to">The new name, of a table with or without its keyspace's; null: the one that it had.</param>
@@ -71,7 +71,7 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
     private static string WhatToType(UndropRequest request, IReadOnlyList<DroppedName> like)
     {
         var commands = like.Take(NamedMax).Select(name => $"coterie undrop {name}{(request.Forget ? " --forget" : "")}");
-        return $"the list has no {request.Name}; say what is meant: {string.Join(", or ", commands)}{(like.Count > NamedMax ? $", or one of {like.Count - NamedMax} more that coterie undrop lists" : "")}";
+        return $"the list has no {request.Name}; specify which one: {string.Join(", or ", commands)}{(like.Count > NamedMax ? $", or one of {like.Count - NamedMax} more that coterie undrop lists" : "")}";
     }
 
     private static async Task<AdminAnswer> ChangeAsync(IMetadataChanger changer, DroppedThing thing, DropChange change, string? name)

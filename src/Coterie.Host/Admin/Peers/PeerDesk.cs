@@ -37,7 +37,7 @@ internal sealed class PeerDesk(Func<ClusterMetadata> metadata, Func<IMessenger?>
     {
         if (!PeerQuestions.Allows(path))
         {
-            return Text(StatusCodes.Status403Forbidden, $"other nodes are asked at {PeerQuestions.AllowedText} only");
+            return Text(StatusCodes.Status403Forbidden, $"other nodes can only be queried at {PeerQuestions.AllowedText}");
         }
 
         if (!metadata().Nodes.TryGetValue(peer, out var known) || messenger() is not { } peers)
@@ -51,10 +51,10 @@ internal sealed class PeerDesk(Func<ClusterMetadata> metadata, Func<IMessenger?>
         return reply.Status switch
         {
             ReplyStatus.Ok => Answer(peer, reply.Body),
-            ReplyStatus.Failed => Text(StatusCodes.Status501NotImplemented, $"{known.CqlAddress} runs an earlier version, which other nodes cannot ask: it answers at its admin address {known.AdminAddress} only"),
+            ReplyStatus.Failed => Text(StatusCodes.Status501NotImplemented, $"{known.CqlAddress} runs an earlier version, which other nodes cannot query: it answers at its admin address {known.AdminAddress} only"),
             ReplyStatus.Overloaded => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} is too busy to answer"),
             ReplyStatus.Unreachable or ReplyStatus.Lost => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} cannot be reached at {known.PeerAddress}"),
-            _ => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} does not answer in time"),
+            _ => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} did not answer in time"),
         };
     }
 

@@ -78,14 +78,14 @@ internal sealed class PeerQuestions : IRequestHandler, IAsyncDisposable
     {
         if (!Allows(question.Path))
         {
-            return Text(StatusCodes.Status403Forbidden, $"other nodes are answered at {AllowedText} only");
+            return Text(StatusCodes.Status403Forbidden, $"other nodes can only query {AllowedText}");
         }
 
         var answer = desk.Reading(question.Path) is { } route ? await route(QueryCollection.Empty, CancellationToken.None)
             : desk.Beginning(question.Path) is { } begin ? await begin(question.Body)
             : new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, $"there is nothing at {question.Path}\n");
         return answer.Body.Length > Limits.NodeAnswerBytesMax / 3 && System.Text.Encoding.UTF8.GetByteCount(answer.Body) > Limits.NodeAnswerBytesMax
-            ? Text(StatusCodes.Status507InsufficientStorage, $"the answer has more than the {Limits.NodeAnswerBytesMax} bytes that one to another node may have")
+            ? Text(StatusCodes.Status507InsufficientStorage, $"the answer exceeds the limit of {Limits.NodeAnswerBytesMax} bytes for answers between nodes")
             : new NodeQuestionReply(answer.Status, answer.ContentType, answer.Body);
     }
 

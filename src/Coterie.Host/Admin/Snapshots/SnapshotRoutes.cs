@@ -21,7 +21,7 @@ internal sealed class SnapshotRoutes(RocksEngine engine)
 
         if (request is null)
         {
-            return Text(400, "not a request about a snapshot: that is a JSON object with a name");
+            return Text(400, "not a request about a snapshot: expected a JSON object with a name");
         }
 
         try
@@ -42,14 +42,14 @@ internal sealed class SnapshotRoutes(RocksEngine engine)
     {
         if (SnapshotName.IsOwn(name))
         {
-            return Text(400, $"names that begin with {SnapshotName.OwnPrefix} are for what a node keeps by itself before its format level rises");
+            return Text(400, $"names that begin with {SnapshotName.OwnPrefix} are reserved for the snapshots that a node takes before its format level rises");
         }
 
         return await engine.SnapshotAsync(name) switch
         {
             SnapshotResult.BadName => Text(400, SnapshotName.Rule),
-            SnapshotResult.Exists => Text(409, $"there is a snapshot {name} already"),
-            SnapshotResult.TooMany => Text(409, $"there are {Limits.SnapshotsMax} snapshots, as many as there may be: clear one first"),
+            SnapshotResult.Exists => Text(409, $"snapshot {name} already exists"),
+            SnapshotResult.TooMany => Text(409, $"there are {Limits.SnapshotsMax} snapshots, which is the maximum: clear one first"),
             _ => Describe((await engine.ListSnapshotsAsync()).Where(one => one.Name == name)),
         };
     }

@@ -31,7 +31,7 @@ internal static class RowDescription
 
         return Cut((EntryKind)entry[0] switch
         {
-            EntryKind.Header => $"{parts}: what is deleted of the whole partition",
+            EntryKind.Header => $"{parts}: deletion of the whole partition",
             EntryKind.Static => $"{parts}: its static columns",
             EntryKind.RangeTombstone => $"{parts}: rows that were deleted together",
             EntryKind.Row => $"{parts}{ClusteringValues(table, entry[1..])}",
@@ -47,7 +47,7 @@ internal static class RowDescription
         var reader = new RowReader(row);
         if (!reader.RowDeletion.IsNone)
         {
-            cells.Add(new RowCellReport("all that was written before", null, "deletion", Text(reader.RowDeletion.Timestamp)));
+            cells.Add(new RowCellReport("everything written earlier", null, "deletion", Text(reader.RowDeletion.Timestamp)));
         }
 
         if (reader.HasMarker)
@@ -80,11 +80,11 @@ internal static class RowDescription
     {
         var id = reader.Column;
         var column = table.Statics.Concat(table.Regulars).FirstOrDefault(column => column.Id == id);
-        var name = column?.Name ?? $"a column that is gone ({id.Value})";
+        var name = column?.Name ?? $"a dropped column ({id.Value})";
         return reader.Part switch
         {
             RowPart.Collection when reader.CollectionDeletion.IsNone => null,
-            RowPart.Collection => new RowCellReport($"{name}, all of it before", null, "deletion", Text(reader.CollectionDeletion.Timestamp)),
+            RowPart.Collection => new RowCellReport($"{name}, all earlier contents", null, "deletion", Text(reader.CollectionDeletion.Timestamp)),
             RowPart.Element => ElementOf(name, column?.Type, reader),
             _ => Cell(name, column?.Type, reader.Cell),
         };
@@ -123,7 +123,7 @@ internal static class RowDescription
             var length = key.Length < sizeof(ushort) ? int.MaxValue : BinaryPrimitives.ReadUInt16BigEndian(key);
             if (length > key.Length - sizeof(ushort) - 1)
             {
-                throw new MalformedDataException("a partition key of fewer columns than the table has");
+                throw new MalformedDataException("a partition key with fewer columns than the table has");
             }
 
             values.Add(Value(column.Type, key.Slice(sizeof(ushort), length)));

@@ -36,7 +36,7 @@ internal sealed record TreeQuestion(TableSchema Table, ImmutableArray<ReplicaGro
 
         if (metadata.Keyspaces[keyspace].IsLeaderBased)
         {
-            return (null, Text(409, $"the keyspace {keyspace} is leader-based (consistency = 'global'): its replicas are kept alike by their log, and have no trees"));
+            return (null, Text(409, $"the keyspace {keyspace} is leader-based (consistency = 'global'): its replicas are kept in sync by their log, and have no trees"));
         }
 
         var map = ReplicaMap.Create(metadata, metadata.Keyspaces[keyspace], datacenter);

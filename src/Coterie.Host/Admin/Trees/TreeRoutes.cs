@@ -40,7 +40,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
     {
         if (TreeQuestion.Range(query, inspection.Whole) is not { } range)
         {
-            return TreeQuestion.Text(400, $"lower and upper must be hex, at most {TreeQuestion.HexMax} digits each, and a range of the table's keys; or both be left out");
+            return TreeQuestion.Text(400, $"lower and upper must be hex, at most {TreeQuestion.HexMax} digits each, and form a range of the table's keys; or leave both out");
         }
 
         var look = await inspection.LookAsync(range, cancellationToken);
@@ -62,7 +62,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
     {
         if (question.Key(query) is not { } key)
         {
-            return TreeQuestion.Text(400, $"key must be that of a row of the table, as hex, at most {TreeQuestion.HexMax} digits; or partition the key of one, where a partition is one row");
+            return TreeQuestion.Text(400, $"key must be a row's key in hex, at most {TreeQuestion.HexMax} digits; if each partition is one row, you can give partition instead");
         }
 
         var text = RowDescription.KeyOf(question.Table, key);
@@ -81,7 +81,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 
         if (question.Pair(query) is not { } pair)
         {
-            return TreeQuestion.Text(400, "left and right must be the ids of two nodes that keep ranges of the table together");
+            return TreeQuestion.Text(400, "left and right must be the ids of two nodes that share ranges of the table");
         }
 
         if (node.Messenger is not { } messenger)

@@ -81,7 +81,7 @@ internal sealed partial class NodeCertificates
         var chain = new X509Certificate2Collection();
         chain.ImportFromPemFile(certificate);
         using var own = !File.ReadAllText(key).Contains("-----BEGIN ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal) ? X509Certificate2.CreateFromPemFile(certificate, key)
-            : password is null ? throw new IOException($"{key} is encrypted: Tls:PasswordFile names the file that has its password")
+            : password is null ? throw new IOException($"{key} is encrypted: Tls:PasswordFile must name the file with its password")
             : X509Certificate2.CreateFromEncryptedPemFile(certificate, password, key);
 
         // Some systems serve TLS only with a key that has been through a store.
@@ -135,13 +135,13 @@ internal sealed partial class NodeCertificates
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "New certificates are used from now on: {Subject}, until {End}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Now using new certificates: {Subject}, valid until {End}")]
     private partial void LogRenewed(string subject, string end);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The certificates have changed and cannot be read; those of before are used on: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The certificates have changed and cannot be read; still using the previous ones: {Reason}")]
     private partial void LogNotRenewed(string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The certificate of {Subject}, which is this node's or has signed it, ends at {End}: nobody will connect to this node then")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The certificate of {Subject}, which is this node's or an issuer's, expires at {End}: connections to this node will fail after that")]
     private partial void LogEnds(string subject, string end);
 
     internal sealed record Loaded(SslStreamCertificateContext Own, CertificateTrust Trust, (string Subject, DateTimeOffset At) FirstEnd);

@@ -24,7 +24,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
     /// <summary>Who opens connections and says nothing loses them.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    private const string NotPlain = "This server takes TLS alone";
+    private const string NotPlain = "This server requires TLS";
 
     private readonly RefusalLog _refusals = new(time, log);
 
@@ -81,7 +81,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            _refusals.Refused(connection, e is IOException ? e.Message : "it said nothing for too long");
+            _refusals.Refused(connection, e is IOException ? e.Message : "it was silent for too long");
             return;
         }
 
@@ -124,7 +124,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         {
             await authenticate(stream, Trust, current.Own, cancellationToken);
             turn?.End();
-            return new TlsConnection(connection, stream, problem is null ? null : $"This server takes the certificate of a user: {problem}");
+            return new TlsConnection(connection, stream, problem is null ? null : $"This server requires a user certificate: {problem}");
         }
         catch (Exception e)
         {

@@ -27,11 +27,11 @@ public sealed class CopyStatementTests
     [Theory]
     [InlineData("COPY", "COPY ends where a name is needed")]
     [InlineData("COPY t", "COPY ends where TO is needed")]
-    [InlineData("COPY t (a FROM 'x'", "COPY has FROM 'x' where ) is needed")]
+    [InlineData("COPY t (a FROM 'x'", "COPY has FROM 'x' where ) is expected")]
     [InlineData("COPY t FROM x.csv", "COPY has x.csv where a file in quotes is needed")]
-    [InlineData("COPY t FROM 'x' WITH HEADER", "COPY ends where = is needed")]
+    [InlineData("COPY t FROM 'x' WITH HEADER", "COPY ends where = is expected")]
     [InlineData("COPY t FROM 'x' HEADER=true", "COPY has HEADER=true where the end is needed")]
-    [InlineData("COPY t FROM 'x' WITH NULL='a' AND null='b'", "the option NULL is there twice")]
+    [InlineData("COPY t FROM 'x' WITH NULL='a' AND null='b'", "the option NULL is given twice")]
     public void What_is_wrong_is_said_with_its_place(string text, string reason) => Assert.Equal(reason, Assert.Throws<FormatException>(() => CopyStatement.Parse(text)).Message);
 
     [Fact]
@@ -49,8 +49,8 @@ public sealed class CopyStatementTests
     [InlineData("COPY t TO 'x' WITH FLOATPRECISION=5", "COPY TO has no option FLOATPRECISION")]
     [InlineData("COPY t TO 'x' WITH SKIPROWS=5", "COPY TO has no option SKIPROWS")]
     [InlineData("COPY t FROM 'x' WITH HAEDER=true", "COPY FROM has no option HAEDER")]
-    [InlineData("COPY t FROM 'x' WITH HEADER=1", "HEADER: it is 'true' or 'false'")]
-    [InlineData("COPY t FROM 'x' WITH DELIMITER='||'", "DELIMITER: it is one character")]
+    [InlineData("COPY t FROM 'x' WITH HEADER=1", "HEADER: must be 'true' or 'false'")]
+    [InlineData("COPY t FROM 'x' WITH DELIMITER='||'", "DELIMITER: must be one character")]
     [InlineData("COPY t FROM 'x' WITH ENCODING='klingon'", "ENCODING: there is no encoding 'klingon'")]
     [InlineData("COPY t FROM 'x' WITH TTL=99999999999", "TTL: ")]
     public void An_option_that_makes_no_sense_is_refused_by_its_name(string text, string reason)
@@ -74,5 +74,5 @@ public sealed class CopyStatementTests
     }
 
     [Fact]
-    public void Progress_is_rows_so_far_and_a_second() => Assert.Equal("1,500 rows, 2 refused, 750 a second", CopyProgress.Line(1_500, 2, TimeSpan.FromSeconds(2)));
+    public void Progress_is_rows_so_far_and_a_second() => Assert.Equal("1,500 rows, 2 refused, 750 per second", CopyProgress.Line(1_500, 2, TimeSpan.FromSeconds(2)));
 }

@@ -60,7 +60,7 @@ internal static class Trials
         var prediction = new Predictions().Of(Question() with { Delays = Delays });
         var percentiles = new[] { .5, .9, .95, .99 }.Select(share => new PercentileReport(share, share * 10)).ToList();
         var result = new TrialResult("3", "1", "1", 100, 2, 0, true, tally.SeenShare, tally.Seen(), new TrialLatency(percentiles, percentiles), new TrialLatency(percentiles, percentiles), prediction.Report);
-        var snapshot = new TrialSnapshot(phase, "90 % of 100 reads saw the write before them.", null, 50, 100, new TrialDelays(DateTimeOffset.UnixEpoch, 9, percentiles, percentiles), result);
+        var snapshot = new TrialSnapshot(phase, "90 % of 100 reads saw the preceding write.", null, 50, 100, new TrialDelays(DateTimeOffset.UnixEpoch, 9, percentiles, percentiles), result);
         return new TrialLook(snapshot, new TrialCurves([new ChartPoint(0, 0), new ChartPoint(10, 1)], [new ChartPoint(0, 0), new ChartPoint(10, 1)], 10, prediction.Latency));
     }
 }

@@ -37,7 +37,7 @@ public sealed class TrialApiTests : IAsyncLifetime
     [Theory]
     [InlineData("?n=0", "N must be from 1")]
     [InlineData("?n=3&r=9", "R must be from 1 to 3")]
-    [InlineData("?trials=many", "trials is a number from 0 to 5000, not 'many'")]
+    [InlineData("?trials=many", "trials must be a number from 0 to 5000, not 'many'")]
     [InlineData("?color=red", "there is no parameter 'color'")]
     [InlineData("?model=cluster", "the delays of this cluster are not known")]
     public async Task A_question_that_makes_no_sense_is_told_why(string query, string why)
@@ -52,7 +52,7 @@ public sealed class TrialApiTests : IAsyncLifetime
     {
         var (status, answer) = await AskAsync("POST", "?r=1&w=1&trials=10", await _console.TokenAsync());
         Assert.Equal(HttpStatusCode.Conflict, status);
-        Assert.StartsWith("The cluster cannot be asked: no node answers at the admin address", (string)answer["problem"]!, StringComparison.Ordinal);
+        Assert.StartsWith("The cluster cannot be queried: no node answers at the admin address", (string)answer["problem"]!, StringComparison.Ordinal);
 
         (status, answer) = await AskAsync("GET", "", null);
         Assert.Equal((HttpStatusCode.OK, "Idle"), (status, (string)answer["phase"]!));

@@ -51,10 +51,10 @@ public sealed class TrialPanelTests : BunitContext
         Assert.Equal(3, charts.Count);
         Assert.All(charts, static chart => Assert.Equal((1, 1), (chart.QuerySelectorAll("svg[role=img] .curve.predicted").Length, chart.QuerySelectorAll("svg[role=img] .curve.measured").Length)));
         Assert.Equal("N = 3, W = 1, R = 1: 100 trials, in ms", page.Find("#trial-figures caption").TextContent);
-        Assert.Equal("90 % of 100 reads saw the write before them.", page.Find("#trial-sentence").TextContent);
+        Assert.Equal("90 % of 100 reads saw the preceding write.", page.Find("#trial-sentence").TextContent);
 
         page.Find("#n-0").Input("5");
-        Assert.Contains("which is not what is set above any more", page.Find("#trial-figures caption").TextContent, StringComparison.Ordinal);
+        Assert.Contains("which is no longer the setting above", page.Find("#trial-figures caption").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

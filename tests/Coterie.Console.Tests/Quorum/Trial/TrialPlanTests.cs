@@ -30,10 +30,10 @@ public sealed class TrialPlanTests
     }
 
     [Theory]
-    [InlineData("4", 100, "N is 4 in east, which has 3 nodes: each copy takes a node of its own, so it cannot be tried here with more than 3.")]
-    [InlineData("3,3", 100, "The setting has copies in a data centre dc1, and this cluster has east (3 nodes): it cannot be tried here.")]
-    [InlineData("3", -1, "There may be from 0 to 5,000 trials, not -1.")]
-    [InlineData("3", 5_001, "There may be from 0 to 5,000 trials, not 5001.")]
+    [InlineData("4", 100, "N is 4 in east, which has 3 nodes. Each copy needs its own node, so N can be at most 3 here.")]
+    [InlineData("3,3", 100, "The setting has copies in data centre dc1, but this cluster has east (3 nodes), so it cannot be tried here.")]
+    [InlineData("3", -1, "The number of trials must be from 0 to 5,000, not -1.")]
+    [InlineData("3", 5_001, "The number of trials must be from 0 to 5,000, not 5001.")]
     public void What_cannot_be_tried_says_why(string replicas, int trials, string why)
     {
         Assert.Null(TrialPlan.Make(Trials.Question(replicas), Trials.Nodes("east", "east", "east"), trials, Now, out var problem));
@@ -44,7 +44,7 @@ public sealed class TrialPlanTests
     public void Of_several_data_centres_the_one_that_was_named_is_meant()
     {
         Assert.Null(TrialPlan.Make(Trials.Question("1"), Trials.Nodes("east", "west"), 1, Now, out var problem));
-        Assert.Contains("in a data centre dc1, and this cluster has east (1 node), west (1 node)", problem, StringComparison.Ordinal);
+        Assert.Contains("in data centre dc1, but this cluster has east (1 node), west (1 node)", problem, StringComparison.Ordinal);
         Assert.Single(Plan(Trials.Question("west:1"), Trials.Nodes("east", "west"))!.Writers);
     }
 
@@ -52,7 +52,7 @@ public sealed class TrialPlanTests
     public void Without_a_node_that_is_up_nobody_coordinates()
     {
         Assert.Null(TrialPlan.Make(Trials.Question(), [.. Trials.Nodes("dc1", "dc1", "dc1").Select(static node => node with { Up = false })], 1, Now, out var problem));
-        Assert.Equal("No node is up in dc1: nobody could coordinate.", problem);
+        Assert.Equal("No node is up in dc1, so there is no coordinator.", problem);
     }
 
     [Fact]

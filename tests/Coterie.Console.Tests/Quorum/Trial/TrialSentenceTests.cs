@@ -7,10 +7,10 @@ public sealed class TrialSentenceTests
     private static readonly TrialPlan Plan = TrialPlan.Make(Trials.Question("3", "ONE", "QUORUM"), Trials.Nodes("dc1", "dc1", "dc1"), 10, DateTimeOffset.UnixEpoch, out _)!;
 
     [Theory]
-    [InlineData(1_000, .975, 0, 0, "97.5 % of 1,000 reads saw the write before them.")]
-    [InlineData(1_000, 1, 0, 1, "All 1,000 reads saw the write before them. 1 read failed.")]
-    [InlineData(3, 0, 2, 1, "0 % of 3 reads saw the write before them. 2 writes and 1 read failed.")]
-    [InlineData(0, 0, 20, 0, "Nothing came of it. 20 writes failed.")]
+    [InlineData(1_000, .975, 0, 0, "97.5 % of 1,000 reads saw the preceding write.")]
+    [InlineData(1_000, 1, 0, 1, "All 1,000 reads saw the preceding write. 1 read failed.")]
+    [InlineData(3, 0, 2, 1, "0 % of 3 reads saw the preceding write. 2 writes and 1 read failed.")]
+    [InlineData(0, 0, 20, 0, "The trial produced no results. 20 writes failed.")]
     public void The_outcome_is_a_sentence(int trials, double seen, int failedWrites, int failedReads, string sentence)
     {
         var nothing = new TrialLatency([], []);
