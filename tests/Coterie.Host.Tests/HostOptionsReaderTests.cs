@@ -83,7 +83,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--Storage:Sync=sometimes", "is none of Group, Periodic, None")]
+    [InlineData("--Storage:Sync=sometimes", "is not one of Group, Periodic, None")]
     [InlineData("--Storage:SyncInterval=2s", "has no effect unless Storage:Sync is periodic")]
     public void What_no_mode_of_syncs_is_and_an_interval_of_none_are_refused(string argument, string problem)
     {
@@ -143,7 +143,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     [InlineData("--Cql:Address=127.0.0.300:9042", "command line: Cql:Address '127.0.0.300:9042' is not an IP address or a host name with a port, as in 127.0.0.1:9042")]
     [InlineData("--Cql:Address=outside.example:9042", "command line: Cql:Address 'outside.example:9042' is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
     [InlineData("--Cql:Address=127.0.0.1:7000", "command line: Cql:Address '127.0.0.1:7000' is already used by another address setting")]
-    [InlineData("--Logging:Level=Loud", "command line: Logging:Level 'Loud' is none of Trace, Debug, Information, Warning, Error, Critical, None")]
+    [InlineData("--Logging:Level=Loud", "command line: Logging:Level 'Loud' is not one of Trace, Debug, Information, Warning, Error, Critical, None")]
     [InlineData("--Cql:Tls=Required", "Tls:Certificate is missing: TLS needs this node's certificate and those of the trusted authorities ('coterie cert' creates both)")]
     [InlineData("--Cql:ClientCertificates=true", "command line: Cql:ClientCertificates 'true' requires Cql:Tls=Required: without TLS a client cannot present a certificate")]
     [InlineData("--InsecureNoAuthNoTls=yes", "command line: InsecureNoAuthNoTls 'yes' is not true or false")]

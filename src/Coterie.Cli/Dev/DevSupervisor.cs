@@ -130,7 +130,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
     {
         NodeSignals.Send(Running(node), NodeSignal.Continue);
         _paused.TryRemove(node.Index, out _);
-        Say($"{node.Name} goes on");
+        Say($"{node.Name} has resumed");
     }
 
     /// <exception cref="IOException">It runs, or the cluster stops.</exception>

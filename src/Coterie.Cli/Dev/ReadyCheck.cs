@@ -85,7 +85,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
         {
             try
             {
-                var node = plan.FirstOrDefault(node => processOf(node) is not null) ?? throw new IOException("no node runs");
+                var node = plan.FirstOrDefault(node => processOf(node) is not null) ?? throw new IOException("no node is running");
                 await using var client = await CqlClientConnection.ConnectAsync(new CqlServer(node.Cql) { Credentials = credentials }, stop);
                 await WriteAsync(client, stop);
                 return;

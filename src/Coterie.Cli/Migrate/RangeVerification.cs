@@ -12,7 +12,7 @@ internal static class RangeVerification
         {
             var difference = source is null ? "only in the target" : target is null ? "only in the source" : RowDifference.AreAlike(source, target) ? null
                 : target.NewestTime > source.NewestTime ? "newer values in the target"
-                : "other values";
+                : "different values";
             if (difference is not null)
             {
                 tally.CountDifferent(() => $"{table.Describe((source ?? target)!)}: {difference}");

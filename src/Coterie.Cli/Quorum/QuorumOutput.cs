@@ -26,7 +26,7 @@ internal static class QuorumOutput
         Failures(console, report);
         Availability(console, report, question);
         Delays(console, report);
-        console.Write(new Text("mind that:\n"));
+        console.Write(new Text("keep in mind:\n"));
         foreach (var caution in report.Cautions)
         {
             console.Write(new Text($"- {caution}\n"));

@@ -32,7 +32,7 @@ internal static class ConsoleApi
             LabApi.Map(routes, paths, lab);
         }
 
-        var here = $"Here are: {string.Join(' ', paths.Select(static path => path.Key).Append(Document))}\n";
+        var here = $"Available paths: {string.Join(' ', paths.Select(static path => path.Key).Append(Document))}\n";
         var document = Describe(paths).ToJsonString(Readable);
         routes.ServiceProvider.GetRequiredService<ApiDescription>().Set(document);
         routes.MapGet(Document, context =>

@@ -77,7 +77,7 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
     private Task AnswerAsync(HttpContext context, AdminRoute? route, Func<ReadOnlyMemory<byte>, ValueTask<AdminAnswer>>? begin) =>
         route is not null ? GetAsync(context, route)
         : begin is not null ? PostAsync(context, begin)
-        : AnswerAsync(context, new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, $"Here are: {string.Join(' ', desk.Paths)}\n"));
+        : AnswerAsync(context, new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, $"Available paths: {string.Join(' ', desk.Paths)}\n"));
 
     private static async Task GetAsync(HttpContext context, AdminRoute route)
     {

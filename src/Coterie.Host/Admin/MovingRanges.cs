@@ -14,7 +14,7 @@ public static class MovingRanges
             return null;
         }
 
-        var who = string.Join(" and ", new[] { Count(newest, Membership.Joining, "joins", "join"), Count(newest, Membership.Leaving, "leaves", "leave") }.OfType<string>());
+        var who = string.Join(" and ", new[] { Count(newest, Membership.Joining, "is joining", "are joining"), Count(newest, Membership.Leaving, "is leaving", "are leaving") }.OfType<string>());
         var (ready, total) = (all.Sum(static report => report.Moving?.Ready ?? 0), all.Sum(static report => report.Moving?.All ?? 0));
         var progress = total == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"; {ready} of {total} tables and groups of replicas are ready{Straggler(all)}");
         return (who.Length > 0 ? $"{who}: " : "") + moving.Step switch

@@ -106,7 +106,7 @@ internal sealed class NodeMeter : IDisposable
         PerTarget("hints_oldest_seconds", "Age of the oldest hint", static (hints, now) => (long)hints.AgeAt(now).TotalSeconds);
         Counter("hints_stored", "Hints made durable", () => counters.Stored.Value);
         Counter("hints_replayed", "Hints acknowledged by the replica that missed them", () => counters.Replayed.Value);
-        Counter("hints_replayed_bytes", "Bytes of those", () => counters.ReplayedBytes.Value);
+        Counter("hints_replayed_bytes", "Bytes of replayed hints", () => counters.ReplayedBytes.Value);
         Counter("hints_unanswered", "Replays of hints that were not acknowledged and are tried again", () => counters.Unanswered.Value);
         _meter.CreateObservableCounter(
             "coterie.hints_dropped",

@@ -25,7 +25,7 @@ public sealed class FileLayoutTests
 
     [Theory]
     [InlineData("id,day,colour", null, null, "colour")]
-    [InlineData("id,day,id", null, null, "two columns 'id'")]
+    [InlineData("id,day,id", null, null, "two columns named 'id'")]
     [InlineData("Nummer,Tag", null, true, "names the table's key columns")]
     [InlineData("1,2", "day name", null, "key column id")]
     [InlineData("1,2", "id size", null, "no column size")]

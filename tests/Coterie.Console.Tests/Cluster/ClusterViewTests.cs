@@ -55,7 +55,7 @@ public sealed class ClusterViewTests
         var report = ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 3), Moving(3, 4)));
 
         Assert.Equal("node3 is joining. node1 is leaving.", report.Sentence);
-        Assert.Equal("1 node joins and 1 node leaves: step 1 of 2, copying data to the new replicas; 7 of 12 tables and groups of replicas are ready", report.Moving);
+        Assert.Equal("1 node is joining and 1 node is leaving: step 1 of 2, copying data to the new replicas; 7 of 12 tables and groups of replicas are ready", report.Moving);
         Assert.EndsWith("10 of 12 tables and groups of replicas are ready, the rest is up to 127.0.0.3:9042", ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 6), Moving(3, 4))).Moving, StringComparison.Ordinal);
         Assert.Null(ClusterView.Of(Moments.Calm()).Moving);
 

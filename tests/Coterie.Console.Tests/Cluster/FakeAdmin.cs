@@ -62,7 +62,7 @@ internal sealed class FakeAdmin : IAsyncDisposable
             if (!Peers.TryGetValue(peer, out var known))
             {
                 context.Response.StatusCode = StatusCodes.Status404NotFound;
-                return context.Response.WriteAsync("Here are: /api/status\n");
+                return context.Response.WriteAsync("Available paths: /api/status\n");
             }
 
             (status, path) = (known, $"/{rest}");

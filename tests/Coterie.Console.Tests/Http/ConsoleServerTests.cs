@@ -143,7 +143,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     [InlineData("?w=0", "W = 0 would acknowledge a write that no replica has; W must be at least 1")]
     [InlineData("?n=3&n=5", "n appears more than once; for several data centres write n=3,3")]
     [InlineData("?model=w%3Dpareto(0.2,0.001);ars%3D1", "the shape of a Pareto delay must be at least 0.1: below that, its longest delays are not finite; not 'pareto(0.2,0.001)'")]
-    [InlineData("?x=1", "there is no parameter 'x'; there are at, dead, from, model, n, r, remote, up, w")]
+    [InlineData("?x=1", "there is no parameter 'x'; the parameters are at, dead, from, model, n, r, remote, up, w")]
     public async Task A_question_that_makes_no_sense_gets_its_reasons(string query, string problem)
     {
         var (status, text, _) = await GetAsync("/api/quorum" + query);
@@ -155,7 +155,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     public async Task What_is_not_there_is_said_not_to_be()
     {
         var paths = JsonNode.Parse((await GetAsync("/api/openapi.json")).Text)!["paths"]!.AsObject().Select(static path => path.Key).ToList();
-        Assert.Equal((HttpStatusCode.NotFound, $"Here are: {string.Join(' ', paths)} /api/openapi.json\n"), (await GetAsync("/api/nothing")) is var (status, text, _) ? (status, text) : default);
+        Assert.Equal((HttpStatusCode.NotFound, $"Available paths: {string.Join(' ', paths)} /api/openapi.json\n"), (await GetAsync("/api/nothing")) is var (status, text, _) ? (status, text) : default);
         Assert.DoesNotContain(paths, static path => path.Contains("/lab", StringComparison.Ordinal));
         Assert.Equal(HttpStatusCode.NotFound, (await GetAsync("/nothing")).Status);
         Assert.Equal(HttpStatusCode.NotFound, (await GetAsync("/assets/nothing.css")).Status);

@@ -199,9 +199,9 @@ public sealed class QuorumPageTests : BunitContext
 
     [Theory]
     [InlineData("?n=3&n=4&r=3", "n appears more than once; for several data centres write n=3,3", "N = 3 · W = 2 · R = 3")]
-    [InlineData("?n=5&rr=2&r=1", "there is no parameter 'rr'; there are at, dead, from, model, n, r, remote, up, w", "N = 5 · W = 3 · R = 1")]
+    [InlineData("?n=5&rr=2&r=1", "there is no parameter 'rr'; the parameters are at, dead, from, model, n, r, remote, up, w", "N = 5 · W = 3 · R = 1")]
     [InlineData("?n=x&r=3&w=4", "n: N must be a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not 'x'|w: W must be from 1 to 3, the number of replicas, not 4", "N = 3 · W = 2 · R = 3")]
-    [InlineData("?n=3,3&r=LOCAL_QUORUM&from=dc3&at=dc2", "from: there is no data centre 'dc3'; there are dc1, dc2", "N = 6 · W = 4 · R = 2")]
+    [InlineData("?n=3,3&r=LOCAL_QUORUM&from=dc3&at=dc2", "from: there is no data centre 'dc3'; the data centres are dc1, dc2", "N = 6 · W = 4 · R = 2")]
     public void What_a_link_says_twice_or_in_unknown_words_is_named_and_the_rest_is_kept(string link, string problems, string setting)
     {
         var page = Open(link);

@@ -59,7 +59,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         using var root = new AdminClient(TimeSpan.FromSeconds(10), GuardedNode.Credentials("root"));
         var there = await Assert.ThrowsAsync<AdminRefusedException>(() => root.GetTextAsync(guarded.Admin, "/nothing", Cancel));
         Assert.Equal(
-            there.Reason["Here are: ".Length..].Split(' ').Append(AdminNeeds.Self).Order(StringComparer.Ordinal),
+            there.Reason["Available paths: ".Length..].Split(' ').Append(AdminNeeds.Self).Order(StringComparer.Ordinal),
             Lines.Select(static line => line.Path).Where(static path => path != "/repair/1").Order(StringComparer.Ordinal));
         foreach (var (method, path, need, answered) in Lines)
         {

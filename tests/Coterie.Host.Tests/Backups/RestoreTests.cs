@@ -80,7 +80,7 @@ public sealed class RestoreTests : IAsyncLifetime
 
         Assert.Null((await RestoreAsync(request)).Failure);
         Assert.Equal((0, 2), (await CountAsync("s.a"), await CountAsync("s.b")));
-        Assert.Contains("there is s.a, s.b already", (await RestoreAsync(request)).Failure, StringComparison.Ordinal);
+        Assert.Contains("the cluster already has s.a, s.b", (await RestoreAsync(request)).Failure, StringComparison.Ordinal);
     }
 
     [Fact]

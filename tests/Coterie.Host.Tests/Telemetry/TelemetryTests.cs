@@ -160,7 +160,7 @@ public sealed class TelemetryTests : IDisposable
         await using var cluster = await StartAsync(collector.Endpoint, new() { ["Telemetry:TracesPerSecond"] = "0" }, log);
         await Until.TrueAsync("several tries", () => collector.Refused > 3);
         collector.Refuses = false;
-        await Until.TrueAsync("the log says that they arrive", () => log.With("Metrics arrive at").Any());
+        await Until.TrueAsync("the log says that they arrive", () => log.With("Metrics are reaching").Any());
         Assert.Contains("503 Service Unavailable", Assert.Single(log.With("are not reaching")), StringComparison.Ordinal);
     }
 

@@ -24,7 +24,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
 
         var again = await RunAsync("--name", "all");
         Assert.Equal(1, again.ExitCode);
-        Assert.Contains($"{quiet.Cluster.Cql(2)}: there is a snapshot all already", again.Output, StringComparison.Ordinal);
+        Assert.Contains($"{quiet.Cluster.Cql(2)}: snapshot all already exists", again.Output, StringComparison.Ordinal);
 
         var list = JsonNode.Parse((await RunAsync("--list", "--json")).Output)!.AsArray();
         Assert.Equal(3, list.Count(node => node!["snapshots"]!.AsArray().Any(static one => (string?)one!["name"] == "all")));

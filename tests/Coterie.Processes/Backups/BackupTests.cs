@@ -107,15 +107,15 @@ public sealed class BackupTests : IDisposable
         var part = await RunAsync("backup", nodes[0], "--to", Backups, "--name", "part");
         Assert.Equal(1, part.ExitCode);
         Assert.Contains($"{nodes[2].Cql}: ", part.Output, StringComparison.Ordinal);
-        Assert.Contains("not whole: once, tokens above ", part.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("not whole: shop", part.Output, StringComparison.Ordinal);
+        Assert.Contains("incomplete: once, tokens above ", part.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("incomplete: shop", part.Output, StringComparison.Ordinal);
         var nowhere = await RunAsync("backup", nodes[0], "--to", _directory["nowhere"]);
         Assert.Equal(1, nowhere.ExitCode);
         Assert.Contains($"there is no directory {_directory["nowhere"]}", nowhere.Output, StringComparison.Ordinal);
 
         var refused = await RunAsync("restore", nodes[0], "--from", Path.Combine(Backups, "part"), "--table", "shop.cart");
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("there is shop.cart already", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("the cluster already has shop.cart", refused.Error, StringComparison.Ordinal);
         refused = await RunAsync("restore", nodes[0], "--from", Backups, "--table", "shop.cart", "--as", "again");
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains($"from the machine of {nodes[2].Cql}", refused.Error, StringComparison.Ordinal);

@@ -72,7 +72,7 @@ public sealed class UndropTests
         await InsertAsync(client, "shop.cart", "first");
         await client.AskAsync("DROP TABLE shop.cart");
 
-        await Until.TrueAsync("the list is empty", async () => (await RunAsync(cluster)).Output.Contains("Nothing", StringComparison.Ordinal));
+        await Until.TrueAsync("the list is empty", async () => (await RunAsync(cluster)).Output.Contains("There is nothing", StringComparison.Ordinal));
         Assert.Contains("nothing named shop.cart was dropped", await RefusedAsync(cluster, "shop.cart"), StringComparison.Ordinal);
     }
 

@@ -39,7 +39,7 @@ public sealed class MembershipTests : IDisposable
         Assert.Equal(5, (await AskAsync("ring", nodes[4])).Output.Split('\n').Count(static line => line.Contains("| member", StringComparison.Ordinal)));
         var alive = await AskAsync("remove", nodes[0], nodes[4].Cql.ToString(), "--yes");
         Assert.Equal(1, alive.ExitCode);
-        Assert.Contains($"{nodes[4].Cql} is alive: have it leave instead", alive.Error, StringComparison.Ordinal);
+        Assert.Contains($"{nodes[4].Cql} is alive: make it leave instead", alive.Error, StringComparison.Ordinal);
 
         var left = await AskAsync("leave", nodes[3]);
         Assert.True(left.ExitCode == 0, left.ToString());

@@ -115,7 +115,7 @@ public sealed class CqlShellTests(SharedCluster shared)
         var nobody = Addresses.First();
         var refused = await CoterieCommand.RunAsync("cql", "--contact", nobody.ToString(), "-e", "SELECT 1");
         Assert.Equal(69, refused.ExitCode);
-        Assert.Equal($"coterie: Nobody answers at {nobody}:{Addresses.CqlPort}: Connection refused", refused.ErrorLines[0]);
+        Assert.Equal($"coterie: Cannot connect to {nobody}:{Addresses.CqlPort}: Connection refused", refused.ErrorLines[0]);
         Assert.Contains("coterie dev", refused.ErrorLines[1], StringComparison.Ordinal);
 
         var other = await CoterieCommand.RunAsync("cql", "--contact", shared.Cluster.Admin(1).ToString(), "-e", "SELECT 1");

@@ -37,7 +37,7 @@ public sealed class StartRefusalTests : IDisposable
         Has("Timeouts:Read '-1s'");
         Has("Storage:BlockCache '64 ms' is not a number with a unit of size");
         Has("InitialNodes names a node twice");
-        Has("command line: Logging:Level 'Loud' is none of Trace, Debug");
+        Has("command line: Logging:Level 'Loud' is not one of Trace, Debug");
         Has($"Cql:Address {node.Cql}: the port is taken by another process");
         Has("holds data of the cluster 'other'; this configuration is for 'test'");
 

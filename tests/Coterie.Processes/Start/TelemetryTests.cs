@@ -29,7 +29,7 @@ public sealed class TelemetryTests : IDisposable
         var start = CoterieCommand.StartInfo(CoterieCommand.Path, ["start", "--exit-with-parent", "--config", node.Write()]);
         start.Environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://{node.Address}:1";
         await using var process = new CoterieProcess(start);
-        await process.LineAsync($"Metrics do not arrive at http://{node.Address}:1/");
+        await process.LineAsync($"Metrics are not reaching http://{node.Address}:1/");
         Assert.Contains("OpenTelemetry", Mapped(process), StringComparison.Ordinal);
     }
 

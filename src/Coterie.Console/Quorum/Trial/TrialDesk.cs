@@ -32,7 +32,7 @@ internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions,
         try
         {
             return _run is { IsActive: true } ? "A trial is already running. Only one can run at a time."
-                : _ending ? "The console ends."
+                : _ending ? "The console is shutting down."
                 : await BeginAsync(queries, question, trials, cancellationToken);
         }
         finally
@@ -45,7 +45,7 @@ internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions,
     {
         if (_run is not { IsActive: true } run)
         {
-            return "No trial runs.";
+            return "No trial is running.";
         }
 
         run.Stop();

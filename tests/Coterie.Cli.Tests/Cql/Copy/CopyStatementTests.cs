@@ -25,12 +25,12 @@ public sealed class CopyStatementTests
     }
 
     [Theory]
-    [InlineData("COPY", "COPY ends where a name is needed")]
-    [InlineData("COPY t", "COPY ends where TO is needed")]
+    [InlineData("COPY", "COPY ends where a name is expected")]
+    [InlineData("COPY t", "COPY ends where TO is expected")]
     [InlineData("COPY t (a FROM 'x'", "COPY has FROM 'x' where ) is expected")]
-    [InlineData("COPY t FROM x.csv", "COPY has x.csv where a file in quotes is needed")]
+    [InlineData("COPY t FROM x.csv", "COPY has x.csv where a file in quotes is expected")]
     [InlineData("COPY t FROM 'x' WITH HEADER", "COPY ends where = is expected")]
-    [InlineData("COPY t FROM 'x' HEADER=true", "COPY has HEADER=true where the end is needed")]
+    [InlineData("COPY t FROM 'x' HEADER=true", "COPY has HEADER=true where the end is expected")]
     [InlineData("COPY t FROM 'x' WITH NULL='a' AND null='b'", "the option NULL is given twice")]
     public void What_is_wrong_is_said_with_its_place(string text, string reason) => Assert.Equal(reason, Assert.Throws<FormatException>(() => CopyStatement.Parse(text)).Message);
 

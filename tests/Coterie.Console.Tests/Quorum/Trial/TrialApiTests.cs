@@ -57,7 +57,7 @@ public sealed class TrialApiTests : IAsyncLifetime
         (status, answer) = await AskAsync("GET", "", null);
         Assert.Equal((HttpStatusCode.OK, "Idle"), (status, (string)answer["phase"]!));
         (status, answer) = await AskAsync("DELETE", "", await _console.TokenAsync());
-        Assert.Equal((HttpStatusCode.Conflict, "No trial runs."), (status, (string)answer["problem"]!));
+        Assert.Equal((HttpStatusCode.Conflict, "No trial is running."), (status, (string)answer["problem"]!));
     }
 
     [Fact]

@@ -86,7 +86,7 @@ public sealed class TrialPlanTests
 
         roster.Lose(nodes[1], "the server closed the connection.");
         Assert.All(Enumerable.Range(0, 9), trial => Assert.DoesNotContain(nodes[1], Pair(roster.Pick(trial)!.Value)));
-        Assert.Equal((true, "node2 was lost (the server closed the connection). It is not asked any more."), (roster.ReadsElsewhere, roster.Problem));
+        Assert.Equal((true, "node2 was lost (the server closed the connection). It is no longer used."), (roster.ReadsElsewhere, roster.Problem));
 
         roster.Lose(nodes[0], "x");
         Assert.Equal((nodes[2], nodes[2]), roster.Pick(5));
