@@ -7,10 +7,6 @@ namespace Coterie.Browser;
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class EveryPageTests(ConsoleInBrowser console)
 {
-    private const string ScrollsSideways = """
-        () => [...document.querySelectorAll(".scroll, input")].filter(e => e.scrollWidth > e.clientWidth + 1).map(e => e.outerHTML.slice(0, 160))
-        """;
-
     /// <summary>A link to a document, such as the description of the API, is not a page.</summary>
     private const string Pages = """
         () => [...document.querySelectorAll("header nav a")].map(a => a.getAttribute("href")).filter(href => !href.endsWith(".json"))
@@ -67,10 +63,10 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
     {
         await using var page = await console.OpenAsync("cluster", width);
         await Expect(page.Page.Locator("#equal")).ToBeVisibleAsync();
-        Assert.Empty(await page.Page.EvaluateAsync<string[]>(ScrollsSideways));
+        await Looks.NothingScrollsSidewaysAsync(page);
 
         await page.GoAsync("repair");
         await Expect(page.Page.Locator("#table")).ToHaveValueAsync("coterie_lab_repair.notes");
-        Assert.Empty(await page.Page.EvaluateAsync<string[]>(ScrollsSideways));
+        await Looks.NothingScrollsSidewaysAsync(page);
     }
 }

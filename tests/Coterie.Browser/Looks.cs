@@ -47,6 +47,17 @@ internal static class Looks
         }
         """;
 
+    /// <summary>Tables, code and fields that are wider than their place. An empty field counts with its placeholder.</summary>
+    private const string FindSideways = """
+        () => [...document.querySelectorAll(".scroll, .code pre, input")].filter(e => {
+          const hints = e.placeholder && !e.value;
+          if (hints) e.value = e.placeholder;
+          const wider = e.scrollWidth > e.clientWidth + 1;
+          if (hints) e.value = "";
+          return wider;
+        }).map(e => e.outerHTML.slice(0, 160))
+        """;
+
     private static readonly string[] RulesOfColours = ["color-contrast", "link-in-text-block"];
 
     /// <summary>The rules themselves. The package's own way of running them opens a second page each time, and takes seven times as long.</summary>
@@ -74,6 +85,8 @@ internal static class Looks
             await AreRightAsync(page, scheme == ColorScheme.Dark ? RulesOfColours : null);
         }
     }
+
+    public static async Task NothingScrollsSidewaysAsync(ConsolePage page) => Assert.Empty(await page.Page.EvaluateAsync<string[]>(FindSideways));
 
     public static Task AreRightAsync(ConsolePage page) => AreRightAsync(page, rules: null);
 

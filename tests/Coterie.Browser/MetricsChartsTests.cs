@@ -20,4 +20,14 @@ public sealed class MetricsChartsTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#trend-disk [role=img]")).ToHaveAccessibleNameAsync(new Regex(@"The peak was [\d.]+ \w+, on node\d"));
         await Looks.AreRightInBothThemesAsync(page, $"charts-{width}", width);
     }
+
+    [Theory]
+    [InlineData(ConsoleInBrowser.TabletWidth)]
+    [InlineData(ConsoleInBrowser.PhoneWidth)]
+    public async Task The_figures_of_all_nodes_are_read_without_scrolling_sideways(int width)
+    {
+        await using var page = await console.OpenAsync("metrics", width);
+        await Expect(page.Page.Locator(".family").First).ToBeVisibleAsync();
+        await Looks.NothingScrollsSidewaysAsync(page);
+    }
 }
