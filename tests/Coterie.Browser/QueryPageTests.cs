@@ -162,6 +162,26 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         await Looks.AreRightInBothThemesAsync(page, "query-suggestions", width);
     }
 
+    [Theory]
+    [InlineData(ConsoleInBrowser.TabletWidth)]
+    [InlineData(ConsoleInBrowser.PhoneWidth)]
+    public async Task An_answer_is_read_without_scrolling_sideways(int width)
+    {
+        await using var page = await OpenAsync(console, "narrow", width);
+        foreach (var (statement, column) in new[]
+        {
+            ("SELECT * FROM system.local", "tokens"),
+            ("SELECT id, writetime(a_long_name), a_long_name AS a_column_whose_name_is_longer_than_a_phone_is_wide FROM narrow.t WHERE id = 1", "a_column_whose"),
+            ("SELECT * FROM system_schema.tables WHERE keyspace_name = 'none'", "gc_grace_seconds"),
+        })
+        {
+            await RunAsync(page, statement);
+            await Expect(page.Page.Locator(".rows thead")).ToContainTextAsync(column);
+            await Looks.NothingScrollsSidewaysAsync(page);
+            await Looks.AreRightAsync(page);
+        }
+    }
+
     private static ILocator Statement(ConsolePage page) => page.Page.Locator("#statement");
 
     /// <summary>The page, and a keyspace of that name with a table <c>t</c> of some rows.</summary>
