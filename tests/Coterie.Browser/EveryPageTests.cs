@@ -69,4 +69,18 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#table")).ToHaveValueAsync("coterie_lab_repair.notes");
         await Looks.NothingScrollsSidewaysAsync(page);
     }
+
+    [Theory]
+    [InlineData(ConsoleInBrowser.TabletWidth)]
+    [InlineData(ConsoleInBrowser.PhoneWidth)]
+    public async Task Code_is_read_without_scrolling_sideways(int width)
+    {
+        await using var page = await console.OpenAsync(width: width);
+        foreach (var address in new[] { "?n=3,3&r=LOCAL_QUORUM&w=EACH_QUORUM", "schema?filter=coterie_check" })
+        {
+            await page.GoAsync(address);
+            await Expect(page.Page.Locator(".code pre").First).ToBeVisibleAsync();
+            await Looks.NothingScrollsSidewaysAsync(page);
+        }
+    }
 }
