@@ -68,4 +68,23 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator(".family")).ToHaveCountAsync(1);
         Assert.Empty(page.Complaints);
     }
+
+    [Fact]
+    public async Task Who_sees_whom_fits_on_a_phone_while_a_node_is_down()
+    {
+        await using var page = await console.OpenAsync("cluster", ConsoleInBrowser.PhoneWidth);
+        await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync(Calm);
+        await page.ActAsync("node2", "kill");
+        try
+        {
+            await Expect(page.Page.Locator(".opinion.down")).ToHaveCountAsync(2);
+            await Looks.NothingScrollsSidewaysAsync(page);
+            await Looks.AreRightAsync(page, "cluster-killed-phone-light");
+        }
+        finally
+        {
+            await page.ActAsync("node2", "start");
+            await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync(Calm);
+        }
+    }
 }
