@@ -123,6 +123,17 @@ public sealed class LabPageTests : IAsyncLifetime
         await Expect(State(page, "node3")).ToHaveTextAsync("up");
     }
 
+    [Fact]
+    public async Task Whoever_looks_first_is_not_told_that_running_nodes_are_coming_up()
+    {
+        await using var page = await _console.OpenAsync("cluster");
+        await Expect(page.Page.Locator(".opinion.up")).ToHaveCountAsync(9);
+
+        var states = await page.Page.EvaluateAsync<string[]>("async () => (await (await fetch('api/lab')).json()).nodes.map(node => node.state)");
+
+        Assert.Contains("Up", states);
+    }
+
     /// <summary>The nodes are above the timelines, and both fit in a window of 720 pixels (800 on a phone). On a laptop they are in sight without scrolling, with the legend.</summary>
     private static async Task CauseAndEffectFitOnOneScreenAsync(ConsolePage page, int width)
     {

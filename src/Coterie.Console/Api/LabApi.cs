@@ -19,7 +19,7 @@ internal static class LabApi
     public static void Map(IEndpointRouteBuilder routes, JsonObject paths, ILabDesk desk)
     {
         Describe(paths);
-        routes.MapGet(State, context => ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, desk.Look(), LabJson.Default.LabSnapshot));
+        routes.MapGet(State, async context => await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, await desk.LookAsync(), LabJson.Default.LabSnapshot));
         var start = new Change(desk, StartAsync);
         var stop = new Change(desk, StopAsync);
         var act = new Change(desk, DoAsync);
@@ -40,7 +40,7 @@ internal static class LabApi
         }
         else
         {
-            await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, desk.Look(), LabJson.Default.LabSnapshot);
+            await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, await desk.LookAsync(), LabJson.Default.LabSnapshot);
         }
     }
 
@@ -57,7 +57,7 @@ internal static class LabApi
     private static async Task<Refusal?> DoAsync(HttpContext context, ILabDesk desk)
     {
         var name = (string)context.Request.RouteValues["name"]!;
-        var nodes = desk.Look().Nodes;
+        var nodes = (await desk.LookAsync()).Nodes;
         return nodes.All(node => node.Name != name) ? new Refusal(StatusCodes.Status404NotFound, $"There is no node with that name; the nodes are {string.Join(", ", nodes.Select(static node => node.Name))}.")
             : TryParse<LabAction>((string)context.Request.RouteValues["action"]!, out var action) ? Conflict(await desk.DoAsync(name, action))
             : new Refusal(StatusCodes.Status400BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.");

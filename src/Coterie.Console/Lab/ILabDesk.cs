@@ -8,6 +8,9 @@ public interface ILabDesk
     /// <summary>How it stands. Whoever asks counts as somebody who looks: nobody for a minute, and the writes end.</summary>
     LabSnapshot Look();
 
+    /// <summary>The same for a first look: the nodes are not asked while nobody looks, so this waits until they have been.</summary>
+    Task<LabSnapshot> LookAsync();
+
     Task<string?> StartAsync(WorkloadKind workload);
 
     Task<string?> StopAsync();

@@ -14,6 +14,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LookPatience = TimeSpan.FromSeconds(3);
 
     /// <summary>So long without anybody who looks, and the writes end.</summary>
     private static readonly TimeSpan Unwatched = TimeSpan.FromMinutes(1);
@@ -36,6 +37,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     private LabRun? _run;
     private string? _problem;
     private TaskCompletionSource _someoneLooks = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _looked;
 
     public LabDesk(ILabNodes nodes, TimeProvider time)
@@ -50,8 +52,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     {
         lock (_gate)
         {
-            _looked = _time.GetTimestamp();
-            _someoneLooks.TrySetResult();
+            NoteLook();
             var nodes = _nodes.Places.Select(Report).ToList();
             var faults = _run is { } run ? Faults(run) : [];
             var snapshot = new LabSnapshot(
@@ -69,6 +70,19 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
             };
             return snapshot with { Sentence = LabSentence.Of(snapshot) };
         }
+    }
+
+    public async Task<LabSnapshot> LookAsync()
+    {
+        Task asked;
+        lock (_gate)
+        {
+            NoteLook();
+            asked = _asked.Task;
+        }
+
+        await asked.WaitAsync(LookPatience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return Look();
     }
 
     public Task<string?> StartAsync(WorkloadKind workload) => AskAsync(async () =>
@@ -169,6 +183,12 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
         _ => null,
     };
 
+    private void NoteLook()
+    {
+        _looked = _time.GetTimestamp();
+        _someoneLooks.TrySetResult();
+    }
+
     private Task<string?> AskAsync(Func<Task<string?>> what)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -235,9 +255,11 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
                 Stop(unwatched ? "The writes stopped because nobody was watching for a minute." : $"The writes stopped after {RunMax.TotalMinutes:0} minutes.");
             }
 
+            _asked.TrySetResult();
             if (unwatched)
             {
                 _someoneLooks = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                _asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             }
         }
     }

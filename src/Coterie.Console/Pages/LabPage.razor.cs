@@ -22,7 +22,7 @@ public sealed partial class LabPage
         _leaving.Dispose();
     }
 
-    protected override void OnInitialized()
+    protected override async Task OnInitializedAsync()
     {
         _desk = Visitor.IsOperator ? (ILabDesk?)Services.GetService(typeof(ILabDesk)) : null;
         if (_desk is null)
@@ -31,7 +31,9 @@ public sealed partial class LabPage
             return;
         }
 
+        // The page is there at once, for the focus to go to its heading.
         _lab = _desk.Look();
+        _lab = await _desk.LookAsync();
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)

@@ -45,6 +45,8 @@ internal sealed class FakeDesk : ILabDesk
 
     public LabSnapshot Look() => Snapshot;
 
+    public Task<LabSnapshot> LookAsync() => Task.FromResult(Snapshot);
+
     public Task<string?> StartAsync(WorkloadKind workload) => Ask($"start {workload}");
 
     public Task<string?> StopAsync() => Ask("stop");
