@@ -48,6 +48,29 @@ public sealed class LoginTests : IAsyncLifetime
         Assert.Empty(page.Complaints);
     }
 
+    [Fact]
+    public async Task The_menu_keeps_to_one_line_and_the_charts_and_the_API_page_work_after_a_login()
+    {
+        var (root, password) = _console.FirstRole;
+        await using var page = await _console.NewPageAsync();
+        await page.Page.GotoAsync(_console.Address + "metrics?filter=cql_requests");
+        await LogInAsync(page, root, password);
+        await Expect(page.Page.Locator("#trend-disk .trend-plot .trend-line")).ToHaveCountAsync(3);
+
+        await page.GoAsync("api-docs");
+        await page.Page.Locator("#route-query .route-head").ClickAsync();
+        await page.Page.Locator("#route-query .route-try").ClickAsync();
+        await Expect(page.Page.Locator("#route-query .route-status")).ToHaveTextAsync("200 OK");
+        await Expect(page.Page.Locator("#route-query-curl")).ToContainTextAsync($"--user '{root}'");
+
+        foreach (var width in new[] { ConsoleInBrowser.TabletWidth, 880, 960, 1060, ConsoleInBrowser.LaptopWidth })
+        {
+            await page.Page.SetViewportSizeAsync(width, 900);
+            Assert.Equal(1, await page.Page.EvaluateAsync<int>("new Set([...document.querySelectorAll('header nav a')].map(link => link.offsetTop)).size"));
+            await Looks.AreRightAsync(page);
+        }
+    }
+
     private static async Task LogInAsync(ConsolePage page, string name, string password)
     {
         await page.Page.Locator("#name").FillAsync(name);
