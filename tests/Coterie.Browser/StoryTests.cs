@@ -158,6 +158,15 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await Looks.AreRightInBothThemesAsync(page, $"story-{width}", width);
     }
 
+    [Fact]
+    public async Task The_buttons_of_the_player_are_on_the_first_screen_of_a_small_phone()
+    {
+        await using var page = await console.OpenAsync("?w=1&r=1", ConsoleInBrowser.PhoneWidth);
+        await page.Page.SetViewportSizeAsync(375, 667);
+        Assert.InRange(await page.Page.Locator(".story-actions").EvaluateAsync<double>("buttons => buttons.getBoundingClientRect().bottom"), 0, 667);
+        await Looks.AreRightAsync(page, "story-small-phone");
+    }
+
     private static Task PressAsync(ConsolePage page, string name) => page.Page.GetByRole(AriaRole.Button, new() { Name = name }).PressAsync("Enter");
 
     private static async Task StepToAsync(ConsolePage page, string step)
