@@ -61,6 +61,27 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
         await page.PictureAsync($"schema-{(width == ConsoleInBrowser.PhoneWidth ? "phone" : "laptop")}-{(scheme == ColorScheme.Dark ? "dark" : "light")}");
     }
 
+    [Fact]
+    public async Task The_names_of_columns_are_not_broken_on_a_phone()
+    {
+        await using var page = await console.OpenAsync("schema", ConsoleInBrowser.PhoneWidth);
+        await AskAsync(page, "CREATE KEYSPACE IF NOT EXISTS pocket WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+        await AskAsync(page, "CREATE TABLE IF NOT EXISTS pocket.orders (id int, at timestamp, delivery_addresses map<text, frozen<list<text>>>, PRIMARY KEY (id, at)) WITH CLUSTERING ORDER BY (at DESC)");
+        await page.GoAsync("schema?filter=pocket.orders");
+        await page.Page.Locator(".tables .opener").ClickAsync();
+        await Expect(page.Page.Locator(".schema-table")).ToContainTextAsync("delivery_addresses");
+
+        Assert.Empty(await page.Page.EvaluateAsync<string[]>("""
+            () => [...document.querySelectorAll(".schema-table tbody th")].filter(cell => {
+              const text = new Range();
+              text.selectNodeContents(cell);
+              return text.getClientRects().length > 1;
+            }).map(cell => cell.textContent)
+            """));
+        await Looks.NothingScrollsSidewaysAsync(page);
+        await Looks.AreRightAsync(page, "schema-columns-phone-light");
+    }
+
     private static async Task AskAsync(ConsolePage page, string statement) =>
         Assert.Contains("\"rows\":[]", await page.Page.EvaluateAsync<string>(Ask, statement), StringComparison.Ordinal);
 }
