@@ -8,7 +8,7 @@ internal static partial class ReplicaLog
     [LoggerMessage(2000, LogLevel.Warning, "Refused a {What} from {Node}: {Reason}")]
     public static partial void Malformed(ILogger logger, string what, NodeId node, string reason);
 
-    [LoggerMessage(2001, LogLevel.Error, "Damaged data met by a read of table {Table}")]
+    [LoggerMessage(2001, LogLevel.Error, "Damaged data found by a read of table {Table}")]
     public static partial void Corrupt(ILogger logger, StorageId table, Exception exception);
 
     [LoggerMessage(2002, LogLevel.Warning, "Refused a read of table {Table}: {Reason}")]
@@ -17,13 +17,13 @@ internal static partial class ReplicaLog
     [LoggerMessage(2040, LogLevel.Information, "Removed rows of table {Table} that other nodes keep now")]
     public static partial void RangeRemoved(ILogger logger, StorageId table);
 
-    [LoggerMessage(2041, LogLevel.Warning, "Ranges that have moved could not be followed yet; it is tried again")]
+    [LoggerMessage(2041, LogLevel.Warning, "Ranges that have moved could not be followed yet; trying again")]
     public static partial void RangesNotFollowed(ILogger logger, Exception exception);
 
     [LoggerMessage(2010, LogLevel.Error, "A leaf could not be read")]
     public static partial void LeafNotRead(ILogger logger, Exception exception);
 
-    [LoggerMessage(2014, LogLevel.Warning, "The leaf at {Start} was not what its hash said, {Expected} entries, though nobody has written to it; it has {Found}, and is compared anew")]
+    [LoggerMessage(2014, LogLevel.Warning, "The leaf at {Start} did not match its hash of {Expected} entries, though nothing was written to it; it has {Found} and will be compared again")]
     public static partial void LeafWrong(ILogger logger, string start, long expected, long found);
 
     [LoggerMessage(2011, LogLevel.Information, "Removed the rows of table {Table}, which was dropped or truncated")]
@@ -47,7 +47,7 @@ internal static partial class ReplicaLog
     [LoggerMessage(2017, LogLevel.Error, "An index could not be built or swept")]
     public static partial void IndexNotKept(ILogger logger, Exception exception);
 
-    [LoggerMessage(2012, LogLevel.Error, "A request {Verb} could not be answered")]
+    [LoggerMessage(2012, LogLevel.Error, "A {Verb} request could not be answered")]
     public static partial void TreeNotAnswered(ILogger logger, Cluster.Transport.Verb verb, Exception exception);
 
     [LoggerMessage(2013, LogLevel.Error, "A sweep of table {Table} ended early")]
@@ -62,6 +62,6 @@ internal static partial class ReplicaLog
     [LoggerMessage(2010, LogLevel.Error, "Hints, or batches under way, cannot be read")]
     public static partial void HintsUnreadable(ILogger logger, Exception exception);
 
-    [LoggerMessage(2021, LogLevel.Error, "A request of the agreement on a conditional write could not be answered")]
+    [LoggerMessage(2021, LogLevel.Error, "A consensus request for a conditional write could not be answered")]
     public static partial void AgreementFailed(ILogger logger, Exception exception);
 }

@@ -58,12 +58,12 @@ public sealed partial class DropKeeper(
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "The disk runs full: what was dropped or truncated goes now, and cannot come back")]
+    [LoggerMessage(LogLevel.Warning, "The disk is almost full: dropped and truncated data is being deleted now and cannot be brought back")]
     private partial void LogRunningFull();
 
-    [LoggerMessage(LogLevel.Information, "Dropped before, and gone for good now: {Names}")]
+    [LoggerMessage(LogLevel.Information, "Dropped earlier and now deleted for good: {Names}")]
     private partial void LogForgotten(string names);
 
-    [LoggerMessage(LogLevel.Information, "What was dropped could not be let go, trying again: {Problem}")]
+    [LoggerMessage(LogLevel.Information, "Dropped data could not be deleted, trying again: {Problem}")]
     private partial void LogNotForgotten(string problem);
 }

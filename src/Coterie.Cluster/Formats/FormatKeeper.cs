@@ -53,14 +53,14 @@ public sealed partial class FormatKeeper(
         {
             var old = outlook.Members.Where(member => member.Reads <= outlook.Level).Select(member => NameOf(member.Node)).ToList();
             return outlook.Level == options.Program
-                ? $"The cluster uses format level {outlook.Level} already, the greatest that this program knows."
+                ? $"The cluster uses format level {outlook.Level} already, the highest that this program knows."
                 : $"Not all members read a later format level than {outlook.Level}: {string.Join(", ", old)} must be started with a later version first.";
         }
 
         var absent = outlook.Absent.Select(member => NameOf(member.Node)).ToList();
         if (absent.Count > 0 && !withoutAbsent)
         {
-            return $"{string.Join(", ", absent)} cannot be asked which formats it reads. Start it, or raise the level without it: it is refused then until it runs a version that reads level {outlook.Next}.";
+            return $"{string.Join(", ", absent)} cannot be asked which formats it reads. Start it, or raise the level without it: it will then be refused until it runs a version that reads level {outlook.Next}.";
         }
 
         try

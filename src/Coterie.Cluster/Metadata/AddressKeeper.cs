@@ -165,7 +165,7 @@ public sealed class AddressKeeper : IAsyncDisposable
         var self = _settings.Self;
         if (reached == 0 && metadata.Nodes.Count > 1)
         {
-            return ("This node has other addresses than before, and serves when the cluster has agreed on them: no other member has been reached.", false);
+            return ("This node's addresses have changed, and it will serve clients once the cluster has agreed on them: no other member has been reached.", false);
         }
 
         if (metadata.FormatLevel < ChangeAddresses.Since)
@@ -190,7 +190,7 @@ public sealed class AddressKeeper : IAsyncDisposable
         }
         catch (MetadataUnavailableException problem)
         {
-            return ($"This node has other addresses than before, and serves when the cluster has agreed on them: {problem.Message}.", false);
+            return ($"This node's addresses have changed, and it will serve clients once the cluster has agreed on them: {problem.Message}.", false);
         }
     }
 
@@ -204,5 +204,5 @@ public sealed class AddressKeeper : IAsyncDisposable
 
     internal static string Twin(NodeId member, IPEndPoint there, IPEndPoint here) =>
         $"The member {member} answers at {there}, and the node at {here} would be the same one: two nodes with one identity would count as one replica. Stop one of them; "
-        + "if this one runs on a copy of the other's data, or is to be a new node, it needs a place of its own.";
+        + "if this one runs on a copy of the other's data, or is meant to be a new node, it needs its own data and its own address.";
 }

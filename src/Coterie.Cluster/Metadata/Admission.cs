@@ -113,7 +113,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         return named.Length == 0 || current.Nodes.ContainsKey(node.Id) ? (null, null, false)
             : current.MemberNamed(named) is not { } gone
                 ? (null, $"the cluster has no node {named} that could be replaced; its nodes are {string.Join(", ", current.Nodes.Values.Select(static member => $"{member.CqlAddress} ({member.Id})"))}", true)
-            : await search.AnswersAnyoneAsync(gone.Id, CancellationToken.None) ? (null, $"{gone.CqlAddress} is alive and cannot be replaced: let this node join, and have that one leave", false)
+            : await search.AnswersAnyoneAsync(gone.Id, CancellationToken.None) ? (null, $"{gone.CqlAddress} is alive and cannot be replaced: let this node join, then have that one leave", false)
             : (gone.Id, null, false);
     }
 }

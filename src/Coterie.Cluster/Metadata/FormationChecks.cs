@@ -18,7 +18,7 @@ internal static class FormationChecks
             {
                 problems.Add(
                     $"{address} belongs to the cluster '{hello.ClusterName}' ({hello.ClusterId}), which was formed without this node "
-                    + $"({settings.Self.Id}): start it with --join {address} to join that.");
+                    + $"({settings.Self.Id}): start it with --join {address} to join that cluster.");
                 continue;
             }
 
@@ -30,7 +30,7 @@ internal static class FormationChecks
             // A list is for forming a cluster: one that is there may have members at other addresses by now.
             if (!settings.Joins && hello.ClusterId == Model.Ids.ClusterId.None && hello.InitialList != settings.ListHash)
             {
-                problems.Add($"{address} was started with another initial list than this node: all nodes need the same, in the same order.");
+                problems.Add($"{address} was started with a different initial list from this node: all nodes need the same list, in the same order.");
             }
 
             if (hello.ClusterName != settings.ClusterName)
@@ -88,8 +88,8 @@ internal static class FormationChecks
         }
 
         var problems = new List<string>();
-        Compare("data centre", known.Datacenter, self.Datacenter, "Let it leave, and join in the other one with an empty data directory");
-        Compare("cluster name", metadata.ClusterName, settings.ClusterName, "It stays as it is");
+        Compare("data centre", known.Datacenter, self.Datacenter, "Have it leave, then join the other data centre with an empty data directory");
+        Compare("cluster name", metadata.ClusterName, settings.ClusterName, "It cannot be changed");
         if (metadata.FormatLevel < MembershipChange.Since)
         {
             Compare("rack", known.Rack, self.Rack, $"It can be changed from format level {MembershipChange.Since} on");

@@ -76,7 +76,7 @@ public sealed record FormationSettings(NodeInfo Self, string ClusterName, Immuta
 
         if (!Joins && HasBeenMember && InitialNodes.Length == 1)
         {
-            yield return "This node has been the only member of a cluster, and its store is gone: restore it, or say that a new cluster, without its data, is to be formed.";
+            yield return "This node has been the only member of a cluster, and its store is gone: restore it, or ask for a new cluster to be formed without its data.";
         }
     }
 }

@@ -25,8 +25,8 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
         var told = await Task.WhenAll(nodes.Select(node => TellAsync(node, epoch, body, either.Token)));
         var late = Named(Answer.Late);
         var absent = takesAway ? Named(Answer.Absent) : "";
-        return late.Length > 0 ? $"The change is made, but not all live nodes have applied it yet: {late}. They will, before they take part in anything that needs it.{(absent.Length > 0 ? $" Nor have these heard of it, which do not answer: {absent}." : "")}"
-            : absent.Length > 0 ? $"The change is made, but these nodes do not answer, and have not heard of it: {absent}. One that is only cut off goes by what was before, until it is back."
+        return late.Length > 0 ? $"The change is made, but not all live nodes have applied it yet: {late}. They will, before they take part in anything that needs it.{(absent.Length > 0 ? $" These nodes do not answer, and have not heard of it either: {absent}." : "")}"
+            : absent.Length > 0 ? $"The change is made, but these nodes do not answer, and have not heard of it: {absent}. A node that is only cut off keeps using the old metadata until it is back."
             : null;
 
         string Named(Answer answer) => string.Join(", ", nodes.Where((_, i) => told[i] == answer).Select(static node => node.PeerAddress));

@@ -12,7 +12,7 @@ internal static partial class MetadataLogMessages
     [LoggerMessage(10, LogLevel.Information, "This node was so far behind that it has taken a snapshot of the metadata, of epoch {Epoch}")]
     public static partial void SnapshotTaken(this ILogger logger, long epoch);
 
-    [LoggerMessage(13, LogLevel.Error, "Some members have taken over, as if this node and most others were gone for good, and are at epoch {Epoch} of metadata of their own. This node does not follow them: stop them, and have them join again with empty data directories")]
+    [LoggerMessage(13, LogLevel.Error, "Some members have taken over, as if this node and most others were gone for good, and are at epoch {Epoch} of their own metadata. This node does not follow them: stop them, and have them join again with empty data directories")]
     public static partial void StaysBehind(this ILogger logger, long epoch);
 
     [LoggerMessage(2, LogLevel.Warning, "A request about the metadata log from {Node} was refused: {Problem}")]
@@ -33,7 +33,7 @@ internal static partial class MetadataLogMessages
     [LoggerMessage(6, LogLevel.Information, "Formation: the cluster {Name} is formed, with id {Id} and {Count} nodes")]
     public static partial void Formed(this ILogger logger, string name, string id, int count);
 
-    [LoggerMessage(8, LogLevel.Warning, "This voter had lost its store, and with it what it has promised: it abstains from the epochs up to {Epoch}")]
+    [LoggerMessage(8, LogLevel.Warning, "This voter had lost its store, and with it its promises: it abstains from the epochs up to {Epoch}")]
     public static partial void Recalled(this ILogger logger, long epoch);
 
     [LoggerMessage(9, LogLevel.Warning, "No cluster is formed: {Former} have been members of one and have lost their stores. This node waits for a member that still has its store. If there is none, restore a store where one was set aside (store.corrupt-*), or give up what was in it and start those nodes with --FormNewCluster=true")]

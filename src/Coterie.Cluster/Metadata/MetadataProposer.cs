@@ -188,7 +188,7 @@ internal sealed class MetadataProposer(
 
             if (_voters == 0)
             {
-                return "other changes of the metadata took all the time";
+                return "other metadata changes used up the time allowed";
             }
 
             return takesOver ? $"all {_voters} members that remain must agree, and {_answered} answered: none of them may see a node alive that is said to be gone. They may still take over"

@@ -149,7 +149,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         if (Interlocked.Increment(ref _waiting) > Limits.MetadataChangesWaitingMax)
         {
             Interlocked.Decrement(ref _waiting);
-            throw new MetadataUnavailableException($"{Limits.MetadataChangesWaitingMax} changes of the metadata wait on this node already");
+            throw new MetadataUnavailableException($"{Limits.MetadataChangesWaitingMax} metadata changes are already waiting on this node");
         }
 
         try

@@ -13,16 +13,16 @@ internal static partial class TransportLog
     [LoggerMessage(LogLevel.Information, "Connection for {Class} to {Address} ended: {Reason}")]
     public static partial void ConnectionEnded(ILogger logger, ConnectionClass @class, IPEndPoint address, string reason);
 
-    [LoggerMessage(LogLevel.Information, "Cannot connect for {Class} to {Address}, goes on trying: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "Cannot connect for {Class} to {Address}, still trying: {Reason}")]
     public static partial void ConnectFailed(ILogger logger, ConnectionClass @class, IPEndPoint address, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "Does not talk to {Address}: {Refusal}, said by {Side}. There: node {Node}, cluster {Cluster}, clock {Skew} ahead, format levels up to {Level}.")]
+    [LoggerMessage(LogLevel.Warning, "Not talking to {Address}: {Refusal}, according to {Side}. The peer has: node {Node}, cluster {Cluster}, clock {Skew} ahead, format levels up to {Level}.")]
     private static partial void Refused(
         ILogger logger, EndPoint address, HandshakeRefusal refusal, string side, NodeId node, ClusterId cluster, TimeSpan skew, FormatLevel level);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Does not talk to {Node} at {Address}: its program reads format levels up to {Level} ({Version}), and this cluster uses {Used}. Start that node with {Needed} or a later version. See docs/guide/upgrade.md")]
+        "Not talking to {Node} at {Address}: its program reads format levels up to {Level} ({Version}), and this cluster uses {Used}. Start that node with {Needed} or a later version. See docs/guide/upgrade.md")]
     private static partial void TooOld(ILogger logger, NodeId node, EndPoint address, FormatLevel level, string? version, FormatLevel used, string? needed);
 
     public static void Refused(ILogger logger, EndPoint address, HandshakeRefusal refusal, string side, in Handshake ours, in Handshake theirs)
@@ -40,10 +40,10 @@ internal static partial class TransportLog
     [LoggerMessage(LogLevel.Warning, "Connection from {Address} closed: {Reason}")]
     public static partial void IncomingMalformed(ILogger logger, EndPoint address, string reason);
 
-    [LoggerMessage(LogLevel.Error, "A request of {Verb} failed in its handler.")]
+    [LoggerMessage(LogLevel.Error, "A {Verb} request failed in its handler.")]
     public static partial void HandlerFailed(ILogger logger, Exception exception, Verb verb);
 
-    [LoggerMessage(LogLevel.Error, "Who waited for an answer failed to take it.")]
+    [LoggerMessage(LogLevel.Error, "The callback for an answer failed.")]
     public static partial void SinkFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(LogLevel.Critical, "An invariant is broken: this node must stop.")]

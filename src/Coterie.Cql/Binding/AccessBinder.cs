@@ -25,5 +25,5 @@ internal static class AccessBinder
     /// <summary>What a table does not know is an error alone, and passed over in company.</summary>
     private static PermissionRequest Bind(PermissionRequest grant) => (grant.Permissions & grant.Resource.Applicable) is var known && known != Permissions.None
         ? grant with { Permissions = known }
-        : throw new CqlSyntaxException($"{grant.Resource} does not know any of these permissions");
+        : throw new CqlSyntaxException($"{grant.Resource} does not support any of these permissions");
 }

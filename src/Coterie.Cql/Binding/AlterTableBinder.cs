@@ -41,7 +41,7 @@ internal static class AlterTableBinder
     private static DateTimeOffset TimeOf(long microseconds) =>
         microseconds >= 0 && microseconds / 1_000 <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
             ? DateTimeOffset.FromUnixTimeMilliseconds(microseconds / 1_000)
-            : throw new CqlInvalidException($"{microseconds} microseconds are no time at which a column could be dropped");
+            : throw new CqlInvalidException($"{microseconds} microseconds is not a valid time for dropping a column");
 
     private static SetTableOptions Bind(ImmutableArray<OptionSyntax> options)
     {

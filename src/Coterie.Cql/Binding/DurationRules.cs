@@ -11,7 +11,7 @@ internal static class DurationRules
     {
         if (!type.AsFrozen().AllowedInKey && !type.Equals(NativeType.Counter))
         {
-            throw new CqlInvalidException($"{what} are not supported on {(type.Equals(NativeType.Duration) ? "duration columns" : $"what contains durations ({type.CqlName})")}");
+            throw new CqlInvalidException($"{what} are not supported on {(type.Equals(NativeType.Duration) ? "duration columns" : $"types that contain durations ({type.CqlName})")}");
         }
     }
 }

@@ -54,7 +54,7 @@ internal static class IndexBinder
         return create.Target switch
         {
             null => IndexTarget.Values,
-            IndexTarget.Values when type is not CollectionType { Frozen: false } => throw new CqlInvalidException($"Cannot create values() index on {create.Column}: it is no collection of which each element can be indexed"),
+            IndexTarget.Values when type is not CollectionType { Frozen: false } => throw new CqlInvalidException($"Cannot create values() index on {create.Column}: it is not a collection whose elements can be indexed"),
             { } target => target,
         };
     }

@@ -25,7 +25,7 @@ internal static class OptionValues
     {
         if (!int.TryParse(Constant(option), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
         {
-            throw new CqlSyntaxException($"Invalid value for property '{option.Name}': {option.Text} is not an integer of 32 bits");
+            throw new CqlSyntaxException($"Invalid value for property '{option.Name}': {option.Text} is not a 32-bit integer");
         }
 
         return number >= least && number <= greatest ? number : throw Invalid(option, $"from {least} to {greatest}");

@@ -58,7 +58,7 @@ internal sealed class SelectBinder
         ImmutableArray<(ColumnSchema Column, bool Descending)> order = partitions is { IsSingle: false } ? [.. _select.OrderBy.Select(by => (_table.Column(by.Column)!, by.Descending))] : [];
         if (_select.Distinct && !order.IsEmpty)
         {
-            throw new CqlInvalidException($"SELECT DISTINCT queries must only request partition key columns and/or static columns (not {order[0].Column.Name}, by which partitions are put in order)");
+            throw new CqlInvalidException($"SELECT DISTINCT queries must only request partition key columns and/or static columns (not {order[0].Column.Name}, by which partitions are sorted)");
         }
 
         var partitionLimit = Limit(_select.PartitionLimit, "[per_partition_limit]", "PER PARTITION LIMIT");
@@ -212,7 +212,7 @@ internal sealed class SelectBinder
             var against = descending != column.Descending;
             if (reversed is not null && reversed != against)
             {
-                throw new CqlInvalidException($"Unsupported order by relation: {name} is neither in the clustering order nor against it like the columns before");
+                throw new CqlInvalidException($"Unsupported order by relation: {name} must follow or reverse the clustering order in the same way as the columns before it");
             }
 
             reversed = against;

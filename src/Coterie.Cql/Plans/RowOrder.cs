@@ -29,7 +29,7 @@ internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSche
 
         if (_bytes > Limits.CqlResponseBytesMax)
         {
-            throw new CqlInvalidException($"The rows to be put in order are larger than the {Limits.CqlResponseBytesMax} bytes that an answer may have: use a LIMIT");
+            throw new CqlInvalidException($"The rows to be sorted are larger than the {Limits.CqlResponseBytesMax} bytes that an answer may have: use a LIMIT");
         }
     }
 

@@ -212,7 +212,7 @@ internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
                 ParseAccess();
                 return options;
             default:
-                throw cursor.Error($"{word} is no option of a role");
+                throw cursor.Error($"{word} is not a role option");
         }
     }
 
@@ -222,7 +222,7 @@ internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
         var isAll = cursor.TryTakeKeyword("to") && cursor.TryTakeKeyword("all") && cursor.TryTakeKeyword("datacenters");
         if (!isAll)
         {
-            throw new CqlInvalidException("Roles have access to all data centres, and from everywhere: ACCESS can say nothing else");
+            throw new CqlInvalidException("Roles have access to all data centres, and from everywhere: ACCESS cannot restrict that");
         }
     }
 

@@ -110,7 +110,7 @@ internal sealed class Lexer(string text)
             var end = text.IndexOf(quote, _at);
             if (end < 0)
             {
-                throw Error(start, quote == '"' ? "quoted name without end" : "string without end");
+                throw Error(start, quote == '"' ? "unterminated quoted name" : "unterminated string");
             }
 
             _at = end + 1;
@@ -130,7 +130,7 @@ internal sealed class Lexer(string text)
         var end = StartsWith("$$") ? text.IndexOf("$$", _at + 2, StringComparison.Ordinal) : -1;
         if (end < 0)
         {
-            throw Error(start, StartsWith("$$") ? "string without end" : "unexpected character '$'");
+            throw Error(start, StartsWith("$$") ? "unterminated string" : "unexpected character '$'");
         }
 
         _at = end + 2;

@@ -33,5 +33,5 @@ internal static class RoleLimitsSyntax
     private static int Number(string name, LiteralTerm value) =>
         int.TryParse(value.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= RoleLimits.Most
             ? number
-            : throw new CqlInvalidException($"{name} is a number from 1 to {RoleLimits.Most}, and not {Quoted.Of(value.Text)}; without it there is no limit");
+            : throw new CqlInvalidException($"{name} is a number from 1 to {RoleLimits.Most}, not {Quoted.Of(value.Text)}; without it there is no limit");
 }

@@ -69,7 +69,7 @@ internal static class RoleTransition
         }
 
         return NameProblem(create.Name) is { } problem ? Refused(metadata, problem)
-            : metadata.Roles.Count >= Limits.RolesMax ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"The cluster has {Limits.RolesMax} roles already, the most there can be")
+            : metadata.Roles.Count >= Limits.RolesMax ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"The cluster has {Limits.RolesMax} roles already, the most allowed")
             : Done(metadata, Set(new Role(create.Name, create.Id), create.Settings));
     }
 
@@ -150,7 +150,7 @@ internal static class RoleTransition
     }
 
     private static ChangeOutcome TooManyGrants(ClusterMetadata metadata, string role) => new(
-        metadata, false, ChangeRefusal.LimitReached, $"{role} has permissions on {Limits.GrantsMax} things already, the most there can be: grant them on a keyspace, or to roles that it is a member of");
+        metadata, false, ChangeRefusal.LimitReached, $"{role} has permissions on {Limits.GrantsMax} things already, the most allowed: grant them on a keyspace, or to roles that it is a member of");
 
     private static bool Exists(ClusterMetadata metadata, Resource resource) => resource.Kind switch
     {

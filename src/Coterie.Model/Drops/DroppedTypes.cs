@@ -17,12 +17,12 @@ public static class DroppedTypes
             {
                 if (!keyspace.Types.TryGetValue(type.Name, out var now))
                 {
-                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which was dropped. Make it again first: CREATE TYPE {keyspace.Name}.{CqlText.Name(type.Name)} ({FieldsOf(type)})";
+                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which was dropped. Create it again first: CREATE TYPE {keyspace.Name}.{CqlText.Name(type.Name)} ({FieldsOf(type)})";
                 }
 
                 if (!Reads(now, type, isKey || TypeChanges.IsInElementKey(column.Type, type.Name)))
                 {
-                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which is another one now. The rows were written with ({FieldsOf(type)})";
+                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which has changed since. The rows were written with ({FieldsOf(type)})";
                 }
             }
         }

@@ -99,16 +99,16 @@ internal static class UndropTransition
         metadata.Keyspaces.ContainsKey(name) ? Refused(metadata, ChangeRefusal.KeyspaceExists, $"Keyspace '{name}' already exists")
         : SchemaNames.KeyspaceProblem(name) is { } problem ? Refused(metadata, ChangeRefusal.Invalid, problem)
         : SchemaRules.IsSystem(name) ? Refused(metadata, ChangeRefusal.Invalid, $"Keyspace name '{name}' is reserved for the system")
-        : metadata.Keyspaces.Count >= Limits.KeyspacesMax ? Refused(metadata, ChangeRefusal.LimitReached, $"The cluster has {Limits.KeyspacesMax} keyspaces already, the most there can be")
+        : metadata.Keyspaces.Count >= Limits.KeyspacesMax ? Refused(metadata, ChangeRefusal.LimitReached, $"The cluster has {Limits.KeyspacesMax} keyspaces already, the most allowed")
         : null;
 
     private static ChangeOutcome? WithinLimit(ClusterMetadata metadata, int more) => metadata.Keyspaces.Values.Sum(static keyspace => keyspace.Tables.Count) + more > Limits.TablesMax
-        ? Refused(metadata, ChangeRefusal.LimitReached, $"The cluster would have more than {Limits.TablesMax} tables, the most there can be")
+        ? Refused(metadata, ChangeRefusal.LimitReached, $"The cluster would have more than {Limits.TablesMax} tables, the most allowed")
         : null;
 
     private static ChangeOutcome Done(ClusterMetadata metadata) => new(metadata, true, ChangeRefusal.None, "");
 
-    private static ChangeOutcome Gone(ClusterMetadata metadata, string name) => Refused(metadata, ChangeRefusal.TableUnknown, $"'{name}' is not there any more to come back");
+    private static ChangeOutcome Gone(ClusterMetadata metadata, string name) => Refused(metadata, ChangeRefusal.TableUnknown, $"'{name}' is gone and cannot be brought back");
 
     private static ChangeOutcome Refused(ClusterMetadata metadata, ChangeRefusal why, string message) => new(metadata, false, why, message);
 }

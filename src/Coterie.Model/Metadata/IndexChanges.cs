@@ -28,7 +28,7 @@ internal static class IndexChanges
 
         index = index.Name.Length > 0 ? index : index with { Name = NameOf(keyspace, table, column) };
         var problem = SchemaNames.IndexProblem(index.Name) ?? ProblemOf(table, column, index)
-            ?? (table.Indexes.Count >= Limits.IndexesMax ? $"Table '{table.Name}' has {Limits.IndexesMax} indexes already, the most there can be" : null);
+            ?? (table.Indexes.Count >= Limits.IndexesMax ? $"Table '{table.Name}' has {Limits.IndexesMax} indexes already, the most allowed" : null);
         return problem is null ? (table.WithIndexes(table.Indexes.Add(index.Name, index)), null) : (table, problem);
     }
 
@@ -69,7 +69,7 @@ internal static class IndexChanges
 
         return (index.Target, column.Type) switch
         {
-            (IndexTarget.Keys or IndexTarget.Entries, not MapType) => $"Cannot create an index on {index.TargetText(column)}: the column is no map",
+            (IndexTarget.Keys or IndexTarget.Entries, not MapType) => $"Cannot create an index on {index.TargetText(column)}: the column is not a map",
             (IndexTarget.Full, not CollectionType { Frozen: true }) => $"full() indexes can only be created on frozen collections ({column.Name})",
             (not IndexTarget.Full, CollectionType { Frozen: true }) => $"Frozen collections are immutable and must be fully indexed by using the 'full({column.Name})' modifier",
             _ => null,

@@ -47,7 +47,7 @@ public static class MetadataTransition
         }
 
         return isTooLarge
-            ? Refused(next, ChangeRefusal.LimitReached, $"The schema would take more than {Limits.MetadataBytesMax} bytes, the most there can be")
+            ? Refused(next, ChangeRefusal.LimitReached, $"The schema would take more than {Limits.MetadataBytesMax} bytes, the most allowed")
             : outcome;
     }
 
@@ -110,7 +110,7 @@ public static class MetadataTransition
 
         if (metadata.MemberAt(change.PeerAddress) is { } there && there != change.Node)
         {
-            return Refused(metadata, ChangeRefusal.Invalid, $"The peer address {change.PeerAddress} is that of another member, {there}");
+            return Refused(metadata, ChangeRefusal.Invalid, $"The peer address {change.PeerAddress} belongs to another member, {there}");
         }
 
         var after = before with { PeerAddress = change.PeerAddress, CqlAddress = change.CqlAddress, AdminAddress = change.AdminAddress };
@@ -145,7 +145,7 @@ public static class MetadataTransition
 
         if (metadata.Keyspaces.Count >= Limits.KeyspacesMax)
         {
-            return Refused(metadata, ChangeRefusal.LimitReached, $"The cluster has {Limits.KeyspacesMax} keyspaces already, the most there can be");
+            return Refused(metadata, ChangeRefusal.LimitReached, $"The cluster has {Limits.KeyspacesMax} keyspaces already, the most allowed");
         }
 
         // A keyspace comes without tables: they have storage ids, which only their own entries give out.
@@ -226,7 +226,7 @@ public static class MetadataTransition
 
         if (metadata.Keyspaces.Values.Sum(k => k.Tables.Count) >= Limits.TablesMax)
         {
-            return Refused(metadata, ChangeRefusal.LimitReached, $"The cluster has {Limits.TablesMax} tables already, the most there can be");
+            return Refused(metadata, ChangeRefusal.LimitReached, $"The cluster has {Limits.TablesMax} tables already, the most allowed");
         }
 
         return WithNewStorageId(metadata, keyspace, table);

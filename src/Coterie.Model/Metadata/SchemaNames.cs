@@ -13,7 +13,7 @@ public static class SchemaNames
 
     public static string? TypeProblem(string name) => name.Length is > 0 and <= Limits.ColumnNameLengthMax
         ? null
-        : $"The name of a type has 1 to {Limits.ColumnNameLengthMax} characters, and not {name.Length}";
+        : $"The name of a type has 1 to {Limits.ColumnNameLengthMax} characters, not {name.Length}";
 
     public static string? IndexProblem(string name) => Problem("Index", name, Limits.IndexNameLengthMax);
 

@@ -35,7 +35,7 @@ internal static class SchemaRules
 
         if (!table.Statics.IsEmpty && table.Clustering.IsEmpty)
         {
-            return $"Table '{table.Name}' has a static column but no clustering column: there is one row a partition, so nothing to share";
+            return $"Table '{table.Name}' has a static column but no clustering column: each partition has only one row, so there is nothing to share";
         }
 
         if (!InPlace(table.PartitionKey) || !InPlace(table.Clustering))

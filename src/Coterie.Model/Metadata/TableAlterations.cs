@@ -67,7 +67,7 @@ internal static class TableAlterations
 
             if (next > ushort.MaxValue)
             {
-                return (table, $"Table '{table.Name}' has had {ushort.MaxValue + 1} columns, the most there can be in its life");
+                return (table, $"Table '{table.Name}' has had {ushort.MaxValue + 1} columns, the most allowed over its lifetime");
             }
 
             columns.Add(new ColumnSchema(column.Name, kind, column.Type, 0, false, new ColumnId((ushort)next++)));

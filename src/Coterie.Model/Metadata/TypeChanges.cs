@@ -20,7 +20,7 @@ internal static class TypeChanges
 
         if (keyspace.Types.Count >= Limits.TypesMax)
         {
-            return (keyspace, $"Keyspace '{keyspace.Name}' has {Limits.TypesMax} user-defined types already, the most there can be");
+            return (keyspace, $"Keyspace '{keyspace.Name}' has {Limits.TypesMax} user-defined types already, the most allowed");
         }
 
         var current = (UserType)Current(keyspace, type);

@@ -57,9 +57,9 @@ internal static class MembershipTransition
             return same.PeerAddress.Equals(node.PeerAddress) ? new ChangeOutcome(metadata, false, ChangeRefusal.None, "") : Refused(metadata, $"{node.Id} is a member already, at {same.PeerAddress}");
         }
 
-        return metadata.MemberAt(node.PeerAddress) is { } there ? Refused(metadata, $"The peer address {node.PeerAddress} is that of another member, {there}")
+        return metadata.MemberAt(node.PeerAddress) is { } there ? Refused(metadata, $"The peer address {node.PeerAddress} belongs to another member, {there}")
             : !node.Tokens.IsEmpty ? Refused(metadata, "A new member has no tokens yet")
-            : metadata.Nodes.Count >= Limits.NodesMax ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"The cluster has {Limits.NodesMax} nodes already, the most there can be")
+            : metadata.Nodes.Count >= Limits.NodesMax ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"The cluster has {Limits.NodesMax} nodes already, the most allowed")
             : Replace(metadata, metadata with { Nodes = metadata.Nodes.Add(node.Id, node) }, add.Replaces);
     }
 
@@ -105,13 +105,13 @@ internal static class MembershipTransition
     {
         if (!metadata.Nodes.TryGetValue(keep.Node, out var node))
         {
-            return Refused(metadata, $"{keep.Node} is not a member of the cluster: who has left can join again, with an empty data directory");
+            return Refused(metadata, $"{keep.Node} is not a member of the cluster: a node that has left can join again, with an empty data directory");
         }
 
         var ring = metadata.Ring;
         if (ring.Gone.Contains(node.Id))
         {
-            return Refused(metadata, $"{node.CqlAddress} was removed for good, and what only it may have is given up: it can join again, with an empty data directory");
+            return Refused(metadata, $"{node.CqlAddress} was removed for good, and any data that only it held is given up: it can join again, with an empty data directory");
         }
 
         if (!ring.Leaving.Contains(node.Id))
@@ -197,7 +197,7 @@ internal static class MembershipTransition
 
         if (!hold.Absent.All(metadata.Nodes.ContainsKey) || hold.Absent.IsSubsetOf(change.Absent))
         {
-            return Refused(metadata, "Nobody else is absent who is a member");
+            return Refused(metadata, "No other member is absent");
         }
 
         return Done(TenureKeeping.Moved(metadata, With(metadata, change with
@@ -230,7 +230,7 @@ internal static class MembershipTransition
     {
         if (metadata.Ring.Leaders is not { } layout || !take.Seats.All(pair => layout.Groups.TryGetValue(pair.Key, out var seats) && !seats.IsAtRest && seats.Wanted == pair.Value))
         {
-            return Refused(metadata, "The groups are to have other members by now");
+            return Refused(metadata, "The planned members of the groups have changed in the meantime");
         }
 
         var groups = layout.Groups.SetItems(take.Seats.Select(pair => KeyValuePair.Create(pair.Key, layout.Groups[pair.Key].Settled(pair.Value, metadata.Epoch))));

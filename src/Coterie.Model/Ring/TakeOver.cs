@@ -45,7 +45,7 @@ public sealed record TakeOver(ImmutableSortedSet<NodeId> Gone, ImmutableSortedSe
         var needed = ReplicaCounts.Majority(metadata.Voters.Length);
         var voting = metadata.Voters.Count(voter => metadata.MemberAt(voter) is { } member && !Gone.Contains(member) && !Forgotten.Contains(member));
         return voting >= needed ? $"Of the {metadata.Voters.Length} members that vote on the metadata {voting} remain, and {needed} are enough: a node that is dead is removed with: coterie remove"
-            : !metadata.Nodes.Values.Any(node => !node.Tokens.IsEmpty && !Gone.Contains(node.Id) && !metadata.Ring.Leaving.Contains(node.Id)) ? "No member remains that keeps anything"
+            : !metadata.Nodes.Values.Any(node => !node.Tokens.IsEmpty && !Gone.Contains(node.Id) && !metadata.Ring.Leaving.Contains(node.Id)) ? "None of the remaining members holds any data"
             : null;
     }
 }

@@ -305,7 +305,7 @@ internal sealed class Exchange
         _cutsForPeer += cuts;
         if (_cutsForPeer > Limits.TreeCutsMax)
         {
-            throw new ExchangeFailedException($"{_topic.Peer} wants ranges cut on and on.");
+            throw new ExchangeFailedException($"{_topic.Peer} keeps asking for ranges to be split.");
         }
     }
 

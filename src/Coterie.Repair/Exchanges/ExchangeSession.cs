@@ -92,7 +92,7 @@ internal sealed class ExchangeSession(
 
         if (theirs.IsIncomplete && group.Joining.Contains(peer))
         {
-            throw new ExchangeFailedException("It fetches the rows for both, and has not all of them yet.") { IsPeerAhead = true };
+            throw new ExchangeFailedException("It fetches the rows for both, and does not have all of them yet.") { IsPeerAhead = true };
         }
 
         return agreed.IsSwept && theirs.IsSwept

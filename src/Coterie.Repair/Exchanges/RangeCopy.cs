@@ -30,7 +30,7 @@ internal sealed class RangeCopy(ReplicaRequests replicas, ExchangeFigures figure
             left -= page.Rows;
             if (left < 0 && expected is not null)
             {
-                throw new ExchangeFailedException($"{source} has said that it has {expected} rows and sends more and more of them.");
+                throw new ExchangeFailedException($"{source} reported {expected} rows but keeps sending more.");
             }
 
             var writing = delivery.SendAsync(target, page);

@@ -24,7 +24,7 @@ public sealed class EngineMetadataStore(IStorageEngine engine, IStorageWriter wr
         }
         catch (Exception problem) when (problem is StorageFullException or StorageFailedException)
         {
-            throw new IOException($"The store cannot be made to have format level {level}: {problem.Message}", problem);
+            throw new IOException($"The store cannot be raised to format level {level}: {problem.Message}", problem);
         }
     }
 }

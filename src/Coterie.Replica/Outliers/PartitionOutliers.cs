@@ -94,7 +94,7 @@ public sealed partial class PartitionOutliers
         return list.Note(outlier) ? outlier : null;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "A read of {Keyspace}.{Table} ({Key}) has passed over {Count} deleted rows")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "A read of {Keyspace}.{Table} ({Key}) skipped {Count} deleted rows")]
     private partial void LogDeleted(string keyspace, string table, string key, int count);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "A partition of {Keyspace}.{Table} is hot ({Key}): {PerSecond} requests a second, {Percent} % of this node's")]

@@ -81,7 +81,7 @@ public sealed class RangeKeeper(
         var removal = new RangeRemoval(range, engine.Format);
         if (!writer.TryEnqueue(removal) || await removal.Done != WriteResult.Durable)
         {
-            throw new IOException("Rows of a range that this node keeps no more could not be removed.");
+            throw new IOException("Rows of a range that this node no longer owns could not be removed.");
         }
 
         ReplicaLog.RangeRemoved(logger, entry.Table);

@@ -21,14 +21,14 @@ internal sealed class AccessExecutor(ExecutionServices services, IPasswordHasher
         if (request.Session.Login is not { } login)
         {
             throw plan.Request is CreateRoleRequest { Options: { Password: not null } or { HashedPassword: not null } } or AlterRoleRequest { Options: { Password: not null } or { HashedPassword: not null } }
-                ? ClientErrorException.Invalid("This node asks nobody for a password: see Authentication:Enabled in its configuration")
+                ? ClientErrorException.Invalid("This node does not ask for passwords: see Authentication:Enabled in its configuration")
                 : AccessControl.Unauthorized("You have to be logged in and not anonymous to perform this request");
         }
 
         var authority = login.AuthorityIn(metadata);
         if (authority.Roles.Count == 0)
         {
-            throw AccessControl.Unauthorized($"The role {login.Role} that has logged in here was dropped");
+            throw AccessControl.Unauthorized($"The role {login.Role} that this connection logged in as was dropped");
         }
 
         switch (plan.Request)

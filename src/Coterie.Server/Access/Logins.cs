@@ -77,7 +77,7 @@ public sealed partial class Logins
         var second = first < 0 ? -1 : token[(first + 1)..].IndexOf((byte)0);
         if (second < 0 || token.Length > Limits.CredentialBytesMax)
         {
-            return ("", "", token.Length > Limits.CredentialBytesMax ? $"A name and a password of {token.Length} bytes: {Limits.CredentialBytesMax} are looked at" : "A name and a password are expected");
+            return ("", "", token.Length > Limits.CredentialBytesMax ? $"A name and a password of {token.Length} bytes: at most {Limits.CredentialBytesMax} are allowed" : "A name and a password are expected");
         }
 
         try

@@ -11,6 +11,6 @@ public static class PasswordRules
 
     /// <summary>Null: nothing is wrong with it.</summary>
     public static string? Problem(string password) => Encoding.UTF8.GetByteCount(password) is var length and (0 or > BytesMax)
-        ? string.Create(CultureInfo.InvariantCulture, $"A password of {length} bytes: it must have from 1 to {BytesMax}")
+        ? string.Create(CultureInfo.InvariantCulture, $"A password of {length} bytes: the length must be from 1 to {BytesMax}")
         : null;
 }

@@ -157,7 +157,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
         Interlocked.Increment(ref _refused);
         return new ClientErrorException(ErrorCode.Overloaded, isRate
             ? $"The role {Role} has asked for more than its {limits.RequestsPerSecond} requests a second at this node"
-            : $"The role {Role} has its {limits.RequestsInFlight} requests in flight at this node");
+            : $"The role {Role} is at its limit of {limits.RequestsInFlight} requests in flight on this node");
     }
 
     private void Tell(RoleLimits limits)

@@ -56,7 +56,7 @@ internal sealed class VerifiedPasswords
         try
         {
             return ofAddress <= AtOnceMax ? await _look(from, async () => await _hasher.VerifyAsync(password, one.Hash))
-                : throw new ClientErrorException(ErrorCode.Overloaded, $"{AtOnceMax} passwords from {from} are being looked at");
+                : throw new ClientErrorException(ErrorCode.Overloaded, $"{AtOnceMax} passwords from {from} are already being checked");
         }
         finally
         {

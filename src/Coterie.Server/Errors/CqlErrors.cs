@@ -209,7 +209,7 @@ public static class CqlErrors
         OperationCanceledException => "The node is stopping",
         _ when !IsUnexpected(exception) => exception.Message,
         BrokenRequestException or BrokenInvariantException => exception.Message,
-        _ => $"The server failed to answer ({exception.GetType().Name}); its log says more",
+        _ => $"The server failed to answer ({exception.GetType().Name}); see its log for details",
     };
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);

@@ -94,7 +94,7 @@ internal sealed class ConditionalExecutor(ExecutionServices services)
 
         if (level == ConsistencyLevel.EachQuorum && keyspace.Replication is SimpleStrategy)
         {
-            throw ClientErrorException.Invalid("Consistency level EACH_QUORUM is not compatible with SimpleStrategy, which knows no data centres");
+            throw ClientErrorException.Invalid("Consistency level EACH_QUORUM is not compatible with SimpleStrategy, which ignores data centres");
         }
     }
 

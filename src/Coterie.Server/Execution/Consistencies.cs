@@ -13,7 +13,7 @@ internal static class Consistencies
         var level = request.Parameters.Consistency;
         if (level is ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial)
         {
-            throw ClientErrorException.Invalid($"{ConsistencyLevelNames.Format(level)} is not a consistency level of writes: it is one of reads, and of the agreement on conditional writes. Use QUORUM or LOCAL_QUORUM");
+            throw ClientErrorException.Invalid($"{ConsistencyLevelNames.Format(level)} is not a consistency level of writes: it applies to reads and to the consensus on conditional writes. Use QUORUM or LOCAL_QUORUM");
         }
 
         return Required(request, requirements);

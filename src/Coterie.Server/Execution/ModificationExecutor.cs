@@ -77,11 +77,11 @@ internal sealed class ModificationExecutor(ExecutionServices services, Condition
 
         return services.Clock.TryNext(out var stamp)
             ? new StampContext(stamp, formed) { IsOfClock = table?.Timestamps == TimestampSource.Server, NowSeconds = services.NowSecondsOf(request.Parameters) }
-            : throw new ClientErrorException(ErrorCode.Overloaded, "The clock waits for the disk to remember how far it may go");
+            : throw new ClientErrorException(ErrorCode.Overloaded, "The clock is waiting for its new ceiling to be written to disk");
     }
 
     public static KeyspaceSchema KeyspaceOf(Model.Metadata.ClusterMetadata metadata, string name) =>
-        metadata.Keyspaces.TryGetValue(name, out var keyspace) ? keyspace : throw ClientErrorException.Invalid($"Keyspace {name} is not a user's: it cannot be written");
+        metadata.Keyspaces.TryGetValue(name, out var keyspace) ? keyspace : throw ClientErrorException.Invalid($"Keyspace {name} is not a user keyspace: it cannot be written");
 
     private static KeyspaceSchema KeyspaceOf(CompiledStatement compiled) =>
         compiled.Keyspace ?? throw ClientErrorException.Invalid($"{compiled.Table!.Keyspace} keyspace is not user-modifiable.");

@@ -50,7 +50,7 @@ internal sealed class MutationSender(ExecutionServices services)
     {
         if (request.Parameters.Consistency == ConsistencyLevel.Any)
         {
-            throw ClientErrorException.Invalid($"Consistency level ANY is not supported for counter table {request.Mutations.Table(0).Name}: a hint cannot count");
+            throw ClientErrorException.Invalid($"Consistency level ANY is not supported for counter table {request.Mutations.Table(0).Name}: a counter update cannot be stored as a hint");
         }
 
         var outcome = await WriteSomeAsync(request, compiled, increments: true);

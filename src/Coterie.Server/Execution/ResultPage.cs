@@ -196,7 +196,7 @@ internal sealed class ResultPage
         }
         else if (_filtered >= Limits.FilteredRowsInVainMax)
         {
-            throw ClientErrorException.Invalid($"Over {Limits.FilteredRowsInVainMax} rows were looked at for this page, and none is wanted: ask for a part of the table by token(), or make an index");
+            throw ClientErrorException.Invalid($"Over {Limits.FilteredRowsInVainMax} rows were scanned for this page, and none matched: query a part of the table with token(), or create an index");
         }
     }
 

@@ -33,6 +33,6 @@ internal sealed partial class SlowRequests(TimeSpan after, TimeProvider time, Se
         LogSlow((long)elapsed.TotalMilliseconds, request.Connection.RemoteEndPoint.ToString(), what, Interlocked.Exchange(ref _untold, 0));
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "A request of {Client} took {Milliseconds} ms: {Statement}. {Others} more were slow since the last such line")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "A request from {Client} took {Milliseconds} ms: {Statement}. {Others} more were slow since the last such line")]
     private partial void LogSlow(long milliseconds, string client, string statement, int others);
 }

@@ -137,7 +137,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         {
             if (_loneliness is null)
             {
-                _loneliness = $"it was down for {(int)down.TotalHours} hours, and does not reach most of the voters that it knew, so that it cannot know whether it was removed meanwhile. It serves clients when it does, or if it is started with --ServeAlone=true";
+                _loneliness = $"it was down for {(int)down.TotalHours} hours and cannot reach a majority of the voters that it knew, so it cannot tell whether it was removed in the meantime. It will serve clients once it reaches them, or if it is started with --ServeAlone=true";
                 _node.Log.Lonely(_loneliness);
             }
 

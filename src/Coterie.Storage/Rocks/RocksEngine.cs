@@ -410,7 +410,7 @@ public sealed partial class RocksEngine : IStorageEngine
     [LoggerMessage(Level = LogLevel.Warning, Message = "The machine went down while writes were not synced, and the log has a gap: {Cut}")]
     private static partial void LogCutOff(ILogger logger, string cut);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The store goes from format level {Old} to {New}; as it was before it is kept as the snapshot {Name}, for as long as you may want to go back")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The store goes from format level {Old} to {New}; its previous state is saved as the snapshot {Name}. Keep that for as long as you may want to go back")]
     private partial void LogKept(FormatLevel old, FormatLevel @new, string name);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The store in {Path} was closed without writing out its memory; the next start replays the log. {Status}")]

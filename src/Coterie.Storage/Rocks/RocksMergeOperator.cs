@@ -118,7 +118,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "Stored bytes of a row cannot be decoded and were left out of a merge. Logged once; the counter goes on")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "Stored bytes of a row cannot be decoded and were left out of a merge. This is logged once; further cases are only counted")]
     private partial void LogUndecodable();
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "A merge failed")]

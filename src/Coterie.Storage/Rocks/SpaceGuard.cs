@@ -34,7 +34,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin)
     {
         var free = Free();
         return free < freeBytesMin ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
-            : !HasReserve(free) ? Full($"A quota leaves too little for {path}")
+            : !HasReserve(free) ? Full($"A quota leaves too little space for {path}")
             : null;
     }
 

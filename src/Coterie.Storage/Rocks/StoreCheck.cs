@@ -87,7 +87,7 @@ internal static class StoreCheck
         if (LogFormat.IsOfRecycledLog(HeaderAt(stream, damage.Offset)))
         {
             throw new StorageCorruptException(
-                $"{file} is not readable from byte {damage.Offset}: what is there says that it is a record of a recycled log, and this store recycles none. The store stays closed.");
+                $"{file} is not readable from byte {damage.Offset}: the record there is marked as part of a recycled log, but this store does not recycle logs. The store stays closed.");
         }
 
         tails.Append(System.Globalization.CultureInfo.InvariantCulture, $"{file} is not readable from byte {damage.Offset} to its end. ");

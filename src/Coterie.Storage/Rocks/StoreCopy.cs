@@ -76,7 +76,7 @@ public sealed class StoreCopy(string? earlier, long freeBytesMin)
         if (free - file.Length < freeBytesMin)
         {
             throw new StorageFullException(string.Create(
-                CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {copy}, which takes {file.Length / 1024}, and {freeBytesMin / 1024} are to stay free"));
+                CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {copy}, which takes {file.Length / 1024}, and {freeBytesMin / 1024} must stay free"));
         }
 
         File.Copy(file.FullName, copy);

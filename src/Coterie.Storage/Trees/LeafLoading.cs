@@ -70,9 +70,9 @@ internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Looking for tables whose rows were never read met damaged data")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Found damaged data while looking for tables whose rows were never read")]
     private partial void LogUnreadable(Exception exception);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The record of the leaf at {Start} is damaged; what it stood for is read anew. {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The record of the leaf at {Start} is damaged; the rows that it covers will be read again. {Reason}")]
     private partial void LogDamaged(string start, string reason);
 }

@@ -336,13 +336,13 @@ public sealed partial class StorageWriter : IStorageWriter
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A write could not be put into a batch; it fails, the others go on")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "A write could not be put into a batch; it fails, but the others are not affected")]
     private partial void LogBrokenWrite(Exception exception);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "No space: writes are refused until there is some. {Reason}")]
     private partial void LogFull(string reason);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "There is space again: writes are taken")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "There is space again: writes are accepted")]
     private partial void LogSpaceAgain();
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "The storage engine has failed: no write will be acknowledged any more")]

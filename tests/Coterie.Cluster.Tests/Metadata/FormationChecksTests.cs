@@ -44,7 +44,7 @@ public sealed class FormationChecksTests
     public void The_same_list_is_needed_to_form_a_cluster_and_not_to_come_back_to_one()
     {
         var (address, hello) = Answer(1, false);
-        Assert.Contains("another initial list", Assert.Single(FormationChecks.Problems(Settings(hasBeenMember: false), [(address, hello)])), StringComparison.Ordinal);
+        Assert.Contains("a different initial list", Assert.Single(FormationChecks.Problems(Settings(hasBeenMember: false), [(address, hello)])), StringComparison.Ordinal);
 
         var member = hello with { ClusterId = new ClusterId(new Guid(1, 0, 0, new byte[8])), MemberThere = Node(0).Id };
         Assert.Empty(FormationChecks.Problems(Settings(hasBeenMember: true), [(address, member)]));

@@ -57,7 +57,7 @@ public sealed class RestoreTests : IAsyncLifetime
 
         var refused = await RestoreAsync(new RestoreRequest(Backups, ["s.a", "s.u"]));
 
-        Assert.Contains("addr, which is another one now. The rows were written with (street text, zip int)", refused.Failure, StringComparison.Ordinal);
+        Assert.Contains("addr, which has changed since. The rows were written with (street text, zip int)", refused.Failure, StringComparison.Ordinal);
         Assert.Equal(["b"], await TablesAsync());
     }
 

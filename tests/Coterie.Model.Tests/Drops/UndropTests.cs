@@ -131,7 +131,7 @@ public sealed class UndropTests
         var grown = After(dropped, new AlterType("shop", "phone", false, new AddField("number", NativeType.Text, false)));
 
         Assert.Contains("CREATE TYPE shop.phone (country int)", Refusal(without, undrop), StringComparison.Ordinal);
-        Assert.Contains("another one now", Refusal(other, undrop), StringComparison.Ordinal);
+        Assert.Contains("which has changed since", Refusal(other, undrop), StringComparison.Ordinal);
         Assert.Equal("frozen<shop.\"phone\"{\"country\" int, \"number\" text}>", After(grown, undrop).Table("shop", "people")!.Column("phone")!.Type.Definition);
     }
 

@@ -65,7 +65,7 @@ public sealed class OppositeOrderTests
     public void A_node_that_has_left_stays_gone()
     {
         var left = Step(Step(TestSchema.After(Leaving, Begin(Leaving, (1, 100), (2, 200), (3, 300))), RingMove.Join), RingMove.Finish);
-        Refused(left, Keep(4), "is not a member of the cluster: who has left can join again, with an empty data directory");
+        Refused(left, Keep(4), "is not a member of the cluster: a node that has left can join again, with an empty data directory");
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class OppositeOrderTests
     {
         foreach (var removed in new[] { TestSchema.After(Four, Remove(4)), TestSchema.After(Leaving, Remove(4)), TestSchema.After(Four, new AddNode(Node(5), Id(4))), TestSchema.After(Leaving, new AddNode(Node(5), Id(4))) })
         {
-            Refused(removed, Keep(4), "was removed for good, and what only it may have is given up");
+            Refused(removed, Keep(4), "was removed for good, and any data that only it held is given up");
             var left = MetadataTransition.Apply(removed, Leave(4));
             Assert.Equal((false, ChangeRefusal.None, true), (left.Changed, left.Refusal, left.Metadata.Ring.Gone.Contains(Id(4))));
         }

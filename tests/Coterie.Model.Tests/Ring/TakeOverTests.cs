@@ -42,7 +42,7 @@ public sealed class TakeOverTests
         Assert.Contains("3 remain, and 3 are enough", Without(1, 2, 6, 7).Problem(Seven), StringComparison.Ordinal);
         Assert.Null(Without(1, 2, 3).Problem(Seven));
         Assert.Null((Without(1) with { Forgotten = Ids(2, 3) }).Problem(Seven));
-        Assert.Equal("No member remains that keeps anything", Without(1, 2, 3, 4, 5, 6, 7).Problem(Seven));
+        Assert.Equal("None of the remaining members holds any data", Without(1, 2, 3, 4, 5, 6, 7).Problem(Seven));
     }
 
     /// <summary>Where three copies are wanted and one node is left, it has the only one, until others join.</summary>

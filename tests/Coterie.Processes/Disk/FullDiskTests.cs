@@ -35,7 +35,7 @@ public sealed class FullDiskTests
 
         disk.FreeSpace();
         await client.EventuallyAsync("INSERT INTO shop.cart (id, v) VALUES (-1, 'space again')", ConsistencyLevel.One);
-        await disk.Process.LineAsync("There is space again: writes are taken");
+        await disk.Process.LineAsync("There is space again: writes are accepted");
         await writes.WriteAsync(200, 1_000, ConsistencyLevel.One);
         var killed = disk.NodeProcessId;
         Signals.Send(killed, PosixSignalNumber.Kill);

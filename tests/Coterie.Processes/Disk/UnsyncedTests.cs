@@ -112,7 +112,7 @@ public sealed class UnsyncedTests : IDisposable
         TearLargestLog(node);
         Boot("second");
         await using var again = await node.StartUpAsync(settings);
-        await again.LineAsync("there is no other node to have it back from");
+        await again.LineAsync("there is no other node to recover it from");
         await using var reader = await Client.ConnectAsync(node.Cql);
         var rows = await reader.AllRowsAsync("SELECT id FROM shop.cart", ConsistencyLevel.One);
         Assert.InRange(rows.Count, 1, 499);

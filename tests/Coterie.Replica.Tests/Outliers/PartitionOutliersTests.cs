@@ -64,7 +64,7 @@ public sealed class PartitionOutliersTests : IAsyncDisposable
 
         outliers.Read(TreeFixture.Table, [], 1_000);
         Assert.Equal((2 * OutlierList.Max) + 1, outliers.ReadsOfDeleted.Value);
-        Assert.Equal(["A read of ks.t (k = 0) has passed over 10 deleted rows"], Lines);
+        Assert.Equal(["A read of ks.t (k = 0) skipped 10 deleted rows"], Lines);
         Assert.Equal(OutlierList.Max, outliers.DeletedRows.Count);
         Assert.Equal(("", 1_000), (outliers.DeletedRows[0].Key, outliers.DeletedRows[0].Value));
         _replica.Time.Advance(TimeSpan.FromMinutes(1));

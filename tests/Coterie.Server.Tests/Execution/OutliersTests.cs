@@ -23,6 +23,6 @@ public sealed class OutliersTests
         Assert.Equal(0, cluster.Nodes[0].Outliers!.ReadsOfDeleted.Value);
         Assert.Empty((await client.QueryAsync("SELECT * FROM k.queue WHERE name = 'mail' AND day = 5")).Rows().Rows);
         Assert.Equal(1, cluster.Nodes[0].Outliers!.ReadsOfDeleted.Value);
-        Assert.Contains("A read of k.queue (name = 'mail', day = 5) has passed over 30 deleted rows", cluster.Warnings.All);
+        Assert.Contains("A read of k.queue (name = 'mail', day = 5) skipped 30 deleted rows", cluster.Warnings.All);
     }
 }

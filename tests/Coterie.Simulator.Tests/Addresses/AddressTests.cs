@@ -91,7 +91,7 @@ public sealed class AddressTests
                 }
 
                 run.Cluster.Simulation.RunUntil(() => Array.TrueForAll(two, node => node.Refused is not null || node.IsServing), Limit);
-                Assert.All(two, node => Assert.Equal(attempt == 1, node.Refused?.Contains("is that of another member", StringComparison.Ordinal) ?? false));
+                Assert.All(two, node => Assert.Equal(attempt == 1, node.Refused?.Contains("belongs to another member", StringComparison.Ordinal) ?? false));
             }
 
             return run.End();
