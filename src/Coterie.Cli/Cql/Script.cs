@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Cql;
 

@@ -1,14 +1,14 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Coterie.Cli.Cql;
+namespace Coterie.Clients.Cql;
 
 /// <summary>
 /// Cuts what is typed or piped into statements at semicolons, but not at those inside strings, quoted names, <c>$$</c> texts or comments, nor at those between
 /// BEGIN BATCH and APPLY BATCH.
 /// Pure: text in, statements out. What is not ended yet waits for more.
 /// </summary>
-internal sealed partial class StatementSplitter
+public sealed partial class StatementSplitter
 {
     private readonly StringBuilder _pending = new();
     private int _line = 1;

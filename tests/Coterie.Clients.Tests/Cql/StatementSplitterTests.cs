@@ -1,6 +1,6 @@
-using Coterie.Cli.Cql;
+using Coterie.Clients.Cql;
 
-namespace Coterie.Cli.Tests.Cql;
+namespace Coterie.Clients.Tests.Cql;
 
 public sealed class StatementSplitterTests
 {

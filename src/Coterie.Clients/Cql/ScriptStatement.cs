@@ -1,7 +1,7 @@
-namespace Coterie.Cli.Cql;
+namespace Coterie.Clients.Cql;
 
 /// <summary>A statement of a script, and the line in which it begins: the server counts lines from there.</summary>
-internal readonly record struct ScriptStatement(string Text, int Line)
+public readonly record struct ScriptStatement(string Text, int Line)
 {
     private const int ShownMax = 70;
 
