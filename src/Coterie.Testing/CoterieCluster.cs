@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Coterie.Clients.Cql;
 using Coterie.Host.Start;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Testing;
@@ -27,19 +28,22 @@ public sealed class CoterieCluster : IAsyncDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan ComparePause = TimeSpan.FromMilliseconds(50);
 
-    private readonly ScratchDirectory _directory;
+    private readonly ScratchDirectory? _scratch;
 
-    private CoterieCluster(CoterieClusterOptions options)
+    /// <summary>Chooses the addresses, and starts no node.</summary>
+    /// <param name="directory">Where the data is, and stays; null: in a temporary directory.</param>
+    /// <param name="loggingOf">Where the node with this index logs; null: where the options say.</param>
+    internal CoterieCluster(CoterieClusterOptions options, string? directory = null, Func<int, ILoggerFactory>? loggingOf = null)
     {
         var addresses = NodeAddresses.Free(options.Nodes * options.Datacenters);
-        _directory = new ScratchDirectory();
-        var logging = options.Logging ?? NullLoggerFactory.Instance;
-        Nodes = [.. addresses.Select((own, index) => new CoterieClusterNode(own, options.DatacenterOf(index), Settings(index), new TestRig(options.InMemory, Clock), logging))];
+        directory ??= (_scratch = new ScratchDirectory()).Path;
+        loggingOf ??= _ => options.Logging ?? NullLoggerFactory.Instance;
+        Nodes = [.. addresses.Select((own, index) => new CoterieClusterNode(own, options.DatacenterOf(index), Settings(index), new TestRig(options.InMemory, Clock), loggingOf(index)))];
 
         IReadOnlyList<string> Settings(int index) =>
         [
             "--ClusterName=testing",
-            $"--DataDirectory={Path.Combine(_directory.Path, $"node{index + 1}")}",
+            $"--DataDirectory={DirectoryOf(directory, index)}",
             $"--Datacenter={options.DatacenterOf(index)}",
             $"--Cql:Address={addresses[index].Cql}",
             $"--Peer:Address={addresses[index].Peer}",
@@ -138,9 +142,12 @@ public sealed class CoterieCluster : IAsyncDisposable
         }
         finally
         {
-            _directory.Dispose();
+            _scratch?.Dispose();
         }
     }
+
+    /// <summary>Where the node with this index has its data, in the directory of its cluster.</summary>
+    internal static string DirectoryOf(string directory, int index) => Path.Combine(directory, $"node{index + 1}");
 
     /// <param name="obstacle">Says why it is too early; null: the wait is over.</param>
     private static async Task UntilAsync(Func<string?> obstacle, TimeSpan pause, CancellationToken cancellationToken)

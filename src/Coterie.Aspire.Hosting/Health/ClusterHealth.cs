@@ -1,0 +1,48 @@
+using System.Net;
+using Aspire.Hosting.ApplicationModel;
+using Coterie.Host.Admin;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Coterie.AspireHosting.Health;
+
+/// <summary>The health checks of a cluster and of its nodes. Each asks the nodes at their admin addresses.</summary>
+internal sealed class ClusterHealth(CoterieResource cluster) : IDisposable
+{
+    private readonly AdminClient _admin = new();
+
+    /// <summary>In the order of the nodes; empty until they are chosen.</summary>
+    public IReadOnlyList<IPEndPoint> AdminAddresses { get; set; } = [];
+
+    public static string KeyOf(IResource resource) => $"{resource.Name}_check";
+
+    /// <param name="resource">The cluster, or one of its nodes.</param>
+    public IHealthCheck CheckOf(IResource resource) => new Check(this, resource);
+
+    public Task<NodeAnswer[]> AskAllAsync(CancellationToken cancellationToken) => Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node, cancellationToken)));
+
+    public void Dispose() => _admin.Dispose();
+
+    private async Task<NodeAnswer> AskAsync(NodeResource node, CancellationToken cancellationToken)
+    {
+        if (AdminAddresses.Count == 0)
+        {
+            return new NodeAnswer(node.Name, "has not started");
+        }
+
+        try
+        {
+            return NodeAnswer.Of(node.Name, await _admin.GetAsync(AdminAddresses[node.Index], "/api/status", AdminJson.Default.StatusReport, cancellationToken));
+        }
+        catch (IOException)
+        {
+            return new NodeAnswer(node.Name, "does not answer");
+        }
+    }
+
+    private sealed class Check(ClusterHealth health, IResource resource) : IHealthCheck
+    {
+        public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => resource is NodeResource node
+            ? Verdicts.OfNode(await health.AskAsync(node, cancellationToken))
+            : Verdicts.OfCluster(await health.AskAllAsync(cancellationToken));
+    }
+}

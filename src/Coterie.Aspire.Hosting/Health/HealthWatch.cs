@@ -1,0 +1,38 @@
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Coterie.AspireHosting.Health;
+
+/// <summary>Keeps the health in the dashboard fresh. Aspire asks a healthy resource only twice a minute, and would show a cluster as healthy long after its nodes were stopped.</summary>
+internal sealed class HealthWatch(CoterieResource cluster, ClusterHealth health, ResourceNotificationService notifications)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Ends only by being cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(Interval);
+        while (await timer.WaitForNextTickAsync(stop))
+        {
+            var answers = await health.AskAllAsync(stop);
+            foreach (var node in cluster.Nodes)
+            {
+                await ShowAsync(node, Verdicts.OfNode(answers[node.Index]));
+            }
+
+            await ShowAsync(cluster, Verdicts.OfCluster(answers));
+        }
+    }
+
+    private Task ShowAsync(IResource resource, HealthCheckResult result)
+    {
+        var report = new HealthReportSnapshot(ClusterHealth.KeyOf(resource), result.Status, result.Description, ExceptionText: null);
+        var isShown = notifications.TryGetCurrentState(resource.Name, out var current)
+            && current.Snapshot.HealthReports.Any(shown => (shown.Name, shown.Status, shown.Description) == (report.Name, report.Status, report.Description));
+
+        // The reports of checks that the user has added stay.
+        return isShown
+            ? Task.CompletedTask
+            : notifications.PublishUpdateAsync(resource, snapshot => snapshot.WithHealthReports([.. snapshot.HealthReports.Select(shown => shown.Name == report.Name ? report : shown)]));
+    }
+}

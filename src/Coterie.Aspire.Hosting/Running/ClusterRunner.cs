@@ -1,0 +1,182 @@
+using System.Net;
+using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Eventing;
+using Coterie.AspireHosting.Health;
+using Coterie.Testing;
+using Coterie.WebConsole;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.AspireHosting.Running;
+
+/// <summary>The life of one cluster in the app host's process: starts its nodes and its console, and ends them after the resources that use them.</summary>
+internal sealed class ClusterRunner(
+    CoterieResource resource,
+    IServiceProvider services,
+    IDistributedApplicationEventing eventing,
+    ResourceNotificationService notifications,
+    ResourceLoggerService logs,
+    ILogger<ClusterRunner> hostLog) : IHostedLifecycleService, IAsyncDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly ILogger _log = logs.GetLogger(resource);
+    private Task _life = Task.CompletedTask;
+    private CoterieCluster? _cluster;
+    private NodeRunner[] _nodes = [];
+    private ConsoleServer? _console;
+    private volatile bool _isUp;
+
+    public ClusterHealth Health { get; } = new(resource);
+
+    public static ClusterRunner Of(CoterieResource resource, IServiceProvider services) => services.GetRequiredKeyedService<ClusterRunner>(resource);
+
+    /// <summary>Returns at once: other resources start meanwhile.</summary>
+    public void Begin() => _life = Task.Run(LiveAsync);
+
+    /// <summary>Does to a node what a command asks for.</summary>
+    /// <exception cref="InvalidOperationException">The cluster does not run.</exception>
+    public async Task ChangeAsync(NodeResource node, Func<NodeRunner, CancellationToken, Task> change, CancellationToken cancellationToken)
+    {
+        if (!_isUp)
+        {
+            throw new InvalidOperationException($"The cluster '{resource.Name}' does not run; see its state and its log");
+        }
+
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        await change(_nodes[node.Index], either.Token);
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>By now Aspire has stopped the programs that may have had something left to write.</summary>
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        await _stop.CancelAsync();
+        await _life;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StoppedAsync(CancellationToken.None);
+        Health.Dispose();
+    }
+
+    private async Task LiveAsync()
+    {
+        var end = KnownResourceStates.Exited;
+        try
+        {
+            await StartClusterAsync(_stop.Token);
+            await new HealthWatch(resource, Health, notifications).RunAsync(_stop.Token);
+        }
+        catch (Exception e) when (_stop.IsCancellationRequested)
+        {
+            resource.LocalConnectionString.Fail(e);
+        }
+        catch (Exception e)
+        {
+            end = KnownResourceStates.FailedToStart;
+            resource.LocalConnectionString.Fail(e);
+            _log.DidNotStart(resource.Name, e.Message);
+
+            // A test has no dashboard in which to read it.
+            hostLog.DidNotStart(resource.Name, e.Message);
+        }
+
+        try
+        {
+            await EndClusterAsync();
+        }
+        finally
+        {
+            await notifications.PublishUpdateAsync(resource, snapshot => snapshot with { State = end, StopTimeStamp = DateTime.UtcNow, Urls = [] });
+        }
+    }
+
+    private async Task StartClusterAsync(CancellationToken stop)
+    {
+        await eventing.PublishAsync(new BeforeResourceStartedEvent(resource, services), stop);
+        await notifications.PublishUpdateAsync(resource, static snapshot => snapshot with { State = KnownResourceStates.Starting, StartTimeStamp = DateTime.UtcNow });
+        var cluster = _cluster = Create();
+        _nodes = [.. resource.Nodes.Select(node => new NodeRunner(node, cluster.Nodes[node.Index], notifications, logs.GetLogger(node)))];
+        Health.AdminAddresses = [.. cluster.Nodes.Select(static node => node.AdminAddress)];
+        resource.LocalConnectionString.Set(cluster.ContactPoints);
+        await eventing.PublishAsync(new ConnectionStringAvailableEvent(resource, services), stop);
+
+        await StartNodesAsync(stop);
+        await cluster.WaitUntilSettledAsync(stop);
+        foreach (var file in resource.InitScripts)
+        {
+            await InitScript.RunAsync(file, cluster.ContactPoints[0], stop);
+            _log.RanScript(file);
+        }
+
+        var places = new ConsoleCluster([.. resource.Nodes.Zip(cluster.Nodes, static (row, node) => new ConsoleNode(row.Name, node.ContactPoint, node.AdminAddress))]);
+        _console = await ConsoleServer.StartAsync(new IPEndPoint(IPAddress.Loopback, 0), places, TimeProvider.System, new ResourceLogs(_log, LogLevel.Warning), lab: null, stop);
+        var link = new UrlSnapshot("console", $"http://{_console.Address}", IsInternal: false) { DisplayProperties = new("Console") };
+
+        _isUp = true;
+        _log.Ready(LocalConnectionString.Of(cluster.ContactPoints));
+        await notifications.PublishUpdateAsync(resource, snapshot => snapshot with { State = KnownResourceStates.Running, Urls = [link, .. snapshot.Urls] });
+    }
+
+    private CoterieCluster Create()
+    {
+        if (resource.DataDirectory is { } directory)
+        {
+            KeptData.EnsureFits(directory, resource.Nodes.Count);
+        }
+
+        return new CoterieCluster(
+            new CoterieClusterOptions { Nodes = resource.Nodes.Count, Settings = new Dictionary<string, string> { ["ClusterName"] = resource.Name } },
+            resource.DataDirectory,
+            index => new ResourceLogs(logs.GetLogger(resource.Nodes[index]), LogLevel.Information));
+    }
+
+    private async Task StartNodesAsync(CancellationToken stop)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        patience.CancelAfter(Patience);
+        try
+        {
+            await Task.WhenAll(_nodes.Select(async node =>
+            {
+                try
+                {
+                    await node.StartAsync(patience.Token);
+                }
+                catch
+                {
+                    // The others would wait for it.
+                    await patience.CancelAsync();
+                    throw;
+                }
+            }));
+        }
+        catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
+        {
+            throw new TimeoutException($"The nodes were not ready within {Patience.TotalSeconds} s; their logs say why", e);
+        }
+    }
+
+    private async Task EndClusterAsync()
+    {
+        _isUp = false;
+        await using (_cluster)
+        {
+            await (_console?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await Task.WhenAll(_nodes.Select(static node => node.StopAsync()));
+        }
+    }
+}

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.AspireHosting.Running;
+
+/// <summary>What the app host says of a cluster and its nodes.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(LogLevel.Information, "Ready: {ConnectionString}")]
+    public static partial void Ready(this ILogger logger, string connectionString);
+
+    [LoggerMessage(LogLevel.Information, "Ran {File}")]
+    public static partial void RanScript(this ILogger logger, string file);
+
+    [LoggerMessage(LogLevel.Error, "{Resource} did not start: {Reason}")]
+    public static partial void DidNotStart(this ILogger logger, string resource, string reason);
+}

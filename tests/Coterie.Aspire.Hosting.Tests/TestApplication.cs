@@ -1,0 +1,111 @@
+using System.Data.Common;
+using System.Globalization;
+using System.Net;
+using System.Text;
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using Coterie.Clients.Cql;
+using Coterie.Model.Consistency;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.AspireHosting.Tests;
+
+/// <summary>A real distributed application, with Aspire's orchestrator and without its dashboard.</summary>
+internal sealed class TestApplication(DistributedApplication application) : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _patience = new(TimeSpan.FromMinutes(2));
+
+    static TestApplication()
+    {
+        // In the environment, so that the processes that Aspire starts have it too.
+        foreach (var name in (string[])["ASPIRE_CLI_TELEMETRY_OPTOUT", "ASPIRE_DASHBOARD_TELEMETRY_OPTOUT", "DOTNET_CLI_TELEMETRY_OPTOUT"])
+        {
+            Environment.SetEnvironmentVariable(name, "true");
+        }
+    }
+
+    public static IDistributedApplicationBuilder Builder(params string[] arguments)
+    {
+        var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions
+        {
+            Args = arguments,
+            AssemblyName = typeof(TestApplication).Assembly.FullName,
+            DisableDashboard = true,
+            TrustDeveloperCertificate = false,
+        });
+        builder.Services.AddLogging(static logging => logging.ClearProviders());
+        return builder;
+    }
+
+    public static async Task<TestApplication> StartAsync(Action<IDistributedApplicationBuilder> describe)
+    {
+        var builder = Builder();
+        describe(builder);
+        var application = builder.Build();
+        var started = new TestApplication(application);
+        try
+        {
+            await application.StartAsync(started._patience.Token);
+            return started;
+        }
+        catch
+        {
+            await started.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Reads a connection string as the DataStax driver does.</summary>
+    public static IPEndPoint[] ContactPoints(string connectionString)
+    {
+        var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
+        var port = int.Parse((string)parts["Port"], CultureInfo.InvariantCulture);
+        return [.. ((string)parts["Contact Points"]).Split(',').Select(address => new IPEndPoint(IPAddress.Parse(address), port))];
+    }
+
+    /// <returns>The first column of each row, which is text.</returns>
+    public static async Task<string[]> QueryAsync(IPEndPoint node, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
+    {
+        await using var connection = await CqlClientConnection.ConnectAsync(node, CancellationToken.None);
+        return [.. (await connection.QueryAsync(statement, level, CancellationToken.None)).Rows.Select(static row => Encoding.UTF8.GetString(row[0]!.Value.Span))];
+    }
+
+    public async Task<IPEndPoint[]> ContactPointsAsync(string name) =>
+        ContactPoints((await ((IResourceWithConnectionString)Resource(name)).GetConnectionStringAsync(_patience.Token))!);
+
+    /// <summary>Waits as <c>WaitFor</c> does.</summary>
+    public async Task<CustomResourceSnapshot> ReadyAsync(string name) =>
+        (await application.ResourceNotifications.WaitForResourceHealthyAsync(name, WaitBehavior.StopOnResourceUnavailable, _patience.Token)).Snapshot;
+
+    public Task<CustomResourceSnapshot> UntilAsync(string name, string state) => UntilAsync(name, snapshot => snapshot.State?.Text == state);
+
+    public Task<CustomResourceSnapshot> UntilAsync(string name, HealthStatus health) => UntilAsync(name, snapshot => snapshot.HealthStatus == health);
+
+    public async Task<CustomResourceSnapshot> UntilAsync(string name, Func<CustomResourceSnapshot, bool> isSo) =>
+        (await application.ResourceNotifications.WaitForResourceAsync(name, change => isSo(change.Snapshot), _patience.Token)).Snapshot;
+
+    /// <summary>Runs the registered check now, whatever the dashboard shows.</summary>
+    public async Task<HealthStatus> CheckAsync(string name)
+    {
+        var key = Resource(name).Annotations.OfType<HealthCheckAnnotation>().Single().Key;
+        return (await application.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == key, _patience.Token)).Entries[key].Status;
+    }
+
+    public Task<ExecuteCommandResult> CommandAsync(string name, string command) => application.ResourceCommands.ExecuteCommandAsync(name, command, _patience.Token);
+
+    /// <summary>The first line of the resource's log that has this text.</summary>
+    public async Task<string> LogLineAsync(string name, string text) =>
+        (await application.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(Resource(name)).SelectMany(static lines => lines)
+            .FirstAsync(line => line.Content.Contains(text, StringComparison.Ordinal), _patience.Token)).Content;
+
+    public async ValueTask DisposeAsync()
+    {
+        await application.StopAsync();
+        await application.DisposeAsync();
+        _patience.Dispose();
+    }
+
+    private IResource Resource(string name) => application.Services.GetRequiredService<DistributedApplicationModel>().Resources.Single(resource => resource.Name == name);
+}
