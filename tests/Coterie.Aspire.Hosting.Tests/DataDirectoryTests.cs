@@ -1,4 +1,3 @@
-using Aspire.Hosting;
 using static Coterie.AspireHosting.Tests.TestApplication;
 
 namespace Coterie.AspireHosting.Tests;

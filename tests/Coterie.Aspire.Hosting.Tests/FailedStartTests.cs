@@ -1,5 +1,3 @@
-using Aspire.Hosting;
-using Aspire.Hosting.ApplicationModel;
 using static Coterie.AspireHosting.Tests.TestApplication;
 
 namespace Coterie.AspireHosting.Tests;

@@ -1,6 +1,4 @@
 using System.Net;
-using Aspire.Hosting;
-using Aspire.Hosting.ApplicationModel;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

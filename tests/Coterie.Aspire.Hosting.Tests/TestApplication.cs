@@ -2,8 +2,6 @@ using System.Data.Common;
 using System.Globalization;
 using System.Net;
 using System.Text;
-using Aspire.Hosting;
-using Aspire.Hosting.ApplicationModel;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Microsoft.Extensions.DependencyInjection;
