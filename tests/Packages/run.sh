@@ -113,6 +113,14 @@ END
         check "the sample for $name passes with the packed libraries" env NUGET_PACKAGES="$folder/cache" \
             timeout 300 dotnet run --project "samples/$name" -p:CoteriePackages="$root/artifacts/packages" -p:CoterieVersion="$version"
     done
+    run_app_host() {
+        cp -r "$root/samples/Aspire" aspire && rm -rf aspire/{bin,obj,.coterie}
+        { sed '$d' "$root/samples/Aspire/AppHost.cs"; cat "$root/tests/Packages/aspire-check.cs"; } >aspire/AppHost.cs
+        NUGET_PACKAGES="$folder/cache" ASPIRE_CLI_TELEMETRY_OPTOUT=true ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true \
+            timeout 600 dotnet run --project aspire -p:CoteriePackages="$root/artifacts/packages" -p:CoterieVersion="$version" -- "$folder/tool/coterie" >aspire.log 2>&1 &&
+            grep -w tea aspire.log || { cat aspire.log; return 1; }
+    }
+    check "the sample app host runs a cluster with the packed libraries" run_app_host
     cd "$root" || exit
     rm -rf "$folder"
 

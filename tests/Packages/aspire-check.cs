@@ -1,0 +1,11 @@
+// Takes the place of the last line of samples/Aspire/AppHost.cs: waits for the cluster, fetches its console, and has the shell at args[0] read the script's row.
+await using var application = builder.Build();
+await application.StartAsync();
+var ready = await application.ResourceNotifications.WaitForResourceHealthyAsync("db", WaitBehavior.StopOnResourceUnavailable);
+using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+await http.GetStringAsync(ready.Snapshot.Urls.Single().Url);
+var parts = new System.Data.Common.DbConnectionStringBuilder { ConnectionString = await db.Resource.ConnectionStringExpression.GetValueAsync(default) };
+var contact = $"{((string)parts["Contact Points"]).Split(',')[^1]}:{parts["Port"]}";
+using var shell = System.Diagnostics.Process.Start(args[0], ["cql", "--contact", contact, "--consistency", "QUORUM", "-e", "SELECT item FROM shop.cart"]);
+await shell.WaitForExitAsync();
+await application.StopAsync();
