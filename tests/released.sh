@@ -20,6 +20,7 @@ commit_of() {
         0.5.0) echo 9b81259 ;;
         0.6.0) echo d5ec780 ;;
         0.7.0) echo e5bc4047 ;;
+        0.8.0) echo 77875823 ;;
         *) echo "$1" ;;
     esac
 }

@@ -334,4 +334,16 @@ public static class Limits
 
     /// <summary>Bytes of the answer: all that a node says of 1,000 tables and 100 nodes.</summary>
     public const int NodeAnswerBytesMax = 16 * 1024 * 1024;
+
+    /// <summary>Levels of lists and maps in an item of DynamoDB's API, as there.</summary>
+    public const int ItemDepthMax = 32;
+
+    /// <summary>Of one table of items: twenty global and five local ones, as in DynamoDB.</summary>
+    public const int ItemIndexesMax = 25;
+
+    /// <summary>Attributes that the indexes of one table of items name to be projected, as in DynamoDB.</summary>
+    public const int ItemProjectedMax = 100;
+
+    /// <summary>Of one table of items, as in DynamoDB.</summary>
+    public const int ItemTagsMax = 50;
 }

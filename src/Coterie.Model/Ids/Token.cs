@@ -8,6 +8,9 @@ public readonly record struct Token(long Value) : IComparable<Token>
 {
     public static Token Minimum => new(long.MinValue);
 
+    /// <summary>Where the first <paramref name="parts"/> of <paramref name="total"/> equal parts of the ring end.</summary>
+    public static Token Border(long parts, long total) => new((long)(long.MinValue + ((Int128)ulong.MaxValue * parts / total)));
+
     public int CompareTo(Token other) => Value.CompareTo(other.Value);
 
     /// <summary>The index of the range that has this token: the first that ends at it or later. The number of ranges, if all end before it.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
+using Coterie.Model.Items;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
@@ -50,7 +51,7 @@ public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;
 /// <summary>The storage id inside <see cref="Table"/> is ignored: applying the entry gives it the next one.</summary>
 public sealed record CreateTable(TableSchema Table, bool IfNotExists) : MetadataChange
 {
-    public override FormatLevel LeastLevel => Table.Columns.Select(static column => column.Type.LeastLevel).DefaultIfEmpty().Max();
+    public override FormatLevel LeastLevel => Table.Options.Items is not null ? ItemRole.Since : Table.Columns.Select(static column => column.Type.LeastLevel).DefaultIfEmpty().Max();
 }
 
 /// <summary>Changes the columns or the options of a table. What is stored stays as it is.</summary>

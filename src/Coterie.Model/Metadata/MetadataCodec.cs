@@ -5,6 +5,7 @@ using Coterie.Model.Access;
 using Coterie.Model.Drops;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
+using Coterie.Model.Items;
 using Coterie.Model.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;
@@ -68,6 +69,9 @@ public static class MetadataCodec
         DropAt = 19,
         ReplaceTable = 20,
         ChangeDropped = 21,
+
+        // Since level 8.
+        ChangeItemTable = 22,
     }
 
     public static byte[] Encode(MetadataChange change)
@@ -118,6 +122,10 @@ public static class MetadataCodec
             case AlterTable alter:
                 writer.WriteByte((byte)ChangeKind.AlterTable);
                 AlterationCodec.Write(writer, alter);
+                break;
+            case ChangeItemTable items:
+                writer.WriteByte((byte)ChangeKind.ChangeItemTable);
+                ItemTableCodec.Write(writer, items);
                 break;
             case CreateType create:
                 writer.WriteByte((byte)ChangeKind.CreateType);
@@ -206,6 +214,7 @@ public static class MetadataCodec
         ChangeKind.AlterKeyspace => SchemaCodec.ReadAlteration(ref reader),
         ChangeKind.CreateTable => ReadCreateTable(ref reader),
         ChangeKind.AlterTable => AlterationCodec.Read(ref reader),
+        ChangeKind.ChangeItemTable => ItemTableCodec.ReadChange(ref reader),
         ChangeKind.CreateType => ReadCreateType(ref reader),
         ChangeKind.AlterType => TypeAlterationCodec.Read(ref reader),
         ChangeKind.DropType => ReadDropType(ref reader),

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Model.Access;
 using Coterie.Model.Drops;
 using Coterie.Model.Ids;
+using Coterie.Model.Items;
 using Coterie.Model.Ring;
 using Coterie.Model.Schema;
 
@@ -17,6 +18,11 @@ public static class MetadataTransition
     {
         var next = metadata with { Epoch = metadata.Epoch.Next };
         var outcome = Apply(change, next);
+        if (outcome.Changed && metadata.FormatLevel >= ItemRole.Since && !ReferenceEquals(outcome.Metadata.Keyspaces, metadata.Keyspaces))
+        {
+            outcome = WithItemTables(next, outcome.Metadata, change);
+        }
+
         if (outcome.Changed && !metadata.Roles.IsEmpty)
         {
             outcome = outcome with { Metadata = RoleTransition.Forget(outcome.Metadata, change) };
@@ -52,7 +58,8 @@ public static class MetadataTransition
     }
 
     private static ChangeOutcome Apply(MetadataChange change, ClusterMetadata next) => change switch
-        {
+    {
+        _ when ItemTransition.Problem(next, change) is { } problem => Refused(next, change is CreateTable ? ChangeRefusal.TableExists : ChangeRefusal.Invalid, problem),
         FormCluster form => Form(next, form),
         RaiseFormatLevel raise => Raise(next, raise),
         ChangeAddresses moved => Change(next, moved),
@@ -61,6 +68,7 @@ public static class MetadataTransition
         DropKeyspace drop => Drop(next, drop),
         CreateTable create => Create(next, create),
         AlterTable alter => Alter(next, alter),
+        ChangeItemTable items => Change(next, items.Keyspace, ifExists: true, keyspace => (ItemTransition.Apply(keyspace, items), null)),
         DropTable drop => Drop(next, drop),
         CreateType create => Change(next, create.Type.Keyspace, ifExists: false, keyspace => TypeChanges.Create(keyspace, create)),
         AlterType alter => Change(next, alter.Keyspace, alter.IfExists, keyspace => TypeChanges.Alter(keyspace, alter)),
@@ -75,6 +83,16 @@ public static class MetadataTransition
         MembershipChange membership => MembershipTransition.Apply(next, membership),
         _ => Refused(next, ChangeRefusal.Invalid, $"Unknown metadata change {change.GetType().Name}"),
     };
+
+    /// <summary>The indexes of items are tables, and count as such.</summary>
+    private static ChangeOutcome WithItemTables(ClusterMetadata before, ClusterMetadata changed, MetadataChange change)
+    {
+        var followed = ItemTransition.Follow(changed, change);
+        return followed.NextStorageId < changed.NextStorageId ? NoStorageIds(before)
+            : followed.Keyspaces.Values.Sum(static keyspace => keyspace.Tables.Count) > Limits.TablesMax
+            ? Refused(before, ChangeRefusal.LimitReached, $"The cluster would have more than {Limits.TablesMax} tables and indexes of items, the most there can be")
+            : Done(followed);
+    }
 
     private static ChangeOutcome Form(ClusterMetadata metadata, FormCluster form)
     {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Coterie.Model.Ids;
+using Coterie.Model.Items;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 using Coterie.Model.Wire;
@@ -20,6 +21,9 @@ internal static class SchemaCodec
     private const byte LeaderBasedFlag = 2;
     private const byte ReplicationFlag = 4;
     private const byte DroppedTablesFlag = 8;
+
+    /// <summary>In the byte of a table's timestamps, since level 8: what it is for DynamoDB's API stands behind the options.</summary>
+    private const byte ItemsFlag = 0x80;
     private const int LeastColumnBytes = 12;
     private const int LeastTableBytes = 48;
     private const int LeastDroppedBytes = 19;
@@ -321,7 +325,7 @@ internal static class SchemaCodec
         writer.WriteInt64(options.GcGrace.Ticks);
         writer.WriteInt32(options.DefaultTimeToLiveSeconds);
         writer.WriteByte((byte)options.ReadRepair);
-        writer.WriteByte((byte)options.Timestamps);
+        writer.WriteByte((byte)((byte)options.Timestamps | (options.Items is null ? 0 : ItemsFlag)));
         writer.WriteByte((byte)options.SpeculativeRetry.Kind);
         writer.WriteInt64(BitConverter.DoubleToInt64Bits(options.SpeculativeRetry.Value));
         writer.WriteInt32(options.Extra.Count);
@@ -330,17 +334,23 @@ internal static class SchemaCodec
             writer.WriteString(name);
             writer.WriteString(value);
         }
+
+        if (options.Items is { } items)
+        {
+            ItemTableCodec.Write(writer, items);
+        }
     }
 
     internal static TableOptions ReadOptions(ref ByteReader reader)
     {
+        byte timestamps;
         var options = new TableOptions
         {
             Comment = reader.ReadString(Limits.StatementBytesMax, "comment"),
             GcGrace = TimeSpan.FromTicks(reader.ReadInt64()),
             DefaultTimeToLiveSeconds = reader.ReadInt32(),
             ReadRepair = (ReadRepair)AtMost(reader.ReadByte(), (byte)ReadRepair.None, "read repair"),
-            Timestamps = (TimestampSource)AtMost(reader.ReadByte(), (byte)TimestampSource.Server, "timestamps"),
+            Timestamps = (TimestampSource)AtMost((byte)((timestamps = reader.ReadByte()) & ~ItemsFlag), (byte)TimestampSource.Server, "timestamps"),
             SpeculativeRetry = new SpeculativeRetry(
                 (SpeculativeRetryKind)AtMost(reader.ReadByte(), (byte)SpeculativeRetryKind.Percentile, "speculative retry"),
                 BitConverter.Int64BitsToDouble(reader.ReadInt64())),
@@ -354,7 +364,7 @@ internal static class SchemaCodec
             extra.Add(last, reader.ReadString(Limits.StatementBytesMax, "option"));
         }
 
-        return options with { Extra = extra.ToImmutable() };
+        return options with { Extra = extra.ToImmutable(), Items = (timestamps & ItemsFlag) == 0 ? null : ItemTableCodec.Read(ref reader) };
     }
 
     private static byte AtMost(byte value, byte most, string what) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Items;
 
 namespace Coterie.Model.Schema;
 
@@ -51,6 +52,9 @@ public sealed record TableOptions
     public TimestampSource Timestamps { get; init; } = TimestampSource.Client;
 
     public SpeculativeRetry SpeculativeRetry { get; init; } = SpeculativeRetry.Default;
+
+    /// <summary>Null: it is a table of CQL, and DynamoDB's API does not know it.</summary>
+    public ItemRole? Items { get; init; }
 
     public ImmutableSortedDictionary<string, string> Extra { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 }

@@ -16,7 +16,7 @@ REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 @pytest.fixture(scope="module")
 def released():
     """The command of the version before, built from the repository's history."""
-    return subprocess.run([str(ROOT / "tests/released.sh"), "0.7.0"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    return subprocess.run([str(ROOT / "tests/released.sh"), "0.8.0"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
 
 
 def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, released):
@@ -27,12 +27,12 @@ def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, re
         with Load([node.address for node in cluster.nodes]) as load:
             replace_one_by_one(cluster, COTERIE, load)
             schema_agrees(cluster, connect)
-            assert format_of(cluster)["level"] == 6
+            assert format_of(cluster)["level"] == 7
             replace_one_by_one(cluster, released, load)
             replace_one_by_one(cluster, COTERIE, load)
             raised = coterie(cluster, "raise")
             assert raised.returncode == 0, raised.stderr
-            assert all(format_of(cluster, node)["level"] == format_of(cluster, node)["storeLevel"] == 7 for node in cluster.nodes)
+            assert all(format_of(cluster, node)["level"] == format_of(cluster, node)["storeLevel"] == 8 for node in cluster.nodes)
             schema_agrees(cluster, connect)
             for node in cluster.nodes:
                 node.replace(COTERIE)
@@ -49,7 +49,7 @@ def the_version_before_is_refused(cluster, released, connect, load):
     node = cluster.nodes[0]
     node.kill()
     refused = subprocess.run([released, "start", "--config", str(node.directory / "coterie.json")], capture_output=True, text=True, timeout=60)
-    assert refused.returncode != 0 and "has the format level 7, and this program reads none above 6" in refused.stderr, refused.stderr
+    assert refused.returncode != 0 and "has the format level 8, and this program reads none above 7" in refused.stderr, refused.stderr
     node.start()
     load.check_everything_acknowledged_is_there(connect(node.address).connect())
 

@@ -1,0 +1,48 @@
+using System.Text;
+
+namespace Coterie.Model.Items;
+
+/// <summary>Attributes by name: an item of DynamoDB, its key, or a map inside one. Immutable.</summary>
+/// <param name="attributes">The item owns it from here on.</param>
+public sealed class Item(Dictionary<string, ItemValue> attributes) : IEquatable<Item>
+{
+    public static Item Empty { get; } = new([]);
+
+    public int Count => attributes.Count;
+
+    /// <summary>In bytes, with the names, as DynamoDB counts it for its limits.</summary>
+    public int Size
+    {
+        get
+        {
+            var size = 0;
+            foreach (var (name, value) in attributes)
+            {
+                size += Encoding.UTF8.GetByteCount(name) + value.Size;
+            }
+
+            return size;
+        }
+    }
+
+    /// <summary>Of its deepest value.</summary>
+    public int Depth => Count == 0 ? 0 : attributes.Values.Max(static value => value.Depth);
+
+    public IReadOnlyDictionary<string, ItemValue> Attributes => attributes;
+
+    /// <summary>Null: it has no such attribute.</summary>
+    public ItemValue? this[string name] => attributes.GetValueOrDefault(name);
+
+    public Dictionary<string, ItemValue>.Enumerator GetEnumerator() => attributes.GetEnumerator();
+
+    /// <summary>To make another item of.</summary>
+    public Dictionary<string, ItemValue> Copy() => new(attributes);
+
+    public Item Where(Func<string, bool> isKept) => new(attributes.Where(attribute => isKept(attribute.Key)).ToDictionary());
+
+    public bool Equals(Item? other) => other is not null && Count == other.Count && attributes.All(attribute => attribute.Value.Equals(other[attribute.Key]));
+
+    public override bool Equals(object? obj) => Equals(obj as Item);
+
+    public override int GetHashCode() => attributes.Values.Aggregate(0, static (hash, value) => hash ^ value.GetHashCode());
+}

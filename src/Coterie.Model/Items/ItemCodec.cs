@@ -1,0 +1,190 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Numerics;
+using System.Runtime.InteropServices;
+using System.Text;
+using Coterie.Model.Metadata;
+using Coterie.Model.Wire;
+
+namespace Coterie.Model.Items;
+
+/// <summary>The bytes of the one cell that holds an item. The key is in the row's key, and not in the cell. Format: docs/formats.md.</summary>
+public static class ItemCodec
+{
+    private const byte Format = 1;
+    private const byte ItemFlag = 1;
+    private const byte HoldFlag = 2;
+    private const byte HoldWritesFlag = 4;
+    private const byte HoldItemFlag = 8;
+    private const byte AllFlags = ItemFlag | HoldFlag | HoldWritesFlag | HoldItemFlag;
+    private const int DigitsBytesMax = 16;
+
+    /// <summary>Above what a request may bring: a stored item that is deeper is damaged.</summary>
+    private const int DepthMax = 2 * Limits.ItemDepthMax;
+
+    /// <param name="key">These attributes are left out.</param>
+    public static void Write(IBufferWriter<byte> destination, StoredItem stored, Item key)
+    {
+        var hold = stored.Hold;
+        destination.WriteByte(Format);
+        destination.WriteByte((byte)(
+            (stored.Item is null ? 0 : ItemFlag) | (hold is null ? 0 : HoldFlag) | (hold is { Writes: true } ? HoldWritesFlag : 0) | (hold?.Item is null ? 0 : HoldItemFlag)));
+        destination.WriteVariable((uint)stored.Entries.Length);
+        foreach (var (index, basis) in stored.Entries)
+        {
+            destination.WriteInt64(index);
+            destination.WriteInt64(basis);
+        }
+
+        if (stored.Item is { } item)
+        {
+            WriteItem(destination, item, key);
+        }
+
+        if (hold is not null)
+        {
+            WriteText(destination, hold.Transaction);
+            destination.WriteGuid(hold.Attempt);
+        }
+
+        if (hold?.Item is { } next)
+        {
+            WriteItem(destination, next, key);
+        }
+    }
+
+    /// <param name="cell">Text and binary values go on pointing into it.</param>
+    /// <param name="key">These attributes are added.</param>
+    /// <exception cref="MalformedDataException">Not such a cell.</exception>
+    public static StoredItem Read(ReadOnlyMemory<byte> cell, Item key)
+    {
+        var reader = new ByteReader(cell.Span);
+        var (format, flags) = (reader.ReadByte(), reader.ReadByte());
+        if (format != Format || (flags & ~AllFlags) != 0)
+        {
+            throw new MalformedDataException($"an item of format {format} with flags {flags}; this node reads format {Format}");
+        }
+
+        var entries = new EntryMark[reader.ReadCount(Limits.ItemIndexesMax, "index entries")];
+        for (var i = 0; i < entries.Length; i++)
+        {
+            entries[i] = new EntryMark(reader.ReadInt64(), reader.ReadInt64());
+        }
+
+        var item = (flags & ItemFlag) == 0 ? null : ReadItem(ref reader, cell, key, 1);
+        var hold = (flags & HoldFlag) == 0 ? null
+            : new ItemHold(ReadText(ref reader), reader.ReadGuid(), (flags & HoldWritesFlag) != 0, (flags & HoldItemFlag) == 0 ? null : ReadItem(ref reader, cell, key, 1));
+        reader.ExpectEnd("the item");
+        return new StoredItem(item) { Entries = ImmutableCollectionsMarshal.AsImmutableArray(entries), Hold = hold };
+    }
+
+    private static void WriteItem(IBufferWriter<byte> destination, Item item, Item key)
+    {
+        destination.WriteVariable((uint)(item.Count - key.Count));
+        foreach (var (name, value) in item)
+        {
+            if (key[name] is null)
+            {
+                WriteText(destination, name);
+                destination.WriteByte((byte)value.Kind);
+                WriteValue(destination, value);
+            }
+        }
+    }
+
+    private static void WriteValue(IBufferWriter<byte> destination, ItemValue value)
+    {
+        switch (value.Kind)
+        {
+            case ItemKind.S or ItemKind.B:
+                destination.WriteBlock(value.Bytes.Span);
+                break;
+            case ItemKind.N:
+                Span<byte> digits = stackalloc byte[DigitsBytesMax];
+                ((BigInteger)value.Number.Digits).TryWriteBytes(digits, out var length, isBigEndian: true);
+                destination.WriteUInt16((ushort)value.Number.Exponent);
+                destination.WriteBlock(digits[..length]);
+                break;
+            case ItemKind.BOOL:
+                destination.WriteBoolean(value.IsTrue);
+                break;
+            case ItemKind.M:
+                WriteItem(destination, value.Members, Item.Empty);
+                break;
+            case not ItemKind.NULL:
+                destination.WriteVariable((uint)value.Elements.Length);
+                foreach (var element in value.Elements)
+                {
+                    if (value.Kind == ItemKind.L)
+                    {
+                        destination.WriteByte((byte)element.Kind);
+                    }
+
+                    WriteValue(destination, element);
+                }
+
+                break;
+        }
+    }
+
+    private static Item ReadItem(ref ByteReader reader, ReadOnlyMemory<byte> cell, Item key, int depth)
+    {
+        var count = reader.ReadCount(reader.Remaining, "attributes");
+        var attributes = new Dictionary<string, ItemValue>(count + key.Count);
+        foreach (var (name, value) in key)
+        {
+            attributes[name] = value;
+        }
+
+        for (var i = 0; i < count; i++)
+        {
+            attributes[ReadText(ref reader)] = ReadValue(ref reader, cell, (ItemKind)reader.ReadByte(), depth);
+        }
+
+        return new Item(attributes);
+    }
+
+    private static ItemValue ReadValue(ref ByteReader reader, ReadOnlyMemory<byte> cell, ItemKind kind, int depth) => kind switch
+    {
+        _ when depth > DepthMax => throw new MalformedDataException($"an item of more than {DepthMax} levels"),
+        ItemKind.S or ItemKind.B when reader.ReadBlock(reader.Remaining, "value").Length is var length => ItemValue.OfBytes(kind, cell.Slice(reader.Position - length, length)),
+        ItemKind.N => ItemValue.Of(ReadNumber(ref reader)),
+        ItemKind.BOOL => ItemValue.Of(reader.ReadBoolean("value")),
+        ItemKind.NULL => ItemValue.Null,
+        ItemKind.M => ItemValue.Of(ReadItem(ref reader, cell, Item.Empty, depth + 1)),
+        ItemKind.L or ItemKind.SS or ItemKind.NS or ItemKind.BS => ReadElements(ref reader, cell, kind, depth + 1),
+        _ => throw new MalformedDataException($"a value of kind {(byte)kind} in an item"),
+    };
+
+    private static ItemValue ReadElements(ref ByteReader reader, ReadOnlyMemory<byte> cell, ItemKind kind, int depth)
+    {
+        var elements = new ItemValue[reader.ReadCount(reader.Remaining, "elements")];
+        for (var i = 0; i < elements.Length; i++)
+        {
+            elements[i] = ReadValue(ref reader, cell, kind == ItemKind.L ? (ItemKind)reader.ReadByte() : kind.Element, depth);
+        }
+
+        return ItemValue.OfOrdered(kind, ImmutableCollectionsMarshal.AsImmutableArray(elements));
+    }
+
+    private static ItemNumber ReadNumber(ref ByteReader reader)
+    {
+        var exponent = (short)reader.ReadUInt16();
+        try
+        {
+            return ItemNumber.Of(new BigInteger(reader.ReadBlock(DigitsBytesMax, "digits"), isBigEndian: true), exponent);
+        }
+        catch (OverflowException e)
+        {
+            throw new MalformedDataException($"a number in an item: {e.Message}");
+        }
+    }
+
+    private static void WriteText(IBufferWriter<byte> destination, string text)
+    {
+        destination.WriteVariable((uint)Encoding.UTF8.GetByteCount(text));
+        Encoding.UTF8.GetBytes(text, destination);
+    }
+
+    private static string ReadText(ref ByteReader reader) => Encoding.UTF8.GetString(reader.ReadBlock(reader.Remaining, "name"));
+}

@@ -1,0 +1,189 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Numerics;
+
+namespace Coterie.Model.Items;
+
+/// <summary>
+/// A number of DynamoDB: up to 38 significant digits, from 1e-130 to just below 1e126, or zero. It is <see cref="Digits"/> × 10^<see cref="Exponent"/>, and the digits end in no zero, so each number has one form.
+/// </summary>
+public readonly record struct ItemNumber : IComparable<ItemNumber>
+{
+    public const int DigitsMax = 38;
+
+    private const int MagnitudeMax = 125;
+    private const int MagnitudeMin = -130;
+    private const int ScaleBytes = sizeof(int);
+
+    /// <summary>Far beyond any valid number, and far below what would overflow.</summary>
+    private const long ExponentCap = 1L << 40;
+
+    private static readonly Int128[] Powers = [.. Enumerable.Range(0, DigitsMax + 1).Select(static power => (Int128)BigInteger.Pow(10, power))];
+
+    private ItemNumber(Int128 digits, int exponent) => (Digits, Exponent) = (digits, exponent);
+
+    public Int128 Digits { get; }
+
+    public int Exponent { get; }
+
+    /// <summary>How many significant digits it has; one for zero.</summary>
+    public int Precision => Array.BinarySearch(Powers, Int128.Abs(Digits)) is var place && place >= 0 ? place + 1 : Math.Max(1, ~place);
+
+    public static ItemNumber Of(long value) => Of(value, 0);
+
+    /// <exception cref="OverflowException">It has too many digits, or is out of range.</exception>
+    public static ItemNumber Of(BigInteger digits, long exponent)
+    {
+        if (digits.IsZero)
+        {
+            return default;
+        }
+
+        while (BigInteger.DivRem(digits, 10) is (var shorter, { IsZero: true }))
+        {
+            (digits, exponent) = (shorter, exponent + 1);
+        }
+
+        return BigInteger.Abs(digits) < (BigInteger)Powers[DigitsMax] ? InRange((Int128)digits, exponent) : throw TooManyDigits();
+    }
+
+    /// <summary>Reads a decimal number, with or without an exponent. Its time is linear in the text, and nothing is computed with a number that is out of range.</summary>
+    /// <exception cref="FormatException">It is no number.</exception>
+    /// <exception cref="OverflowException">It has too many digits, or is out of range.</exception>
+    public static ItemNumber Parse(ReadOnlySpan<char> text)
+    {
+        var isNegative = TakeSign(ref text);
+        var end = text.IndexOfAny('e', 'E');
+        var exponent = end < 0 ? 0 : ParseExponent(text[(end + 1)..]);
+        var mantissa = end < 0 ? text : text[..end];
+        var point = mantissa.IndexOf('.');
+        var whole = point < 0 ? mantissa : mantissa[..point];
+        var fraction = point < 0 ? [] : mantissa[(point + 1)..];
+        if (whole.Length + fraction.Length == 0 || whole.ContainsAnyExceptInRange('0', '9') || fraction.ContainsAnyExceptInRange('0', '9'))
+        {
+            throw NoNumber();
+        }
+
+        fraction = fraction.TrimEnd('0');
+        exponent -= fraction.Length;
+        if (fraction.IsEmpty)
+        {
+            exponent += whole.Length - whole.TrimEnd('0').Length;
+            whole = whole.TrimEnd('0');
+        }
+
+        whole = whole.TrimStart('0');
+        fraction = whole.IsEmpty ? fraction.TrimStart('0') : fraction;
+        if (whole.Length + fraction.Length > DigitsMax)
+        {
+            throw TooManyDigits();
+        }
+
+        var digits = Append(Append(0, whole), fraction);
+        return digits == 0 ? default : InRange(isNegative ? -digits : digits, exponent);
+    }
+
+    /// <summary>From the bytes of a CQL <c>decimal</c> that <see cref="ToDecimal"/> made.</summary>
+    public static ItemNumber FromDecimal(ReadOnlySpan<byte> value) =>
+        Of(new BigInteger(value[ScaleBytes..], isBigEndian: true), -(long)BinaryPrimitives.ReadInt32BigEndian(value));
+
+    /// <summary>The bytes of a CQL <c>decimal</c>, of the least scale that is not negative. CQL keeps 1.0 and 1.00 apart; equal numbers here get equal bytes.</summary>
+    public byte[] ToDecimal()
+    {
+        var unscaled = Scaled(Math.Min(Exponent, 0));
+        var bytes = new byte[ScaleBytes + unscaled.GetByteCount()];
+        BinaryPrimitives.WriteInt32BigEndian(bytes, Math.Max(-Exponent, 0));
+        unscaled.TryWriteBytes(bytes.AsSpan(ScaleBytes), out _, isBigEndian: true);
+        return bytes;
+    }
+
+    /// <summary>Without its fraction; null: it is too large.</summary>
+    public long? ToWhole() => (Exponent >= 0 ? Scaled(0) : (BigInteger)Digits / BigInteger.Pow(10, -Exponent)) is var whole && BigInteger.Abs(whole) <= long.MaxValue ? (long)whole : null;
+
+    /// <summary>Exact, never rounded.</summary>
+    /// <exception cref="OverflowException">The sum has too many digits, or is out of range.</exception>
+    public ItemNumber Add(ItemNumber other)
+    {
+        var exponent = Math.Min(Exponent, other.Exponent);
+        return Of(Scaled(exponent) + other.Scaled(exponent), exponent);
+    }
+
+    public ItemNumber Negate() => new(-Digits, Exponent);
+
+    public int CompareTo(ItemNumber other)
+    {
+        var sign = Int128.Sign(Digits);
+        if (sign != Int128.Sign(other.Digits) || sign == 0)
+        {
+            return sign.CompareTo(Int128.Sign(other.Digits));
+        }
+
+        var (own, theirs) = (Precision, other.Precision);
+        var byMagnitude = (own + Exponent).CompareTo(theirs + other.Exponent);
+        return byMagnitude != 0 ? sign * byMagnitude : (Digits * Powers[DigitsMax - own]).CompareTo(other.Digits * Powers[DigitsMax - theirs]);
+    }
+
+    public static bool operator <(ItemNumber left, ItemNumber right) => left.CompareTo(right) < 0;
+
+    public static bool operator >(ItemNumber left, ItemNumber right) => left.CompareTo(right) > 0;
+
+    public static bool operator <=(ItemNumber left, ItemNumber right) => left.CompareTo(right) <= 0;
+
+    public static bool operator >=(ItemNumber left, ItemNumber right) => left.CompareTo(right) >= 0;
+
+    /// <summary>Without an exponent, as DynamoDB answers.</summary>
+    public override string ToString()
+    {
+        var digits = Int128.Abs(Digits).ToString(CultureInfo.InvariantCulture);
+        var text = Exponent >= 0 ? digits.PadRight(digits.Length + Exponent, '0') : digits.PadLeft(1 - Exponent, '0');
+        text = Exponent >= 0 ? text : text.Insert(text.Length + Exponent, ".");
+        return Digits < 0 ? "-" + text : text;
+    }
+
+    private BigInteger Scaled(int exponent) => Digits * BigInteger.Pow(10, Exponent - exponent);
+
+    private static ItemNumber InRange(Int128 digits, long exponent) => (new ItemNumber(digits, 0).Precision - 1 + exponent) switch
+    {
+        > MagnitudeMax => throw new OverflowException("Number overflow: the magnitude of a number must be below 1e126"),
+        < MagnitudeMin => throw new OverflowException("Number underflow: the magnitude of a number must be at least 1e-130"),
+        _ => new ItemNumber(digits, (int)exponent),
+    };
+
+    private static Int128 Append(Int128 value, ReadOnlySpan<char> digits)
+    {
+        foreach (var digit in digits)
+        {
+            value = (value * 10) + (digit - '0');
+        }
+
+        return value;
+    }
+
+    private static long ParseExponent(ReadOnlySpan<char> text)
+    {
+        var isNegative = TakeSign(ref text);
+        if (text.IsEmpty || text.ContainsAnyExceptInRange('0', '9'))
+        {
+            throw NoNumber();
+        }
+
+        long value = 0;
+        foreach (var digit in text)
+        {
+            value = Math.Min((value * 10) + (digit - '0'), ExponentCap);
+        }
+
+        return isNegative ? -value : value;
+    }
+
+    private static bool TakeSign(ref ReadOnlySpan<char> text)
+    {
+        var isNegative = text is ['-', ..];
+        text = text is ['-' or '+', ..] ? text[1..] : text;
+        return isNegative;
+    }
+
+    private static FormatException NoNumber() => new("The parameter cannot be converted to a numeric value");
+
+    private static OverflowException TooManyDigits() => new($"A number can have at most {DigitsMax} significant digits");
+}

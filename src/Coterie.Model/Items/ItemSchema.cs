@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using System.IO.Hashing;
+using System.Text;
+using Coterie.Model.Ids;
+using Coterie.Model.Schema;
+using Coterie.Model.Types;
+
+namespace Coterie.Model.Items;
+
+/// <summary>How DynamoDB's tables and indexes look as tables of CQL: their keyspaces, names and columns.</summary>
+public static class ItemSchema
+{
+    /// <summary>Has the leader-based tables.</summary>
+    public const string Keyspace = "dynamodb";
+
+    public const string LeaderlessKeyspace = "dynamodb_leaderless";
+
+    /// <summary>The table that has the records of transactions. No client can name it: names have three characters at least.</summary>
+    public const string Transactions = "tx";
+
+    /// <summary>Leaves room in a name for what makes it unique.</summary>
+    private const int StemLengthMax = 180;
+
+    public static ImmutableArray<string> Keyspaces { get; } = [Keyspace, LeaderlessKeyspace];
+
+    public static ColumnId ItemColumn { get; } = new(0);
+
+    /// <summary>Repeats when the item expires, for an index to find it by.</summary>
+    public static ColumnId ExpiryColumn { get; } = new(1);
+
+    /// <summary>The name itself where CQL allows it; else one that is made of it, and of its hash.</summary>
+    public static string CqlName(string name)
+    {
+        var legal = string.Concat(name.Select(static letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_'));
+        return legal == name && name.Length <= Limits.TableNameLengthMax ? name : $"{Stem(legal)}_{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(name)):x8}";
+    }
+
+    /// <summary>The name by which DynamoDB's clients know a table. One that was restored or undropped under another name goes by that.</summary>
+    public static string NameOf(TableSchema table) => table.Options.Items is ItemTable { Name: var name } && CqlName(name) == table.Name ? name : table.Name;
+
+    /// <summary>Whether it serves other tables only. Such a table is not backed up or dropped by itself.</summary>
+    public static bool IsInternal(TableSchema table) => table.Options.Items is ItemEntries or ItemTable { Name: Transactions };
+
+    public static TableSchema TableOf(string keyspace, Guid id, ItemKeySchema key, ItemTable items)
+    {
+        ImmutableArray<ColumnSchema> columns =
+        [
+            .. KeyColumns(key.All),
+            new(Free("item"), ColumnKind.Regular, NativeType.Blob, 0, false, ItemColumn),
+            new(Free("expires"), ColumnKind.Regular, NativeType.BigInt, 0, false, ExpiryColumn),
+        ];
+        return new TableSchema(keyspace, CqlName(items.Name), id, default, columns, OptionsOf(items));
+
+        string Free(string name) => key.Has(name) ? Free(name + "_") : name;
+    }
+
+    public static ItemKeySchema KeyOf(TableSchema table) => new(AttributeOf(table.PartitionKey[0]), table.Clustering is [var range] ? AttributeOf(range) : null);
+
+    /// <summary>An entry is a key and nothing else: that of the index, that of the item, and the entry's <see cref="EntryMark.Basis"/>.</summary>
+    internal static TableSchema EntriesOf(TableSchema table, ItemIndex index, string name, StorageId storageId)
+    {
+        string[] ofIndex = ["index_hash", "index_range"], ofItem = ["item_hash", "item_range"];
+        var keys = KeyColumns([.. index.Key.All.Zip(ofIndex, Named), .. KeyOf(table).All.Zip(ofItem, Named)]);
+        var basis = new ColumnSchema("basis", ColumnKind.Clustering, NativeType.BigInt, keys.Length - 1, false, default);
+        var id = new Guid(XxHash128.Hash([.. table.Id.ToByteArray(bigEndian: true), .. Encoding.UTF8.GetBytes(name)]), bigEndian: true);
+        return new TableSchema(table.Keyspace, name, id, storageId, [.. keys, basis], OptionsOf(new ItemEntries(table.Id, index.Name, index.Generation)));
+
+        static KeyAttribute Named(KeyAttribute attribute, string column) => attribute with { Name = column };
+    }
+
+    internal static string Stem(string name) => name[..Math.Min(name.Length, StemLengthMax)];
+
+    private static TableOptions OptionsOf(ItemRole role) => new() { Timestamps = TimestampSource.Server, Items = role };
+
+    private static ImmutableArray<ColumnSchema> KeyColumns(ImmutableArray<KeyAttribute> attributes) =>
+    [
+        .. attributes.Select(static (attribute, place) =>
+            new ColumnSchema(attribute.Name, place == 0 ? ColumnKind.PartitionKey : ColumnKind.Clustering, TypeOf(attribute.Kind), Math.Max(place - 1, 0), false, default)),
+    ];
+
+    private static NativeType TypeOf(ItemKind kind) => kind switch
+    {
+        ItemKind.S => NativeType.Text,
+        ItemKind.N => NativeType.Decimal,
+        _ => NativeType.Blob,
+    };
+
+    private static KeyAttribute AttributeOf(ColumnSchema column) =>
+        new(column.Name, column.Type.Equals(NativeType.Text) ? ItemKind.S : column.Type.Equals(NativeType.Decimal) ? ItemKind.N : ItemKind.B);
+}

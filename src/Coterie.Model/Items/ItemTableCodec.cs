@@ -1,0 +1,165 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using Coterie.Model.Metadata;
+using Coterie.Model.Wire;
+
+namespace Coterie.Model.Items;
+
+/// <summary>The bytes of an <see cref="ItemRole"/> inside the metadata. Format: docs/formats.md.</summary>
+internal static class ItemTableCodec
+{
+    private const byte OfItems = 1;
+    private const byte OfEntries = 2;
+    private const int TextBytesMax = 65_536;
+
+    public static void Write(IBufferWriter<byte> writer, ChangeItemTable change)
+    {
+        writer.WriteString(change.Keyspace);
+        writer.WriteString(change.Name);
+        writer.WriteGuid(change.Id);
+        WriteTable(writer, change.Next);
+    }
+
+    public static ChangeItemTable ReadChange(ref ByteReader reader) => new(ReadText(ref reader), ReadText(ref reader), reader.ReadGuid(), ReadTable(ref reader));
+
+    public static void Write(IBufferWriter<byte> writer, ItemRole role)
+    {
+        if (role is ItemEntries entries)
+        {
+            writer.WriteByte(OfEntries);
+            writer.WriteGuid(entries.Table);
+            writer.WriteString(entries.Index);
+            writer.WriteInt32(entries.Generation);
+        }
+        else
+        {
+            writer.WriteByte(OfItems);
+            WriteTable(writer, (ItemTable)role);
+        }
+    }
+
+    public static ItemRole Read(ref ByteReader reader) => reader.ReadByte() switch
+    {
+        OfItems => ReadTable(ref reader),
+        OfEntries => new ItemEntries(reader.ReadGuid(), ReadText(ref reader), reader.ReadInt32()),
+        var other => throw new MalformedDataException($"a table of items of kind {other}"),
+    };
+
+    private static void WriteTable(IBufferWriter<byte> writer, ItemTable table)
+    {
+        writer.WriteString(table.Name);
+        writer.WriteInt64(table.CreatedAt.ToUnixTimeMilliseconds());
+        writer.WriteInt32(table.Version);
+        writer.WriteInt32(table.Generation);
+        writer.WriteInt32(table.Filled);
+        writer.WriteInt32(table.Settled);
+        writer.WriteBoolean(table.IsAgreed);
+        writer.WriteBoolean(table.IsProtected);
+        WriteCapacity(writer, table.Capacity);
+        writer.WriteString(table.ExpiryAttribute ?? "");
+        writer.WriteInt32(table.Tags.Count);
+        foreach (var (key, value) in table.Tags)
+        {
+            writer.WriteString(key);
+            writer.WriteString(value);
+        }
+
+        writer.WriteInt32(table.Indexes.Length);
+        foreach (var index in table.Indexes)
+        {
+            WriteIndex(writer, index);
+        }
+    }
+
+    private static ItemTable ReadTable(ref ByteReader reader) => new(ReadText(ref reader), reader.ReadTime())
+    {
+        Version = reader.ReadInt32(),
+        Generation = reader.ReadInt32(),
+        Filled = reader.ReadInt32(),
+        Settled = reader.ReadInt32(),
+        IsAgreed = reader.ReadBoolean("agreed"),
+        IsProtected = reader.ReadBoolean("protected"),
+        Capacity = ReadCapacity(ref reader),
+        ExpiryAttribute = ReadText(ref reader) is { Length: > 0 } attribute ? attribute : null,
+        Tags = ReadTags(ref reader),
+        Indexes = ReadAll(ref reader, Limits.ItemIndexesMax, ReadIndex),
+    };
+
+    private static ImmutableSortedDictionary<string, string> ReadTags(ref ByteReader reader)
+    {
+        var tags = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        string? last = null;
+        for (var left = reader.ReadCount(Limits.ItemTagsMax, 2 * sizeof(int), "tags"); left > 0; left--)
+        {
+            last = SchemaCodec.Ascending(last, ReadText(ref reader), "tag");
+            tags.Add(last, ReadText(ref reader));
+        }
+
+        return tags.ToImmutable();
+    }
+
+    private static void WriteIndex(IBufferWriter<byte> writer, ItemIndex index)
+    {
+        writer.WriteString(index.Name);
+        writer.WriteBoolean(index.IsGlobal);
+        writer.WriteInt32(index.Key.All.Length);
+        foreach (var attribute in index.Key.All)
+        {
+            writer.WriteString(attribute.Name);
+            writer.WriteByte((byte)attribute.Kind);
+        }
+
+        writer.WriteBoolean(index.Projected is not null);
+        if (index.Projected is { } projected)
+        {
+            writer.WriteInt32(projected.Length);
+            foreach (var name in projected)
+            {
+                writer.WriteString(name);
+            }
+        }
+
+        WriteCapacity(writer, index.Capacity);
+        writer.WriteInt32(index.Generation);
+    }
+
+    private static ItemIndex ReadIndex(ref ByteReader reader) => new(
+        ReadText(ref reader),
+        reader.ReadBoolean("global"),
+        ReadAll(ref reader, 2, ReadAttribute) is [var hash, ..] key ? new ItemKeySchema(hash, key.ElementAtOrDefault(1)) : throw new MalformedDataException("an index without a key"),
+        reader.ReadBoolean("projected") ? ReadAll(ref reader, Limits.ItemProjectedMax, ReadText) : null)
+    {
+        Capacity = ReadCapacity(ref reader),
+        Generation = reader.ReadInt32(),
+    };
+
+    private static KeyAttribute ReadAttribute(ref ByteReader reader) =>
+        new(ReadText(ref reader), (ItemKind)reader.ReadByte() is var kind && kind.IsScalar ? kind : throw new MalformedDataException($"a key of kind {(byte)kind}"));
+
+    private static void WriteCapacity(IBufferWriter<byte> writer, Capacity? capacity)
+    {
+        writer.WriteBoolean(capacity is not null);
+        if (capacity is var (reads, writes))
+        {
+            writer.WriteInt64(reads);
+            writer.WriteInt64(writes);
+        }
+    }
+
+    private static Capacity? ReadCapacity(ref ByteReader reader) => reader.ReadBoolean("capacity") ? new Capacity(reader.ReadInt64(), reader.ReadInt64()) : null;
+
+    private static string ReadText(ref ByteReader reader) => reader.ReadString(TextBytesMax, "name");
+
+    private static ImmutableArray<T> ReadAll<T>(ref ByteReader reader, int most, ReadOne<T> read)
+    {
+        var all = new T[reader.ReadCount(most, sizeof(int), typeof(T).Name)];
+        for (var i = 0; i < all.Length; i++)
+        {
+            all[i] = read(ref reader);
+        }
+
+        return [.. all];
+    }
+
+    private delegate T ReadOne<out T>(ref ByteReader reader);
+}

@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using Coterie.Model.Access;
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+
+namespace Coterie.Model.Items;
+
+/// <summary>
+/// Applies to the metadata what concerns tables of items, and keeps what serves them in step: a table of entries for each index, and an index of the times of expiry. These follow from the
+/// tables after every change, so creating, dropping, undropping and restoring need know nothing of them. Pure and total.
+/// </summary>
+internal static class ItemTransition
+{
+    /// <summary>The keyspace itself: the table has changed or gone meanwhile.</summary>
+    public static KeyspaceSchema Apply(KeyspaceSchema keyspace, ChangeItemTable change) =>
+        keyspace.Tables.GetValueOrDefault(change.Name) is { Options.Items: ItemTable now } table && table.Id == change.Id && now.Version == change.Next.Version
+            ? With(keyspace, table, change.Next with { Version = now.Version + 1 })
+            : keyspace;
+
+    /// <summary>Why the change is not to be made; null: nothing here stands in its way.</summary>
+    public static string? Problem(ClusterMetadata metadata, MetadataChange change) => change switch
+    {
+        CreateTable { Table: { Options.Items: ItemTable { Name: not ItemSchema.Transactions } } table } when ItemSchema.Keyspaces.Any(
+            keyspace => keyspace != table.Keyspace && metadata.Table(keyspace, table.Name)?.Options.Items is ItemTable) => $"Table '{table.Name}' already exists",
+        DropTable drop => Protection(metadata.Table(drop.Keyspace, drop.Name)),
+        DropKeyspace drop => metadata.Keyspaces.GetValueOrDefault(drop.Name)?.Tables.Values.Select(Protection).FirstOrDefault(static problem => problem is not null),
+        _ => null,
+    };
+
+    /// <param name="metadata">As the change has left it.</param>
+    public static ClusterMetadata Follow(ClusterMetadata metadata, MetadataChange change)
+    {
+        // A table that is created with its indexes has no item that lacks them.
+        var born = (change is MadeBy made ? made.Change : change) is CreateTable create ? create.Table.Id : (Guid?)null;
+        foreach (var keyspace in ItemSchema.Keyspaces.Select(name => metadata.Keyspaces.GetValueOrDefault(name)).OfType<KeyspaceSchema>())
+        {
+            var next = metadata.NextStorageId;
+            var followed = Follow(keyspace, born, () => new StorageId(next++));
+            metadata = ReferenceEquals(followed, keyspace) ? metadata : metadata with { Keyspaces = metadata.Keyspaces.SetItem(keyspace.Name, followed), NextStorageId = next };
+        }
+
+        return metadata;
+    }
+
+    private static KeyspaceSchema Follow(KeyspaceSchema keyspace, Guid? born, Func<StorageId> nextId)
+    {
+        var spare = keyspace.Tables.Values.Where(static table => table.Options.Items is ItemEntries).ToList();
+        var kept = spare.Select(static table => (ItemEntries)table.Options.Items!).ToHashSet();
+        var needed = new HashSet<ItemEntries>();
+        foreach (var table in keyspace.Tables.Values)
+        {
+            if (table.Options.Items is ItemTable items)
+            {
+                var lacking = items.Indexes.Where(index => !kept.Contains(new ItemEntries(table.Id, index.Name, index.Generation))).ToList();
+                needed.UnionWith(items.Indexes.Select(index => new ItemEntries(table.Id, index.Name, index.Generation)));
+                keyspace = Complete(keyspace, table, items, lacking, isEmpty: table.Id == born, nextId);
+            }
+        }
+
+        spare.RemoveAll(table => needed.Contains((ItemEntries)table.Options.Items!));
+        return spare.Count == 0 ? keyspace : keyspace with { Tables = keyspace.Tables.RemoveRange(spare.Select(static table => table.Name)) };
+    }
+
+    /// <param name="lacking">The indexes that have no table of entries.</param>
+    private static KeyspaceSchema Complete(KeyspaceSchema keyspace, TableSchema table, ItemTable items, List<ItemIndex> lacking, bool isEmpty, Func<StorageId> nextId)
+    {
+        var expires = items.ExpiryAttribute is not null;
+        var beginsToExpire = expires && table.Indexes.IsEmpty;
+        if (lacking.Count == 0 && expires != table.Indexes.IsEmpty)
+        {
+            return keyspace;
+        }
+
+        if (!isEmpty)
+        {
+            items = items with { Version = items.Version + 1, Generation = items.Generation + (lacking.Count > 0 || beginsToExpire ? 1 : 0) };
+        }
+
+        foreach (var index in lacking)
+        {
+            var (begun, storageId) = (index with { Generation = items.Generation }, nextId());
+            var entries = ItemSchema.EntriesOf(table, begun, Free(keyspace, $"{ItemSchema.Stem(table.Name)}_index_{storageId.Value}"), storageId);
+            keyspace = keyspace with { Tables = keyspace.Tables.Add(entries.Name, entries) };
+            items = items with { Indexes = items.Indexes.Replace(index, begun) };
+        }
+
+        var indexes = !expires ? table.Indexes.Clear() : beginsToExpire ? ExpiryIndex(keyspace, table, nextId()) : table.Indexes;
+        return With(keyspace, table.WithIndexes(indexes), items);
+    }
+
+    private static ImmutableSortedDictionary<string, IndexSchema> ExpiryIndex(KeyspaceSchema keyspace, TableSchema table, StorageId storageId)
+    {
+        var column = table.Regulars.First(static column => column.Id == ItemSchema.ExpiryColumn);
+        var name = IndexChanges.NameOf(keyspace, table, column);
+        return table.Indexes.Add(name, new IndexSchema(name, column.Name, IndexTarget.Values, storageId, "sai", TableOptions.Default.Extra));
+    }
+
+    private static string Free(KeyspaceSchema keyspace, string name) => keyspace.Tables.ContainsKey(name) ? Free(keyspace, name + "_") : name;
+
+    private static string? Protection(TableSchema? table) =>
+        table?.Options.Items is ItemTable { IsProtected: true } ? $"Table '{ItemSchema.NameOf(table)}' is protected against deletion: turn DeletionProtectionEnabled off first" : null;
+
+    private static KeyspaceSchema With(KeyspaceSchema keyspace, TableSchema table, ItemTable items) =>
+        keyspace with { Tables = keyspace.Tables.SetItem(table.Name, table.WithOptions(table.Options with { Items = items })) };
+}
