@@ -19,7 +19,7 @@ public static class CqlCompiler
     public static Plan Compile(string text, ClusterMetadata metadata, ISystemSchema system, string? keyspace, IdSource ids)
     {
         var scope = new Scope(metadata, system, keyspace, ids);
-        return StatementParser.Parse(text) switch
+        Plan plan = StatementParser.Parse(text) switch
         {
             SelectStatement select => SelectBinder.Bind(select, scope),
             ModificationStatement modification => ModificationBinder.Bind(modification, scope),
@@ -42,6 +42,7 @@ public static class CqlCompiler
             UseStatement use => BindUse(use, scope),
             _ => throw new CqlInvalidException("The statement is not supported"),
         };
+        return ItemTableRules.Check(plan, metadata);
     }
 
     private static UsePlan BindUse(UseStatement use, Scope scope) =>

@@ -2,15 +2,23 @@ using System.Text;
 using Coterie.Cql.Json;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
+using Coterie.Model;
+using Coterie.Model.Items;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>toJson and fromJson.</summary>
+/// <summary>toJson and fromJson; and item_json, for the items of DynamoDB's API.</summary>
 internal static class JsonFunctions
 {
     public static BoundTerm? TryBind(FunctionArguments arguments)
     {
+        if (arguments.Name == "item_json")
+        {
+            arguments.Require(1);
+            return arguments.Compute(NativeType.Text, [arguments.As(0, NativeType.Blob)], static values => JsonOfItem(values[0]!));
+        }
+
         if (arguments.Name is not ("tojson" or "to_json"))
         {
             return null;
@@ -39,6 +47,19 @@ internal static class JsonFunctions
                 throw new FormatException(invalid.Message);
             }
         });
+    }
+
+    /// <summary>Without its key, which is in columns of its own. Null: a transaction holds the place of an item that is not there yet.</summary>
+    private static byte[]? JsonOfItem(byte[] cell)
+    {
+        try
+        {
+            return ItemCodec.Read(cell, Item.Empty).Item is { } item ? ItemJson.ToUtf8(item) : null;
+        }
+        catch (MalformedDataException e)
+        {
+            throw new FormatException($"It is no item: {e.Message}");
+        }
     }
 
     private static string TextOf(CqlType type, byte[]? value)

@@ -1,0 +1,87 @@
+using System.Buffers;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Coterie.Model.Items;
+
+namespace Coterie.Dynamo.Answers;
+
+/// <summary>The HTTP status and the JSON of an answer.</summary>
+public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body)
+{
+    private const int Ok = 200;
+
+    public bool IsSuccess => Status == Ok;
+
+    public static DynamoAnswer Of(JsonObject answer) => Of(writer =>
+    {
+        foreach (var (name, value) in answer)
+        {
+            writer.WritePropertyName(name);
+            value!.WriteTo(writer);
+        }
+    });
+
+    public static DynamoAnswer Of(DynamoException error) => Of(
+        writer =>
+        {
+            writer.WriteString("__type", $"{NamespaceOf(error.Type)}#{error.Type}");
+
+            // DynamoDB's model spells it so for these, and some SDKs go by the model.
+            writer.WriteString(error.Type is "TransactionCanceledException" or "IdempotentParameterMismatchException" or "TransactionInProgressException" ? "Message" : "message", error.Message);
+            WriteShown(writer, error);
+            if (error.Reasons is { } reasons)
+            {
+                WriteReasons(writer, reasons);
+            }
+        },
+        error.Status);
+
+    /// <param name="writeMembers">Writes what is inside the one object.</param>
+    internal static DynamoAnswer Of(Action<Utf8JsonWriter> writeMembers, int status = Ok)
+    {
+        var body = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(body, ItemJson.Options))
+        {
+            writer.WriteStartObject();
+            writeMembers(writer);
+            writer.WriteEndObject();
+        }
+
+        return new DynamoAnswer(status, body.WrittenMemory);
+    }
+
+    private static void WriteReasons(Utf8JsonWriter writer, IReadOnlyList<DynamoException?> reasons)
+    {
+        writer.WriteStartArray("CancellationReasons");
+        foreach (var reason in reasons)
+        {
+            writer.WriteStartObject();
+            writer.WriteString("Code", reason?.ReasonCode ?? "None");
+            if (reason is not null)
+            {
+                writer.WriteString("Message", reason.Message);
+                WriteShown(writer, reason);
+            }
+
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndArray();
+    }
+
+    private static void WriteShown(Utf8JsonWriter writer, DynamoException error)
+    {
+        if (error.Item is { } item)
+        {
+            writer.WriteItem("Item", item);
+        }
+    }
+
+    private static string NamespaceOf(string type) => type switch
+    {
+        DynamoException.ValidationType => "com.amazon.coral.validate",
+        "SerializationException" or "UnknownOperationException" or "MissingAuthenticationTokenException" or "UnrecognizedClientException" or "InvalidSignatureException"
+            or "IncompleteSignatureException" or DynamoException.AccessDeniedType => "com.amazon.coral.service",
+        _ => "com.amazonaws.dynamodb.v20120810",
+    };
+}

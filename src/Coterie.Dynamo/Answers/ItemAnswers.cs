@@ -1,0 +1,141 @@
+using System.Text.Json;
+using Coterie.Dynamo.Plans;
+using Coterie.Model.Items;
+
+namespace Coterie.Dynamo.Answers;
+
+/// <summary>What became of one part of a batch.</summary>
+/// <param name="Item">What a read found; null: nothing.</param>
+/// <param name="IsProcessed">False: the client is to ask for it again.</param>
+public readonly record struct BatchPart(Item? Item, bool IsProcessed);
+
+/// <summary>The answers of the operations on items.</summary>
+public static class ItemAnswers
+{
+    public static DynamoAnswer Answer(this GetPlan plan, Item? item) => DynamoAnswer.Of(writer =>
+    {
+        WriteFound(writer, plan.Read, item);
+        ConsumedCapacity.Write(writer, plan, plan.Read.Table, () => ConsumedCapacity.OfRead(item?.Size ?? 0, plan.Read.IsConsistent));
+    });
+
+    /// <param name="before">Null also where nobody has looked.</param>
+    public static DynamoAnswer Answer(this WritePlan plan, Item? before, Item? after) => DynamoAnswer.Of(writer =>
+    {
+        if (plan.Action.Returned(before, after) is { } returned)
+        {
+            writer.WriteItem("Attributes", returned);
+        }
+
+        ConsumedCapacity.Write(writer, plan, plan.Action.Table, () => ConsumedCapacity.OfWrite(Math.Max(before?.Size ?? 0, after?.Size ?? 0)));
+    });
+
+    public static DynamoAnswer Answer(this Page page) => DynamoAnswer.Of(writer =>
+    {
+        if (page.Plan.Show is not null)
+        {
+            WriteItems(writer, "Items", page.Items);
+        }
+
+        writer.WriteNumber("Count", page.Count);
+        writer.WriteNumber("ScannedCount", page.Scanned);
+        if (page.LastKey is { } last)
+        {
+            writer.WriteItem("LastEvaluatedKey", last);
+        }
+
+        ConsumedCapacity.Write(writer, page.Plan, page.Plan.Table, () => ConsumedCapacity.OfRead(page.Bytes, page.Plan.IsConsistent), page.Plan.Index);
+    });
+
+    /// <summary>What would make the answer too large is left unprocessed.</summary>
+    public static DynamoAnswer Answer(this BatchGetPlan plan, IReadOnlyList<BatchPart> parts) => DynamoAnswer.Of(writer =>
+    {
+        var bytes = 0;
+        var all = plan.Reads.Zip(parts, (read, part) => (Read: read, part.Item, IsProcessed: part.IsProcessed && (bytes += part.Item?.Size ?? 0) <= DynamoLimits.BatchAnswerBytesMax)).ToList();
+        writer.WriteStartObject("Responses");
+        foreach (var table in all.GroupBy(static one => one.Read.Named))
+        {
+            WriteItems(writer, table.Key, table.Where(static one => one.IsProcessed && one.Item is not null).Select(static one => one.Read.Project(one.Item!)));
+        }
+
+        writer.WriteEndObject();
+        writer.WriteStartObject("UnprocessedKeys");
+        foreach (var table in all.Where(static one => !one.IsProcessed).GroupBy(static one => one.Read.Named))
+        {
+            writer.WriteStartObject(table.Key);
+            WriteItems(writer, "Keys", table.Select(static one => one.Read.Key.Attributes));
+            foreach (var (name, value) in plan.Asked[table.Key])
+            {
+                writer.WritePropertyName(name);
+                value!.WriteTo(writer);
+            }
+
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndObject();
+        ConsumedCapacity.WriteAll(writer, plan, all.Where(static one => one.IsProcessed).Select(static one => (one.Read.Table, ConsumedCapacity.OfRead(one.Item?.Size ?? 0, one.Read.IsConsistent))));
+    });
+
+    public static DynamoAnswer Answer(this BatchWritePlan plan, IReadOnlyList<BatchPart> parts) => DynamoAnswer.Of(writer =>
+    {
+        writer.WriteStartObject("UnprocessedItems");
+        foreach (var table in plan.Actions.Where((_, place) => !parts[place].IsProcessed).GroupBy(static action => action.Table.Name))
+        {
+            writer.WriteStartArray(table.Key);
+            foreach (var action in table)
+            {
+                writer.WriteStartObject();
+                writer.WriteStartObject(action.Item is null ? "DeleteRequest" : "PutRequest");
+                writer.WriteItem(action.Item is null ? "Key" : "Item", action.Item ?? action.Key.Attributes);
+                writer.WriteEndObject();
+                writer.WriteEndObject();
+            }
+
+            writer.WriteEndArray();
+        }
+
+        writer.WriteEndObject();
+        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Where((_, place) => parts[place].IsProcessed).Select(static action => (action.Table, ConsumedCapacity.OfWrite(action.Item?.Size ?? 0))));
+    });
+
+    public static DynamoAnswer Answer(this TransactGetPlan plan, IReadOnlyList<Item?> items) => DynamoAnswer.Of(writer =>
+    {
+        if (items.Sum(static item => item?.Size ?? 0) > DynamoLimits.TransactionBytesMax)
+        {
+            throw DynamoException.Validation("The items of a transaction cannot be larger than 4 MB together");
+        }
+
+        writer.WriteStartArray("Responses");
+        foreach (var (read, item) in plan.Reads.Zip(items))
+        {
+            writer.WriteStartObject();
+            WriteFound(writer, read, item);
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndArray();
+        ConsumedCapacity.WriteAll(writer, plan, plan.Reads.Zip(items, static (read, item) => (read.Table, 2 * ConsumedCapacity.OfRead(item?.Size ?? 0, isConsistent: true))));
+    });
+
+    public static DynamoAnswer Answer(this TransactWritePlan plan) =>
+        DynamoAnswer.Of(writer => ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Select(static action => (action.Table, 2 * ConsumedCapacity.OfWrite(action.Item?.Size ?? 0)))));
+
+    private static void WriteFound(Utf8JsonWriter writer, ItemRead read, Item? item)
+    {
+        if (item is not null)
+        {
+            writer.WriteItem("Item", read.Project(item));
+        }
+    }
+
+    private static void WriteItems(Utf8JsonWriter writer, string property, IEnumerable<Item> items)
+    {
+        writer.WriteStartArray(property);
+        foreach (var item in items)
+        {
+            writer.WriteItem(item);
+        }
+
+        writer.WriteEndArray();
+    }
+}

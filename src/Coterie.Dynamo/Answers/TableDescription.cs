@@ -1,0 +1,78 @@
+using System.Text.Json.Nodes;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+
+namespace Coterie.Dynamo.Answers;
+
+/// <summary>What DescribeTable says of a table.</summary>
+public static class TableDescription
+{
+    /// <summary>The answer of CreateTable, UpdateTable and DeleteTable.</summary>
+    public static DynamoAnswer Changed(DynamoTable table, DynamoScope scope, bool isDeleted = false) => DynamoAnswer.Of(new JsonObject { ["TableDescription"] = Of(table, scope, isDeleted) });
+
+    internal static JsonObject Of(DynamoTable table, DynamoScope scope, bool isDeleted = false)
+    {
+        var (definition, (rows, bytes)) = (table.Definition, scope.SizeOf(table.Schema));
+        var created = definition.CreatedAt.ToUnixTimeMilliseconds() / 1000.0;
+        var attributes = table.Key.All.Concat(definition.Indexes.SelectMany(static index => index.Key.All)).Distinct();
+        var description = new JsonObject
+        {
+            ["TableName"] = table.Name,
+            ["TableArn"] = table.Arn,
+            ["TableId"] = table.Schema.Id.ToString(),
+            ["TableStatus"] = isDeleted ? "DELETING" : "ACTIVE",
+            ["CreationDateTime"] = created,
+            ["AttributeDefinitions"] = new JsonArray([.. attributes.Select(static part => new JsonObject { ["AttributeName"] = part.Name, ["AttributeType"] = part.Kind.ToString() })]),
+            ["KeySchema"] = Of(table.Key),
+            ["ProvisionedThroughput"] = Of(definition.Capacity),
+            ["ItemCount"] = rows,
+            ["TableSizeBytes"] = bytes,
+            ["DeletionProtectionEnabled"] = definition.IsProtected,
+        };
+        if (definition.Capacity is null)
+        {
+            description["BillingModeSummary"] = new JsonObject { ["BillingMode"] = "PAY_PER_REQUEST", ["LastUpdateToPayPerRequestDateTime"] = created };
+        }
+
+        foreach (var kind in table.Indexes.GroupBy(static index => index.Definition.IsGlobal))
+        {
+            description[kind.Key ? "GlobalSecondaryIndexes" : "LocalSecondaryIndexes"] = new JsonArray([.. kind.Select(index => Of(table, index, scope))]);
+        }
+
+        return description;
+    }
+
+    internal static JsonArray ArrayOf(IEnumerable<string> texts) => new([.. texts.Select(static text => JsonValue.Create(text))]);
+
+    private static JsonObject Of(DynamoTable table, DynamoIndex index, DynamoScope scope)
+    {
+        var (definition, (rows, bytes)) = (index.Definition, scope.SizeOf(index.Entries));
+        var description = new JsonObject
+        {
+            ["IndexName"] = definition.Name,
+            ["IndexArn"] = $"{table.Arn}/index/{definition.Name}",
+            ["KeySchema"] = Of(definition.Key),
+            ["Projection"] = definition.Projected is { IsEmpty: false } named
+                ? new JsonObject { ["ProjectionType"] = "INCLUDE", ["NonKeyAttributes"] = ArrayOf(named) }
+                : new JsonObject { ["ProjectionType"] = definition.Projected is null ? "ALL" : "KEYS_ONLY" },
+            ["ItemCount"] = rows,
+            ["IndexSizeBytes"] = bytes,
+        };
+        if (definition.IsGlobal)
+        {
+            description["IndexStatus"] = index.IsFilled ? "ACTIVE" : "CREATING";
+            description["ProvisionedThroughput"] = Of(definition.Capacity);
+        }
+
+        if (definition.IsGlobal && !index.IsFilled)
+        {
+            description["Backfilling"] = true;
+        }
+
+        return description;
+    }
+
+    private static JsonArray Of(ItemKeySchema key) => new([.. key.All.Select(static (part, place) => new JsonObject { ["AttributeName"] = part.Name, ["KeyType"] = place == 0 ? "HASH" : "RANGE" })]);
+
+    private static JsonObject Of(Capacity? capacity) => new() { ["ReadCapacityUnits"] = capacity?.Reads ?? 0, ["WriteCapacityUnits"] = capacity?.Writes ?? 0, ["NumberOfDecreasesToday"] = 0 };
+}

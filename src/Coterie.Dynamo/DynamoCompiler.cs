@@ -1,0 +1,80 @@
+using System.Text.Json;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Requests;
+using Coterie.Model;
+
+namespace Coterie.Dynamo;
+
+/// <summary>From a request of DynamoDB's API to a plan. Pure: the same request in the same scope gives the same plan on every node.</summary>
+public static class DynamoCompiler
+{
+    /// <summary>Two levels of JSON for each of an item, and room for the request around it.</summary>
+    private const int JsonDepthMax = (2 * Limits.ItemDepthMax) + 16;
+
+    /// <param name="operation">Without the API's version before it: <c>PutItem</c>.</param>
+    /// <exception cref="DynamoException">The request is refused.</exception>
+    public static DynamoPlan Compile(string operation, ReadOnlyMemory<byte> body, DynamoScope scope)
+    {
+        Func<Fields, DynamoScope, DynamoPlan> bind = operation switch
+        {
+            "GetItem" => ItemBinder.Get,
+            "PutItem" => ItemBinder.Put,
+            "UpdateItem" => ItemBinder.Update,
+            "DeleteItem" => ItemBinder.Delete,
+            "Query" => PageBinder.Query,
+            "Scan" => PageBinder.Scan,
+            "BatchGetItem" => BatchBinder.Get,
+            "BatchWriteItem" => BatchBinder.Write,
+            "TransactGetItems" => TransactionBinder.Get,
+            "TransactWriteItems" => TransactionBinder.Write,
+            "CreateTable" => CreateTableBinder.Bind,
+            "UpdateTable" => UpdateTableBinder.Bind,
+            "DeleteTable" => TableBinder.Delete,
+            "DescribeTable" => TableBinder.Describe,
+            "ListTables" => TableBinder.List,
+            "UpdateTimeToLive" => TableBinder.UpdateExpiry,
+            "DescribeTimeToLive" => TableBinder.DescribeExpiry,
+            "DescribeLimits" => TableBinder.DescribeLimits,
+            "DescribeEndpoints" => TableBinder.DescribeEndpoints,
+            "TagResource" => TagBinder.Tag,
+            "UntagResource" => TagBinder.Untag,
+            "ListTagsOfResource" => TagBinder.List,
+            _ => throw LeftOut.Operation(operation),
+        };
+        using var json = Parse(body);
+        var request = new Fields(json.RootElement, "the request");
+        var report = request.Choice("ReturnConsumedCapacity", "NONE", "TOTAL", "INDEXES");
+        request.Choice("ReturnItemCollectionMetrics", "NONE", "SIZE");
+        var plan = bind(request, scope);
+        return report is null or "NONE" ? plan : plan with { Report = report == "TOTAL" ? CapacityReport.Total : CapacityReport.Indexes };
+    }
+
+    private static JsonDocument Parse(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = JsonDepthMax });
+        }
+        catch (JsonException e)
+        {
+            throw IsTooDeep(body.Span) ? ItemParser.TooDeep() : DynamoException.Serialization($"The request is not valid JSON at byte {e.BytePositionInLine} of line {e.LineNumber + 1}");
+        }
+    }
+
+    private static bool IsTooDeep(ReadOnlySpan<byte> body)
+    {
+        var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = JsonDepthMax + 2 });
+        try
+        {
+            while (reader.CurrentDepth < JsonDepthMax && reader.Read())
+            {
+            }
+
+            return reader.CurrentDepth >= JsonDepthMax;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+namespace Coterie.Dynamo;
+
+/// <summary>DynamoDB's limits on requests, from "Constraints in Amazon DynamoDB" in its developer guide. Those on what is stored are in <see cref="Model.Limits"/>.</summary>
+public static class DynamoLimits
+{
+    public const int RequestBytesMax = 16 * 1024 * 1024;
+
+    public const int ItemBytesMax = 400 * 1024;
+
+    public const int HashKeyBytesMax = 2_048;
+
+    public const int RangeKeyBytesMax = 1_024;
+
+    public const int AttributeNameBytesMax = 65_535;
+
+    /// <summary>Of tables, indexes, key attributes and placeholders.</summary>
+    public const int NameLengthMax = 255;
+
+    public const int ExpressionBytesMax = 4 * 1024;
+
+    /// <summary>Operators and functions in one expression.</summary>
+    public const int OperatorsMax = 300;
+
+    public const int InOperandsMax = 100;
+
+    /// <summary>What Query and Scan read for one page, before any filter.</summary>
+    public const int PageBytesMax = 1024 * 1024;
+
+    public const int SegmentsMax = 1_000_000;
+
+    public const int BatchWritesMax = 25;
+
+    public const int BatchGetsMax = 100;
+
+    public const int BatchAnswerBytesMax = 16 * 1024 * 1024;
+
+    public const int TransactionItemsMax = 100;
+
+    public const int TransactionBytesMax = 4 * 1024 * 1024;
+
+    public const int TokenLengthMax = 36;
+
+    public const int GlobalIndexesMax = 20;
+
+    public const int LocalIndexesMax = 5;
+
+    public const int ListedTablesMax = 100;
+}

@@ -1,0 +1,155 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using Coterie.Model;
+
+namespace Coterie.Dynamo.Expressions;
+
+/// <summary>Reads an expression token by token, with what all kinds of expression have in common: paths, placeholders and the limits.</summary>
+internal sealed class ExpressionReader
+{
+    private readonly string _parameter;
+    private readonly string _text;
+    private readonly Placeholders _placeholders;
+    private int _end;
+    private int _operators;
+
+    /// <param name="parameter">The request's name for the expression.</param>
+    public ExpressionReader(string parameter, string text, Placeholders placeholders)
+    {
+        (_parameter, _text, _placeholders) = (parameter, text, placeholders);
+        if (Encoding.UTF8.GetByteCount(text) is > DynamoLimits.ExpressionBytesMax and var size)
+        {
+            throw Invalid($"Expression size has exceeded the maximum allowed size; expression size: {size}");
+        }
+
+        Advance();
+        if (IsAtEnd)
+        {
+            throw Invalid("The expression can not be empty;");
+        }
+    }
+
+    /// <summary>Empty at the end.</summary>
+    public string Token { get; private set; } = "";
+
+    public bool IsAtEnd => Token.Length == 0;
+
+    /// <summary>The token is the name of a function.</summary>
+    public bool IsCall => IsName && _text.AsSpan(_end).TrimStart() is ['(', ..];
+
+    private bool IsName => Token is [var first, ..] && char.IsAsciiLetter(first);
+
+    public DynamoException Invalid(string reason) => DynamoException.Validation($"Invalid {_parameter}: {reason}");
+
+    public DynamoException SyntaxError() => Invalid($"Syntax error; token: \"{(IsAtEnd ? "<EOF>" : Quoted.Of(Token))}\"");
+
+    /// <summary>Takes a sign, or a keyword in any case, if it is next.</summary>
+    public bool TryTake(string token)
+    {
+        var isNext = Token.Equals(token, StringComparison.OrdinalIgnoreCase);
+        if (isNext)
+        {
+            Advance();
+        }
+
+        return isNext;
+    }
+
+    /// <summary>The same, and counts it against the limit.</summary>
+    public bool TryTakeOperator(string token) =>
+        TryTake(token) && (++_operators <= DynamoLimits.OperatorsMax ? true : throw Invalid($"The expression contains too many operators; operator count: {_operators}"));
+
+    public void Expect(string token)
+    {
+        if (!TryTake(token))
+        {
+            throw SyntaxError();
+        }
+    }
+
+    /// <summary>What has been read, if it is the whole expression.</summary>
+    public T AtEnd<T>(T read) => IsAtEnd ? read : throw SyntaxError();
+
+    /// <summary>One or more, with commas between them.</summary>
+    public ImmutableArray<T> List<T>(Func<T> read)
+    {
+        var all = ImmutableArray.CreateBuilder<T>();
+        do
+        {
+            all.Add(read());
+        }
+        while (TryTake(","));
+        return all.DrainToImmutable();
+    }
+
+    /// <summary>The name of a function and its arguments.</summary>
+    public ImmutableArray<Operand> Call(int count, Func<Operand> readArgument)
+    {
+        var name = Token;
+        TryTakeOperator(name);
+        Expect("(");
+        var arguments = List(readArgument);
+        Expect(")");
+        return arguments.Length == count ? arguments
+            : throw Invalid($"Incorrect number of operands for operator or function; operator or function: {name}, number of operands: {arguments.Length}");
+    }
+
+    public AttributePath RequirePath(Operand operand, string function) =>
+        operand as AttributePath ?? throw Invalid($"Operator or function requires a document path; operator or function: {function}");
+
+    public DynamoException UnknownFunction() => Invalid($"Invalid function name, or the function is not allowed here; function: {Quoted.Of(Token)}");
+
+    public Operand PathOrConstant() => Token is [':', ..] ? Constant() : Path();
+
+    public Constant Constant() => Token is [':', _, ..]
+        ? new Constant(_placeholders.Value(Token) is { } value ? Taken(value) : throw Invalid($"An expression attribute value used in expression is not defined; attribute value: {Quoted.Of(Token)}"))
+        : throw SyntaxError();
+
+    public AttributePath Path()
+    {
+        List<PathStep> steps = [Name()];
+        while (Token is "." or "[")
+        {
+            steps.Add(TryTake(".") ? Name() : Index());
+        }
+
+        return steps.Count <= Limits.ItemDepthMax ? new AttributePath([.. steps]) : throw Invalid($"The document path has too many nesting levels; nesting levels: {steps.Count}");
+    }
+
+    private PathStep Name() => Taken(new PathStep(
+        Token is ['#', _, ..] ? _placeholders.Name(Token) ?? throw Invalid($"An expression attribute name used in the document path is not defined; attribute name: {Quoted.Of(Token)}")
+        : !IsName ? throw SyntaxError()
+        : ReservedWords.Contains(Token) ? throw Invalid($"Attribute name is a reserved keyword; reserved keyword: {Token}")
+        : Token));
+
+    private PathStep Index()
+    {
+        Expect("[");
+        var index = int.TryParse(Token, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? Taken(number) : throw SyntaxError();
+        Expect("]");
+        return new PathStep(null, index);
+    }
+
+    private T Taken<T>(T value)
+    {
+        Advance();
+        return value;
+    }
+
+    private void Advance()
+    {
+        var rest = _text.AsSpan(_end).TrimStart(" \t\r\n");
+        var length = Math.Min(rest.Length, rest is ['<', '=' or '>', ..] or ['>', '=', ..] ? 2 : 1);
+        if (rest is [var first, ..] && (first is '#' or ':' || Placeholders.IsLetter(first)))
+        {
+            while (length < rest.Length && Placeholders.IsLetter(rest[length]))
+            {
+                length++;
+            }
+        }
+
+        Token = rest[..length].ToString();
+        _end = _text.Length - rest.Length + length;
+    }
+}

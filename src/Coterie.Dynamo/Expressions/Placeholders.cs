@@ -1,0 +1,65 @@
+using Coterie.Dynamo.Requests;
+using Coterie.Model;
+using Coterie.Model.Items;
+
+namespace Coterie.Dynamo.Expressions;
+
+/// <summary>The names (<c>#n</c>) and values (<c>:v</c>) that a request gives its expressions. Each must be used.</summary>
+internal sealed class Placeholders(Fields request)
+{
+    private const string Names = "ExpressionAttributeNames";
+    private const string Values = "ExpressionAttributeValues";
+    private const int ShownMax = 8;
+
+    private readonly Dictionary<string, string>? _names = Read(request, Names, '#', static name => ItemParser.Name(name.AsString()));
+    private readonly Dictionary<string, ItemValue>? _values = Read(request, Values, ':', static value => ItemParser.Value(value));
+    private readonly HashSet<string> _used = [];
+
+    public static bool IsLetter(char letter) => char.IsAsciiLetterOrDigit(letter) || letter == '_';
+
+    /// <summary>Null: the request does not define it.</summary>
+    public string? Name(string placeholder) => Use(_names, placeholder);
+
+    /// <summary>Null: the request does not define it.</summary>
+    public ItemValue? Value(string placeholder) => Use(_values, placeholder);
+
+    /// <summary>Call it when all expressions of the request have been parsed.</summary>
+    public void CheckAllAreUsed()
+    {
+        CheckUsed(Names, _names);
+        CheckUsed(Values, _values);
+    }
+
+    private static Dictionary<string, T>? Read<T>(Fields request, string parameter, char sign, Func<Fields, T> read)
+    {
+        if (request[parameter] is not { } given)
+        {
+            return null;
+        }
+
+        var all = new Dictionary<string, T>();
+        foreach (var (key, value) in given.Members())
+        {
+            all[key] = key.Length is > 1 and <= DynamoLimits.NameLengthMax && key[0] == sign && key.Skip(1).All(IsLetter)
+                ? read(value)
+                : throw DynamoException.Validation($"{parameter} contains invalid key: Syntax error; key: \"{Quoted.Of(key)}\"");
+        }
+
+        return all.Count > 0 ? all : throw DynamoException.Validation($"{parameter} must not be empty");
+    }
+
+    private T? Use<T>(Dictionary<string, T>? all, string placeholder)
+        where T : class
+    {
+        _used.Add(placeholder);
+        return all?.GetValueOrDefault(placeholder);
+    }
+
+    private void CheckUsed<T>(string parameter, Dictionary<string, T>? all)
+    {
+        if (all?.Keys.Where(key => !_used.Contains(key)).Take(ShownMax).ToList() is { Count: > 0 } unused)
+        {
+            throw DynamoException.Validation($"Value provided in {parameter} unused in expressions: keys: {{{string.Join(", ", unused)}}}");
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using Coterie.Model;
+using Coterie.Model.Items;
+
+namespace Coterie.Dynamo.Expressions;
+
+internal enum UpdateVerb : byte
+{
+    Set,
+    Remove,
+
+    /// <summary>To a number or a set; in the parameters of before 2014 also to a list.</summary>
+    Add,
+
+    /// <summary>From a set.</summary>
+    Delete,
+}
+
+/// <param name="Value">Null for <see cref="UpdateVerb.Remove"/>.</param>
+internal sealed record UpdateAction(UpdateVerb Verb, AttributePath Path, Operand? Value)
+{
+    /// <summary>What is to be at the path; null: nothing.</summary>
+    /// <param name="there">What is there now.</param>
+    /// <param name="item">As it was before the update: all actions read that.</param>
+    public ItemValue? Apply(ItemValue? there, Item item)
+    {
+        var value = Value?.Require(item);
+        if (value is null || Verb == UpdateVerb.Set)
+        {
+            return value;
+        }
+
+        if (there is null)
+        {
+            return Verb == UpdateVerb.Add ? value : null;
+        }
+
+        Operand.Require(there, value.Kind);
+        return Verb == UpdateVerb.Delete ? ItemValue.OfSet(value.Kind, there.Elements.Except(value.Elements)) is { Elements.IsEmpty: false } left ? left : null
+            : value.Kind == ItemKind.N ? Sum.Add(there.Number, value.Number)
+            : value.Kind == ItemKind.L ? ItemValue.OfList(there.Elements.AddRange(value.Elements))
+            : ItemValue.OfSet(value.Kind, there.Elements.Concat(value.Elements));
+    }
+}
+
+/// <summary>What UpdateItem does to an item.</summary>
+internal sealed class Update
+{
+    private readonly Dictionary<AttributePath, UpdateAction> _actions;
+
+    public Update(IReadOnlyList<UpdateAction> actions)
+    {
+        Paths = PathTree.Of(actions.Select(static action => action.Path), "UpdateExpression");
+        _actions = actions.ToDictionary(static action => action.Path);
+    }
+
+    public static Update Nothing { get; } = new([]);
+
+    /// <summary>Where it writes.</summary>
+    public PathTree Paths { get; }
+
+    /// <summary>Such an update makes no item where there is none.</summary>
+    public bool OnlyTakesAway => _actions.Count > 0 && _actions.Values.All(static action => action.Verb is UpdateVerb.Remove or UpdateVerb.Delete);
+
+    /// <summary>Of the values that the request gives it to write.</summary>
+    public int GivenBytes => _actions.Values.Sum(static action => (action.Value as Constant)?.Value.Size ?? 0);
+
+    public static DynamoException TooLarge() => DynamoException.Validation("Item size to update has exceeded the maximum allowed size");
+
+    /// <exception cref="DynamoException">The item does not fit the update, or would be over a limit.</exception>
+    public Item Apply(Item item)
+    {
+        var written = 0;
+        var next = ApplyToMap(Paths, item, item, ref written);
+        return next.Size > DynamoLimits.ItemBytesMax ? throw TooLarge()
+            : next.Depth > Limits.ItemDepthMax ? throw DynamoException.Validation("Nesting Levels have exceeded supported limits")
+            : next;
+    }
+
+    /// <param name="written">The size of the values so far: one large value that is set in hundreds of places ends the work at the second.</param>
+    private ItemValue? Apply(PathTree node, ItemValue? there, Item item, ref int written)
+    {
+        if (node.End is { } path)
+        {
+            var value = _actions[path].Apply(there, item);
+            written += value?.Size ?? 0;
+            return written <= DynamoLimits.ItemBytesMax ? value : throw TooLarge();
+        }
+
+        return there?.Kind != (node.IsOfList ? ItemKind.L : ItemKind.M) ? throw DynamoException.Validation("The document path provided in the update expression is invalid for update")
+            : node.IsOfList ? ApplyToList(node, there, item, ref written)
+            : ItemValue.Of(ApplyToMap(node, there.Members, item, ref written));
+    }
+
+    private Item ApplyToMap(PathTree node, Item map, Item item, ref int written)
+    {
+        var members = map.Copy();
+        foreach (var (step, child) in node.Children)
+        {
+            if (Apply(child, map[step.Name!], item, ref written) is { } value)
+            {
+                members[step.Name!] = value;
+            }
+            else
+            {
+                members.Remove(step.Name!);
+            }
+        }
+
+        return new Item(members);
+    }
+
+    /// <summary>Indexes mean the list as it was. What is set beyond its end is appended, in the order of the indexes.</summary>
+    private ItemValue ApplyToList(PathTree node, ItemValue list, Item item, ref int written)
+    {
+        List<ItemValue?> elements = [.. list.Elements];
+        foreach (var (step, child) in node.Children.OrderBy(static child => child.Key.Index))
+        {
+            var value = Apply(child, step.In(list), item, ref written);
+            if (step.Index < list.Elements.Length)
+            {
+                elements[step.Index] = value;
+            }
+            else
+            {
+                elements.Add(value);
+            }
+        }
+
+        return ItemValue.OfList([.. elements.OfType<ItemValue>()]);
+    }
+}

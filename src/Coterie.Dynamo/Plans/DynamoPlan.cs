@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using Coterie.Dynamo.Expressions;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Access;
+using Coterie.Model.Items;
+using Coterie.Model.Schema;
+
+namespace Coterie.Dynamo.Plans;
+
+/// <summary>A request that has been checked against its tables. What is left is to read and write.</summary>
+public abstract record DynamoPlan
+{
+    /// <summary>What the role that asks must be allowed to do.</summary>
+    public virtual IEnumerable<(Permissions Permission, Resource Resource)> Needs => [];
+
+    internal CapacityReport Report { get; init; }
+}
+
+/// <summary>How much the answer says of the capacity that DynamoDB would have counted.</summary>
+internal enum CapacityReport : byte
+{
+    None,
+    Total,
+    Indexes,
+}
+
+/// <summary>The metadata alone has answered it.</summary>
+public sealed record AnsweredPlan(JsonObject Answer) : DynamoPlan;
+
+/// <param name="Keyspace">To be created first, if it is not there.</param>
+public sealed record CreateTablePlan(KeyspaceSchema Keyspace, TableSchema Table) : DynamoPlan
+{
+    public override IEnumerable<(Permissions, Resource)> Needs => [(Permissions.Create, Resource.AllTablesOf(Keyspace.Name))];
+}
+
+/// <param name="Answer">Null: the table's description.</param>
+public sealed record AlterTablePlan(DynamoTable Table, ItemTable Next, JsonObject? Answer = null) : DynamoPlan
+{
+    public override IEnumerable<(Permissions, Resource)> Needs => [(Permissions.Alter, Table.Resource)];
+}
+
+public sealed record DeleteTablePlan(DynamoTable Table) : DynamoPlan
+{
+    public override IEnumerable<(Permissions, Resource)> Needs => [(Permissions.Drop, Table.Resource)];
+}
+
+/// <summary>Reads of single items.</summary>
+public abstract record ReadsPlan(ImmutableArray<ItemRead> Reads) : DynamoPlan
+{
+    public override IEnumerable<(Permissions, Resource)> Needs => Reads.Select(static read => (Permissions.Select, read.Table.Resource));
+}
+
+public sealed record GetPlan(ItemRead Read) : ReadsPlan([Read]);
+
+public sealed record BatchGetPlan(ImmutableArray<ItemRead> Reads) : ReadsPlan(Reads)
+{
+    /// <summary>What the request said of each table besides its keys, to be repeated with those that are left unprocessed.</summary>
+    internal IReadOnlyDictionary<string, JsonObject> Asked { get; init; } = ImmutableDictionary<string, JsonObject>.Empty;
+}
+
+public sealed record TransactGetPlan(ImmutableArray<ItemRead> Reads) : ReadsPlan(Reads);
+
+/// <summary>Writes of single items. A condition tells what is there, so it needs the permission to read.</summary>
+public abstract record WritesPlan(ImmutableArray<ItemAction> Actions) : DynamoPlan
+{
+    public override IEnumerable<(Permissions, Resource)> Needs =>
+        Actions.Where(static action => action.Kind != ActionKind.Check).Select(static action => (Permissions.Modify, action.Table.Resource))
+            .Concat(Actions.Where(static action => action.Reveals).Select(static action => (Permissions.Select, action.Table.Resource)));
+}
+
+public sealed record WritePlan(ItemAction Action) : WritesPlan([Action]);
+
+public sealed record BatchWritePlan(ImmutableArray<ItemAction> Actions) : WritesPlan(Actions);
+
+/// <param name="Token">Null: the client gave none.</param>
+/// <param name="Request">A hash of the actions, by which a token that is used again for others is noticed.</param>
+public sealed record TransactWritePlan(ImmutableArray<ItemAction> Actions, string? Token, ReadOnlyMemory<byte> Request) : WritesPlan(Actions);
+
+public sealed record ItemRead(DynamoTable Table, ItemKey Key, bool IsConsistent)
+{
+    /// <summary>The table as the request named it: by its name or by its ARN.</summary>
+    internal string Named { get; init; } = Table.Name;
+
+    /// <summary>Null: all attributes.</summary>
+    internal PathTree? Projection { get; init; }
+
+    internal Item Project(Item item) => Projection?.Project(item) ?? item;
+}

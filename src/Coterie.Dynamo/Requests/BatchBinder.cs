@@ -1,0 +1,61 @@
+using System.Text.Json.Nodes;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Binds BatchGetItem and BatchWriteItem. One wrong part refuses all of a batch.</summary>
+internal static class BatchBinder
+{
+    private static readonly string[] ReadParameters = ["ConsistentRead", "ProjectionExpression", "ExpressionAttributeNames", "AttributesToGet"];
+
+    public static BatchGetPlan Get(Fields request, DynamoScope scope)
+    {
+        var tables = Tables(request, static asked => asked.Required("Keys"), DynamoLimits.BatchGetsMax, "BatchGetItem");
+        var reads = new List<ItemRead>();
+        var parameters = new Dictionary<string, JsonObject>();
+        foreach (var (name, asked, keys) in tables)
+        {
+            var (projection, isConsistent, table) = (ItemBinder.Projection(asked), ItemBinder.IsConsistent(asked), scope.Table(name));
+            reads.AddRange(keys.Select(key => new ItemRead(table, table.ExactKey(ItemParser.Item(key)), isConsistent) { Projection = projection, Named = name }));
+            parameters[name] = [.. ReadParameters.Where(asked.Has).Select(parameter => KeyValuePair.Create(parameter, JsonNode.Parse(asked.Required(parameter).Raw)))];
+        }
+
+        CheckDistinct(reads.ConvertAll(static read => read.Key));
+        return new BatchGetPlan([.. reads]) { Asked = parameters };
+    }
+
+    public static BatchWritePlan Write(Fields request, DynamoScope scope)
+    {
+        var actions = new List<ItemAction>();
+        foreach (var (name, _, writes) in Tables(request, static asked => asked, DynamoLimits.BatchWritesMax, "BatchWriteItem"))
+        {
+            actions.AddRange(writes.Select(write => ((write["PutRequest"], write["DeleteRequest"]) switch
+            {
+                ({ } put, null) => ParsedAction.Blind(ActionKind.Put, put),
+                (null, { } delete) => ParsedAction.Blind(ActionKind.Delete, delete),
+                _ => throw DynamoException.Validation("A write request must have exactly one of PutRequest and DeleteRequest"),
+            }).Bind(scope.Table(name))));
+        }
+
+        CheckDistinct(actions.ConvertAll(static action => action.Key));
+        return new BatchWritePlan([.. actions]);
+    }
+
+    private static List<(string Name, Fields Asked, IReadOnlyList<Fields> Parts)> Tables(Fields request, Func<Fields, Fields> partsOf, int partsMax, string operation)
+    {
+        var given = request.Required("RequestItems");
+        var tables = given.Members().ConvertAll(table => (table.Name, Asked: table.Value, Parts: partsOf(table.Value).Elements(1, partsMax)));
+        return tables.Count == 0 ? throw given.Violated("have length greater than or equal to 1")
+            : tables.Sum(static table => table.Parts.Count) > partsMax ? throw DynamoException.Validation($"Too many items requested for the {operation} call")
+            : tables;
+    }
+
+    private static void CheckDistinct(List<ItemKey> keys)
+    {
+        if (keys.Distinct().Count() < keys.Count)
+        {
+            throw DynamoException.Validation("Provided list of item keys contains duplicates");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Binds CreateTable.</summary>
+internal static class CreateTableBinder
+{
+    private const int CopiesMax = 3;
+
+    public static CreateTablePlan Bind(Fields request, DynamoScope scope)
+    {
+        LeftOut.CheckTable(request);
+        var named = request.Required("TableName").AsString();
+        var name = DynamoScope.CheckName(DynamoScope.NameInArn(named) ?? named);
+        var parts = new TableParts(request.Required("AttributeDefinitions"));
+        var (key, isProvisioned) = (parts.Key(request), TableParts.IsProvisioned(request) ?? true);
+        var tags = TagBinder.With(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), request["Tags"]?.Elements() ?? []);
+        var mode = TagBinder.ModeIn(tags) ?? scope.DefaultMode;
+        ImmutableArray<ItemIndex> indexes =
+        [
+            .. request["LocalSecondaryIndexes"]?.Elements(1, DynamoLimits.LocalIndexesMax).Select(given => Local(parts.Index(given, isGlobal: false, isProvisioned), key)) ?? [],
+            .. request["GlobalSecondaryIndexes"]?.Elements(1, DynamoLimits.GlobalIndexesMax).Select(given => parts.Index(given, isGlobal: true, isProvisioned)) ?? [],
+        ];
+        TableParts.CheckIndexes(indexes, mode);
+        if (parts.Defined.Keys.Any(defined => !key.Has(defined) && !indexes.Any(index => index.Key.Has(defined))))
+        {
+            throw ItemParser.Invalid("Some AttributeDefinitions are not used by the key of the table or of an index");
+        }
+
+        var table = new ItemTable(name, DateTimeOffset.FromUnixTimeMilliseconds(scope.Now.ToUnixTimeMilliseconds()))
+        {
+            IsAgreed = mode == TableMode.Agreed,
+            IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? false,
+            Capacity = TableParts.CapacityOf(request, isProvisioned),
+            Indexes = indexes,
+            Tags = tags,
+        };
+        var keyspace = KeyspaceOf(mode, scope.Catalog.Metadata);
+        return scope.Catalog.Find(name) is null
+            ? new CreateTablePlan(keyspace, ItemSchema.TableOf(keyspace.Name, scope.Ids.NextGuid(), key, table))
+            : throw DynamoException.InUse($"Table already exists: {name}");
+    }
+
+    private static ItemIndex Local(ItemIndex index, ItemKeySchema key) => key.Range is null || index.Key.Range is null || index.Key.Hash != key.Hash
+        ? throw ItemParser.Invalid($"The local index {index.Name} needs the hash key of the table, and both need a range key")
+        : index;
+
+    /// <summary>The one that an operator has made, or else one with three copies in each data centre, as far as it has the nodes.</summary>
+    private static KeyspaceSchema KeyspaceOf(TableMode mode, ClusterMetadata metadata)
+    {
+        var (name, consistency) = mode == TableMode.Global ? (ItemSchema.Keyspace, KeyspaceConsistency.Global) : (ItemSchema.LeaderlessKeyspace, KeyspaceConsistency.Eventual);
+        if (metadata.Keyspaces.TryGetValue(name, out var keyspace))
+        {
+            return keyspace.Consistency == consistency ? keyspace
+                : throw DynamoException.Validation($"The table belongs in keyspace {name}, which must have consistency = '{consistency.ToString().ToLowerInvariant()}' and does not");
+        }
+
+        var copies = metadata.Nodes.Values.CountBy(static node => node.Datacenter)
+            .ToImmutableSortedDictionary(static nodes => nodes.Key, static nodes => Math.Min(nodes.Value, CopiesMax), StringComparer.Ordinal);
+        return new KeyspaceSchema(name, new NetworkTopologyStrategy(copies)) { Consistency = consistency };
+    }
+}

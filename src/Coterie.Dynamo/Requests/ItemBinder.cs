@@ -1,0 +1,93 @@
+using Coterie.Dynamo.Expressions;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+using Coterie.Model;
+using Coterie.Model.Items;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Binds requests for one item, alone or as parts of a transaction.</summary>
+internal static class ItemBinder
+{
+    public static GetPlan Get(Fields request, DynamoScope scope)
+    {
+        var (key, projection) = (ItemParser.Item(request.Required("Key")), Projection(request));
+        var table = scope.Table(request);
+        return new GetPlan(new ItemRead(table, table.ExactKey(key), IsConsistent(request)) { Projection = projection });
+    }
+
+    public static WritePlan Put(Fields request, DynamoScope scope) => Write(ActionKind.Put, request, scope);
+
+    public static WritePlan Update(Fields request, DynamoScope scope) => Write(ActionKind.Update, request, scope);
+
+    public static WritePlan Delete(Fields request, DynamoScope scope) => Write(ActionKind.Delete, request, scope);
+
+    public static bool IsConsistent(Fields request) => request["ConsistentRead"]?.AsBoolean() ?? false;
+
+    /// <summary>Of a request that has no other expression.</summary>
+    public static PathTree? Projection(Fields request)
+    {
+        var clauses = new Clauses(request);
+        var projection = clauses.Projection();
+        clauses.Finish();
+        return projection;
+    }
+
+    private static WritePlan Write(ActionKind kind, Fields request, DynamoScope scope)
+    {
+        var returns = request.Choice("ReturnValues", "NONE", "ALL_OLD", "UPDATED_OLD", "ALL_NEW", "UPDATED_NEW") switch
+        {
+            null or "NONE" => ReturnValues.None,
+            "ALL_OLD" => ReturnValues.AllOld,
+            _ when kind != ActionKind.Update => throw DynamoException.Validation("ReturnValues can only be ALL_OLD or NONE"),
+            "UPDATED_OLD" => ReturnValues.UpdatedOld,
+            "ALL_NEW" => ReturnValues.AllNew,
+            _ => ReturnValues.UpdatedNew,
+        };
+        var action = ParsedAction.Of(kind, request).Bind(scope.Table(request)) with { Returns = returns };
+        if (!action.IsBlind)
+        {
+            LeftOut.CheckNotEventual(action.Table, kind == ActionKind.Update ? "UpdateItem" : action.Condition is null ? "ReturnValues" : "conditions (ConditionExpression, Expected)");
+        }
+
+        return new WritePlan(action);
+    }
+}
+
+/// <summary>A write as far as it can be checked without its table.</summary>
+/// <param name="Given">The item of a put; else the key.</param>
+internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update = null, Condition? Condition = null, bool ShowsOnFailure = false)
+{
+    public static ParsedAction Of(ActionKind kind, Fields request)
+    {
+        var clauses = new Clauses(request);
+        var parsed = Blind(kind, request) with
+        {
+            Update = kind == ActionKind.Update ? clauses.Update() : null,
+            Condition = clauses.Condition(),
+            ShowsOnFailure = request.Choice("ReturnValuesOnConditionCheckFailure", "NONE", "ALL_OLD") == "ALL_OLD",
+        };
+        clauses.Finish();
+        return parsed;
+    }
+
+    /// <summary>Without its clauses.</summary>
+    public static ParsedAction Blind(ActionKind kind, Fields request) =>
+        ItemParser.Item(request.Required(kind == ActionKind.Put ? "Item" : "Key")) is { Size: <= DynamoLimits.ItemBytesMax } given
+            ? new ParsedAction(kind, given)
+            : throw DynamoException.Validation("Item size has exceeded the maximum allowed size");
+
+    public ItemAction Bind(DynamoTable table)
+    {
+        var isPut = Kind == ActionKind.Put;
+        var key = isPut ? table.KeyOf(Given) : table.ExactKey(Given);
+        if (isPut)
+        {
+            table.CheckIndexKeys(Given, before: null);
+        }
+
+        return table.Key.All.FirstOrDefault(part => Update?.Paths.Children.ContainsKey(new PathStep(part.Name)) == true) is { } updated
+            ? throw ItemParser.Invalid($"Cannot update attribute {Quoted.Of(updated.Name)}. This attribute is part of the key")
+            : new ItemAction(Kind, table, key) { Item = isPut ? Given : null, Update = Update, Condition = Condition, ShowsOnFailure = ShowsOnFailure };
+    }
+}

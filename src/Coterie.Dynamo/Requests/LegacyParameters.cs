@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using Coterie.Dynamo.Expressions;
+using Coterie.Model.Items;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Turns the parameters of before 2014 into what expressions are parsed into. Their names are never paths.</summary>
+internal static class LegacyParameters
+{
+    /// <summary>From <c>QueryFilter</c>, <c>ScanFilter</c> or <c>KeyConditions</c>. Null: it is empty.</summary>
+    public static Condition? Filter(Fields given, bool isAny) => Join([.. given.Members().Select(static member => Compared(PathOf(member.Name), member.Value))], isAny);
+
+    /// <summary>From <c>Expected</c>. Null: it is empty.</summary>
+    public static Condition? Expected(Fields given, bool isAny) => Join([.. given.Members().Select(static member => Expected(PathOf(member.Name), member.Value))], isAny);
+
+    /// <summary>From <c>AttributeUpdates</c>.</summary>
+    public static Update Updates(Fields given) => new([.. given.Members().Select(static member => Action(PathOf(member.Name), member.Value))]);
+
+    /// <summary>From <c>AttributesToGet</c>.</summary>
+    public static PathTree Projection(Fields given) => PathTree.Of(given.Elements(1).Select(static name => PathOf(name.AsString())), "AttributesToGet");
+
+    private static AttributePath PathOf(string name) => new(ItemParser.Name(name));
+
+    /// <summary>Halves it, so that a request with very many conditions makes no deep tree.</summary>
+    private static Condition? Join(ReadOnlySpan<Condition> all, bool isAny)
+    {
+        if (all.Length <= 1)
+        {
+            return all.IsEmpty ? null : all[0];
+        }
+
+        var (left, right) = (Join(all[..(all.Length / 2)], isAny)!, Join(all[(all.Length / 2)..], isAny)!);
+        return isAny ? new Or(left, right) : new And(left, right);
+    }
+
+    private static Condition Expected(AttributePath path, Fields given)
+    {
+        var (value, exists) = (given["Value"], given["Exists"]?.AsBoolean());
+        if (given.Has("ComparisonOperator") || given.Has("AttributeValueList"))
+        {
+            return exists is not null || (value is not null && given.Has("AttributeValueList"))
+                ? throw ItemParser.Invalid($"Value and Exists cannot be used with ComparisonOperator and AttributeValueList for Attribute: {path}")
+                : Compared(path, given, value);
+        }
+
+        return (exists ?? true, value) switch
+        {
+            (true, { } expected) => Of(Comparator.Equal, path, [new Constant(ItemParser.Value(expected))]),
+            (false, null) => new Not(Of(Comparator.Exists, path, [])),
+            _ => throw ItemParser.Invalid($"Value must be provided when Exists is true, and only then, for Attribute: {path}"),
+        };
+    }
+
+    /// <param name="value">Stands for a list of one.</param>
+    private static Condition Compared(AttributePath path, Fields given, Fields? value = null)
+    {
+        var name = given.Required("ComparisonOperator").AsChoice("EQ", "NE", "LT", "LE", "GT", "GE", "BETWEEN", "IN", "BEGINS_WITH", "CONTAINS", "NOT_CONTAINS", "NULL", "NOT_NULL");
+        var listed = value is { } one ? [one] : given["AttributeValueList"]?.Elements() ?? [];
+        ImmutableArray<Operand> values = [.. listed.Select(static element => new Constant(ItemParser.Value(element)))];
+        var kinds = values.Select(static constant => ((Constant)constant).Value.Kind).Distinct().ToList();
+        if (name is "IN" or "CONTAINS" or "NOT_CONTAINS" && kinds is not ([] or [{ IsScalar: true }]))
+        {
+            throw ItemParser.Invalid($"ComparisonOperator {name} is not valid for {string.Join(" and ", kinds)} AttributeValue type");
+        }
+
+        return (name, values.Length) switch
+        {
+            ("EQ", 1) => Of(Comparator.Equal, path, values),
+            ("NE", 1) => Of(Comparator.Unequal, path, values),
+            ("LT", 1) => Of(Comparator.Less, path, values),
+            ("LE", 1) => Of(Comparator.AtMost, path, values),
+            ("GT", 1) => Of(Comparator.Greater, path, values),
+            ("GE", 1) => Of(Comparator.AtLeast, path, values),
+            ("BETWEEN", 2) => Of(Comparator.Between, path, values),
+            ("IN", > 0) => Of(Comparator.In, path, values),
+            ("BEGINS_WITH", 1) => Of(Comparator.BeginsWith, path, values),
+            ("CONTAINS", 1) => Of(Comparator.Contains, path, values),
+            ("NOT_CONTAINS", 1) => new And(Of(Comparator.Exists, path, []), new Not(Of(Comparator.Contains, path, values))),
+            ("NULL", 0) => new Not(Of(Comparator.Exists, path, [])),
+            ("NOT_NULL", 0) => Of(Comparator.Exists, path, []),
+            _ => throw ItemParser.Invalid($"Invalid number of argument(s) for the {name} ComparisonOperator"),
+        };
+    }
+
+    private static Comparison Of(Comparator comparator, AttributePath path, ImmutableArray<Operand> values) => Comparison.Of(comparator, path, values, ItemParser.Invalid);
+
+    private static UpdateAction Action(AttributePath path, Fields given)
+    {
+        var action = given.Choice("Action", "PUT", "ADD", "DELETE") ?? "PUT";
+        var value = given["Value"] is { } json ? new Constant(ItemParser.Value(json)) : null;
+        var verb = (action, value?.Value.Kind) switch
+        {
+            ("DELETE", null) => UpdateVerb.Remove,
+            (_, null) => throw ItemParser.Invalid("Only DELETE action is allowed when no attribute value is specified"),
+            ("PUT", _) => UpdateVerb.Set,
+            ("ADD", ItemKind.N or ItemKind.L or { IsSet: true }) => UpdateVerb.Add,
+            ("DELETE", { IsSet: true }) => UpdateVerb.Delete,
+            var (_, kind) => throw ItemParser.Invalid($"{action} action with value is not supported for the type {kind}"),
+        };
+        return new UpdateAction(verb, path, value);
+    }
+}

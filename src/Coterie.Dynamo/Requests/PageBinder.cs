@@ -1,0 +1,154 @@
+using Coterie.Dynamo.Expressions;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Items;
+using Coterie.Model.Reads;
+using Coterie.Model.Schema;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Binds Query and Scan.</summary>
+internal sealed class PageBinder
+{
+    private readonly Fields _request;
+    private readonly Condition? _filter;
+    private readonly PathTree? _projection;
+    private readonly DynamoTable _table;
+    private readonly DynamoIndex? _index;
+
+    private PageBinder(Fields request, DynamoScope scope, Clauses clauses, string legacyFilter)
+    {
+        (_request, _filter, _projection) = (request, clauses.Filter(legacyFilter), clauses.Projection());
+        clauses.Finish();
+        _table = scope.Table(request);
+        _index = request["IndexName"]?.AsString() is { } name ? IndexOf(_table, name) : null;
+    }
+
+    private ItemKeySchema Key => _index?.Definition.Key ?? _table.Key;
+
+    private TableSchema Rows => _index?.Entries ?? _table.Schema;
+
+    public static PagePlan Query(Fields request, DynamoScope scope)
+    {
+        var clauses = new Clauses(request);
+        var condition = clauses.KeyCondition();
+        var binder = new PageBinder(request, scope, clauses, "QueryFilter");
+        var (partition, slice) = KeyConditions.Bind(condition, binder.Key, binder.Rows);
+        if (binder._filter?.Paths.FirstOrDefault(path => binder.Key.Has(path.Attribute)) is { } keyed)
+        {
+            throw DynamoException.Validation($"Filter Expression can only contain non-primary key attributes: Primary key attribute: {Quoted.Of(keyed.Attribute)}");
+        }
+
+        var isReversed = request["ScanIndexForward"]?.AsBoolean() == false;
+        var start = binder.Start(isReversed);
+        if (start is not null && !(start.Partition.Span.SequenceEqual(partition.Span) && Contains(slice, start.Entry.Span)))
+        {
+            throw DynamoException.Validation("The provided starting key is outside query boundaries based on provided conditions");
+        }
+
+        return binder.Plan(new ReadCommand
+        {
+            Table = binder.Rows.StorageId,
+            NowSeconds = scope.Now.ToUnixTimeSeconds(),
+            PartitionKey = partition,
+            Token = Model.Keys.Partitioner.TokenOf(partition.Span),
+            Slices = [slice],
+            Reversed = isReversed,
+            ResumeAfter = start?.After,
+            Limit = int.MaxValue,
+        });
+    }
+
+    public static PagePlan Scan(Fields request, DynamoScope scope)
+    {
+        var (after, last) = Segment(request);
+        var binder = new PageBinder(request, scope, new Clauses(request), "ScanFilter");
+        var start = binder.Start(isReversed: false);
+        if (start is not null && (start.Token.Value <= after.Value || start.Token.Value > last.Value))
+        {
+            throw DynamoException.Validation("The provided starting key is invalid: it does not belong to this Segment of TotalSegments");
+        }
+
+        return binder.Plan(new ReadCommand
+        {
+            Table = binder.Rows.StorageId,
+            NowSeconds = scope.Now.ToUnixTimeSeconds(),
+            Token = after,
+            EndToken = last,
+            Slices = [RowSlice.All],
+            ResumeAfter = start?.After,
+            Limit = int.MaxValue,
+        });
+    }
+
+    /// <summary>Segments are equal parts of the ring.</summary>
+    private static (Token After, Token Last) Segment(Fields request)
+    {
+        if (request.Has("Segment") != request.Has("TotalSegments"))
+        {
+            throw DynamoException.Validation("Segment and TotalSegments must be given together");
+        }
+
+        var total = request["TotalSegments"]?.AsNumber(1, DynamoLimits.SegmentsMax) ?? 1;
+        var segment = request["Segment"]?.AsNumber(0, total - 1) ?? 0;
+        return (Token.Border(segment, total), Token.Border(segment + 1, total));
+    }
+
+    private static DynamoIndex IndexOf(DynamoTable table, string name) => table.Indexes.FirstOrDefault(index => index.Definition.Name == name) switch
+    {
+        null => throw DynamoException.Validation($"The table does not have the specified index: {DynamoScope.CheckName(name)}"),
+        { IsFilled: false } => throw DynamoException.Validation($"Cannot read from backfilling secondary index: {name}"),
+        var index => index,
+    };
+
+    private static bool Contains(RowSlice slice, ReadOnlySpan<byte> entry) => slice.Start.Span.SequenceCompareTo(entry) <= 0 && entry.SequenceCompareTo(slice.End.Span) < 0;
+
+    /// <summary>The row after which the page begins; null: it is the first.</summary>
+    private RowKey? Start(bool isReversed)
+    {
+        if (_request["ExclusiveStartKey"] is not { } given || ItemParser.Item(given) is not { Count: > 0 } key)
+        {
+            return null;
+        }
+
+        var names = Key.All.Concat(_table.Key.All).Select(static part => part.Name).Distinct().ToList();
+        var row = names.Count == key.Count && names.TrueForAll(key.Attributes.ContainsKey) ? _table.KeyOf(key).Row : null;
+
+        // Beyond all entries of this item under this key.
+        return (row is null || _index is null ? row : _index.EntryOf(key, isReversed ? long.MinValue : long.MaxValue))
+            ?? throw DynamoException.Validation("The provided starting key is invalid: The provided key element does not match the schema");
+    }
+
+    private PagePlan Plan(ReadCommand read)
+    {
+        var isConsistent = ItemBinder.IsConsistent(_request);
+        return isConsistent && _index is { Definition.IsGlobal: true }
+            ? throw DynamoException.Validation("Consistent reads are not supported on global secondary indexes")
+            : new PagePlan(_table, _index, read, isConsistent) { Limit = (int)(_request["Limit"]?.AsNumber(1, int.MaxValue) ?? int.MaxValue), Filter = _filter, Show = Selection() };
+    }
+
+    private Func<Item, Item>? Selection()
+    {
+        var select = _request.Choice("Select", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES", "SPECIFIC_ATTRIBUTES", "COUNT")
+            ?? (_projection is not null ? "SPECIFIC_ATTRIBUTES" : _index is null ? "ALL_ATTRIBUTES" : "ALL_PROJECTED_ATTRIBUTES");
+        if ((select == "SPECIFIC_ATTRIBUTES") != (_projection is not null))
+        {
+            throw DynamoException.Validation("Select must be SPECIFIC_ATTRIBUTES if ProjectionExpression or AttributesToGet is given, and only then");
+        }
+
+        if (_index is { Definition: { IsGlobal: true, Projected: not null } } cut && (select == "ALL_ATTRIBUTES" || _projection?.Children.Keys.Any(step => !cut.Projects(step.Name!)) == true))
+        {
+            throw ItemParser.Invalid($"Global secondary index {cut.Definition.Name} does not project all the attributes that are asked for");
+        }
+
+        return select switch
+        {
+            "COUNT" => null,
+            "ALL_ATTRIBUTES" => static item => item,
+            "SPECIFIC_ATTRIBUTES" => _projection!.Project,
+            _ => (_index ?? throw DynamoException.Validation("ALL_PROJECTED_ATTRIBUTES can be used only with an IndexName")).Project,
+        };
+    }
+}

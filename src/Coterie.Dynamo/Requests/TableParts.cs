@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using Coterie.Dynamo.Tables;
+using Coterie.Model;
+using Coterie.Model.Items;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Reads what CreateTable and UpdateTable have in common: keys, indexes and capacity.</summary>
+internal sealed class TableParts
+{
+    private const int ProjectedOfIndexMax = 20;
+
+    private readonly Dictionary<string, ItemKind> _defined = [];
+
+    /// <param name="definitions">The request's <c>AttributeDefinitions</c>.</param>
+    public TableParts(Fields? definitions)
+    {
+        foreach (var definition in definitions?.Elements() ?? [])
+        {
+            var name = NameIn(definition);
+            if (!_defined.TryAdd(name, ItemKinds.Parse(definition.Required("AttributeType").AsChoice("S", "N", "B"))!.Value))
+            {
+                throw ItemParser.Invalid($"Duplicate AttributeName in AttributeDefinitions: {Quoted.Of(name)}");
+            }
+        }
+    }
+
+    public IReadOnlyDictionary<string, ItemKind> Defined => _defined;
+
+    /// <summary>Of a table or a global index; null: it is on demand.</summary>
+    public static Capacity? CapacityOf(Fields owner, bool isProvisioned) => (owner["ProvisionedThroughput"], isProvisioned) switch
+    {
+        ({ } given, true) => new Capacity(given.Required("ReadCapacityUnits").AsNumber(1, long.MaxValue), given.Required("WriteCapacityUnits").AsNumber(1, long.MaxValue)),
+        (null, false) => null,
+        _ => throw ItemParser.Invalid("ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode is PROVISIONED, and neither when it is PAY_PER_REQUEST"),
+    };
+
+    /// <summary>Null: the request does not say.</summary>
+    public static bool? IsProvisioned(Fields request) => request.Choice("BillingMode", "PROVISIONED", "PAY_PER_REQUEST") is { } mode ? mode == "PROVISIONED" : null;
+
+    /// <summary>What all indexes of a table must be together.</summary>
+    public static void CheckIndexes(ImmutableArray<ItemIndex> indexes, TableMode mode)
+    {
+        if (mode != TableMode.Global && indexes.Any(static index => index.IsGlobal))
+        {
+            throw DynamoException.NotSupported("GlobalSecondaryIndexes on a leaderless table", "use a global table, or a local index");
+        }
+
+        var problem = indexes.CountBy(static index => index.Name).FirstOrDefault(static name => name.Value > 1).Key is { } twice ? $"Duplicate index name: {twice}"
+            : indexes.Count(static index => index.IsGlobal) > DynamoLimits.GlobalIndexesMax ? $"GlobalSecondaryIndex count exceeds the per-table limit of {DynamoLimits.GlobalIndexesMax}"
+            : indexes.Sum(static index => index.Projected?.Length ?? 0) > Limits.ItemProjectedMax ? $"Number of projected attributes in all indexes exceeds limit of {Limits.ItemProjectedMax}"
+            : null;
+        if (problem is not null)
+        {
+            throw ItemParser.Invalid(problem);
+        }
+    }
+
+    public ItemKeySchema Key(Fields owner)
+    {
+        var parts = owner.Required("KeySchema").Elements(1, 2).Select((element, place) =>
+        {
+            var (name, expected) = (NameIn(element), place == 0 ? "HASH" : "RANGE");
+            return element.Required("KeyType").AsChoice("HASH", "RANGE") != expected ? throw DynamoException.Validation($"Invalid KeySchema: element {place + 1} is not a {expected} key type")
+                : _defined.TryGetValue(name, out var kind) ? new KeyAttribute(name, kind)
+                : throw ItemParser.Invalid($"Some index key attributes are not defined in AttributeDefinitions: {Quoted.Of(name)}");
+        }).ToList();
+        return parts is [var hash, var range] && hash.Name == range.Name
+            ? throw DynamoException.Validation("Both the Hash Key and the Range Key element in the KeySchema have the same name")
+            : new ItemKeySchema(parts[0], parts.ElementAtOrDefault(1));
+    }
+
+    public ItemIndex Index(Fields given, bool isGlobal, bool isProvisioned) =>
+        new(DynamoScope.CheckName(given.Required("IndexName").AsString()), isGlobal, Key(given), Projected(given.Required("Projection")))
+        {
+            Capacity = isGlobal ? CapacityOf(given, isProvisioned) : null,
+        };
+
+    private static ImmutableArray<string>? Projected(Fields projection)
+    {
+        var type = projection.Required("ProjectionType").AsChoice("ALL", "KEYS_ONLY", "INCLUDE");
+        ImmutableArray<string> names = [.. projection["NonKeyAttributes"]?.Elements(1, ProjectedOfIndexMax).Select(static name => name.AsString(1, DynamoLimits.NameLengthMax)) ?? []];
+        return (type == "INCLUDE") == names.IsEmpty ? throw ItemParser.Invalid("NonKeyAttributes must be specified if ProjectionType is INCLUDE, and only then")
+            : names.Distinct().Count() < names.Length ? throw ItemParser.Invalid("Duplicate element in NonKeyAttributes")
+            : type == "ALL" ? null : names;
+    }
+
+    private static string NameIn(Fields owner)
+    {
+        var given = owner.Required("AttributeName");
+        return System.Text.Encoding.UTF8.GetByteCount(given.AsString()) is > 0 and <= DynamoLimits.NameLengthMax ? given.AsString() : throw given.Violated($"have 1 to {DynamoLimits.NameLengthMax} bytes");
+    }
+}

@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json.Nodes;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+using Coterie.Model;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Binds what sets, removes and lists tags.</summary>
+internal static class TagBinder
+{
+    /// <summary>Chooses the <see cref="TableMode"/> when a table is created.</summary>
+    private const string ModeTag = "coterie:consistency";
+    private const int KeyLengthMax = 128;
+    private const int ValueLengthMax = 256;
+
+    public static AlterTablePlan Tag(Fields request, DynamoScope scope)
+    {
+        var table = Resource(request, scope);
+        var tags = With(table.Definition.Tags, request.Required("Tags").Elements(1));
+        return (ModeIn(tags) ?? table.Mode) == table.Mode
+            ? new AlterTablePlan(table, table.Definition with { Tags = tags }, [])
+            : throw DynamoException.NotSupported($"changing {ModeTag}", "create another table with that tag, and copy the items");
+    }
+
+    public static AlterTablePlan Untag(Fields request, DynamoScope scope)
+    {
+        var table = Resource(request, scope);
+        var keys = request.Required("TagKeys").Elements(1).Select(static key => key.AsString(1, KeyLengthMax));
+        return new AlterTablePlan(table, table.Definition with { Tags = table.Definition.Tags.RemoveRange(keys) }, []);
+    }
+
+    public static AnsweredPlan List(Fields request, DynamoScope scope) =>
+        new(new() { ["Tags"] = new JsonArray([.. Resource(request, scope).Definition.Tags.Select(static tag => new JsonObject { ["Key"] = tag.Key, ["Value"] = tag.Value })]) });
+
+    public static ImmutableSortedDictionary<string, string> With(ImmutableSortedDictionary<string, string> tags, IReadOnlyList<Fields> given)
+    {
+        var added = given.Select(static tag => KeyValuePair.Create(Text(tag.Required("Key"), 1, KeyLengthMax), Text(tag.Required("Value"), 0, ValueLengthMax))).ToList();
+        return added.DistinctBy(static tag => tag.Key).Count() < added.Count ? throw ItemParser.Invalid("Duplicate tag keys")
+            : added.Exists(static tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) ? throw ItemParser.Invalid("Tag keys that begin with aws: are reserved")
+            : tags.SetItems(added) is { Count: <= Limits.ItemTagsMax } all ? all
+            : throw ItemParser.Invalid($"A table can have at most {Limits.ItemTagsMax} tags");
+    }
+
+    /// <summary>Null: they do not say.</summary>
+    public static TableMode? ModeIn(ImmutableSortedDictionary<string, string> tags) => tags.GetValueOrDefault(ModeTag) switch
+    {
+        null => null,
+        "global" => TableMode.Global,
+        "eventual" => TableMode.Eventual,
+        "agreed" => TableMode.Agreed,
+        var other => throw ItemParser.Invalid($"The tag {ModeTag} is '{Quoted.Of(other)}'; it can be global, eventual or agreed"),
+    };
+
+    private static DynamoTable Resource(Fields request, DynamoScope scope) =>
+        DynamoScope.NameInArn(request.Required("ResourceArn").AsString()) is { } name ? scope.Table(name) : throw DynamoException.Validation("Invalid TableArn");
+
+    private static string Text(Fields given, int lengthMin, int lengthMax) =>
+        given.AsString(lengthMin, lengthMax) is var text && text.EnumerateRunes().All(static letter => Rune.IsLetter(letter) || Rune.IsNumber(letter) || Rune.IsSeparator(letter) || (letter.IsAscii && "_.:/=+-@".Contains((char)letter.Value)))
+            ? text
+            : throw given.Violated("have only letters, digits, spaces and _.:/=+-@");
+}

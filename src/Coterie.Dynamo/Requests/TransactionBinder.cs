@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Binds TransactGetItems and TransactWriteItems. As in DynamoDB, a key that does not fit its table cancels the transaction, and any other fault is an error of the request.</summary>
+internal static class TransactionBinder
+{
+    private static readonly (string Member, ActionKind Kind)[] Kinds = [("Put", ActionKind.Put), ("Update", ActionKind.Update), ("Delete", ActionKind.Delete), ("ConditionCheck", ActionKind.Check)];
+
+    public static TransactGetPlan Get(Fields request, DynamoScope scope)
+    {
+        var parts = Parts(request).Select(static part => part.Required("Get"))
+            .Select(get => (Key: ItemParser.Item(get.Required("Key")), Projection: ItemBinder.Projection(get), Table: scope.Table(get))).ToList();
+        var reads = BindAll(parts, static part => new ItemRead(part.Table, part.Table.ExactKey(part.Key), IsConsistent: true) { Projection = part.Projection });
+        Check([.. reads.Select(static read => (read.Table, read.Key))], "TransactGetItems");
+        return new TransactGetPlan(reads);
+    }
+
+    public static TransactWritePlan Write(Fields request, DynamoScope scope)
+    {
+        var token = request["ClientRequestToken"]?.AsString(1, DynamoLimits.TokenLengthMax);
+        var parts = Parts(request).Select(part => Parse(part, scope)).ToList();
+        if (parts.Sum(static part => part.Action.Given.Size + (part.Action.Update?.GivenBytes ?? 0)) > DynamoLimits.TransactionBytesMax)
+        {
+            throw DynamoException.Validation("Transaction request cannot be larger than 4 MB");
+        }
+
+        var actions = BindAll(parts, static part => part.Action.Bind(part.Table));
+        Check([.. actions.Select(static action => (action.Table, action.Key))], "TransactWriteItems");
+        return new TransactWritePlan(actions, token, token is null ? default : request.Required("TransactItems").Hash());
+    }
+
+    private static IReadOnlyList<Fields> Parts(Fields request) => request.Required("TransactItems").Elements(1, DynamoLimits.TransactionItemsMax);
+
+    private static (ParsedAction Action, DynamoTable Table) Parse(Fields part, DynamoScope scope)
+    {
+        if (Array.FindAll(Kinds, one => part.Has(one.Member)) is not [var (member, kind)])
+        {
+            throw DynamoException.Validation("TransactItems can only contain one of ConditionCheck, Put, Update or Delete");
+        }
+
+        var given = part.Required(member);
+        if (kind is ActionKind.Update or ActionKind.Check)
+        {
+            given.Required(kind == ActionKind.Update ? "UpdateExpression" : "ConditionExpression");
+        }
+
+        return (ParsedAction.Of(kind, given), scope.Table(given));
+    }
+
+    private static ImmutableArray<T> BindAll<TPart, T>(List<TPart> parts, Func<TPart, T> bind)
+    {
+        var (bound, reasons) = (new T[parts.Count], new DynamoException?[parts.Count]);
+        for (var i = 0; i < parts.Count; i++)
+        {
+            try
+            {
+                bound[i] = bind(parts[i]);
+            }
+            catch (DynamoException reason)
+            {
+                reasons[i] = reason;
+            }
+        }
+
+        return Array.TrueForAll(reasons, static reason => reason is null) ? [.. bound] : throw DynamoException.Cancelled(reasons);
+    }
+
+    private static void Check(List<(DynamoTable Table, ItemKey Key)> items, string operation)
+    {
+        if (items.DistinctBy(static item => item.Key).Count() < items.Count)
+        {
+            throw DynamoException.Validation("Transaction request cannot include multiple operations on one item");
+        }
+
+        items.ForEach(item => LeftOut.CheckNotEventual(item.Table, operation));
+        if (items.Find(static item => item.Table.Mode == TableMode.Agreed).Table is { } agreed && !items.TrueForAll(item => item.Key.Row.IsInPartitionOf(items[0].Key.Row)))
+        {
+            throw DynamoException.NotSupported($"{operation} over several partitions with the agreed table {agreed.Name}", "keep it to one partition, or use global tables");
+        }
+    }
+}

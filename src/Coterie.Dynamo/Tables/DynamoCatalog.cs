@@ -1,0 +1,44 @@
+using Coterie.Model.Ids;
+using Coterie.Model.Items;
+using Coterie.Model.Metadata;
+
+namespace Coterie.Dynamo.Tables;
+
+/// <summary>The tables of items at one epoch of the metadata.</summary>
+public sealed class DynamoCatalog
+{
+    private readonly Dictionary<string, DynamoTable> _byName = [];
+    private readonly Dictionary<StorageId, DynamoTable> _byId = [];
+
+    public DynamoCatalog(ClusterMetadata metadata)
+    {
+        Metadata = metadata;
+        foreach (var keyspace in ItemSchema.Keyspaces.Where(metadata.Keyspaces.ContainsKey).Select(name => metadata.Keyspaces[name]))
+        {
+            var byRole = keyspace.Tables.Values.Where(static table => table.Options.Items is ItemEntries).ToLookup(static table => (ItemEntries)table.Options.Items!);
+            foreach (var schema in keyspace.Tables.Values.Where(static table => table.Options.Items is ItemTable))
+            {
+                var table = new DynamoTable(keyspace, schema, role => byRole[role].First());
+                _byId[schema.StorageId] = table;
+                if (!ItemSchema.IsInternal(schema))
+                {
+                    _byName.TryAdd(table.Name, table);
+                }
+            }
+        }
+    }
+
+    public ClusterMetadata Metadata { get; }
+
+    /// <summary>Those that hold the records of transactions are among them.</summary>
+    public IReadOnlyCollection<DynamoTable> Tables => _byId.Values;
+
+    internal IEnumerable<string> Names => _byName.Keys.Order(StringComparer.Ordinal);
+
+    public DynamoTable? Find(string name) => _byName.GetValueOrDefault(name);
+
+    public DynamoTable? Find(StorageId id) => _byId.GetValueOrDefault(id);
+
+    /// <summary>Where the transactions of a keyspace's tables have their records. Null: there has been no transaction yet.</summary>
+    public DynamoTable? TransactionsOf(string keyspace) => Metadata.Table(keyspace, ItemSchema.Transactions) is { } table ? Find(table.StorageId) : null;
+}

@@ -1,0 +1,67 @@
+using System.Buffers.Binary;
+using Coterie.Model.Items;
+using Coterie.Model.Rows;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+
+namespace Coterie.Dynamo.Tables;
+
+/// <summary>A secondary index: a table of entries, each of which names an item. See docs/decisions/0026-dynamodb.md.</summary>
+public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSchema entries)
+{
+    public ItemIndex Definition => definition;
+
+    public TableSchema Entries => entries;
+
+    /// <summary>All items have their entries.</summary>
+    public bool IsFilled => definition.Generation <= table.Definition.Filled;
+
+    internal long Id { get; } = BinaryPrimitives.ReadInt64BigEndian(entries.Id.ToByteArray(bigEndian: true));
+
+    /// <summary>Null: the entry has been removed.</summary>
+    public IndexEntry? Read(RowKey entry, ReadOnlyMemory<byte> row) => new RowReader(row.Span) is { HasMarker: true } reader ? Read(entry, reader.Marker.Timestamp) : null;
+
+    internal IndexEntry Read(RowKey entry, WriteTimestamp written)
+    {
+        var columns = entry.Columns();
+        var key = table.KeyOf(DynamoTable.AttributesOf(table.Key, columns.AsSpan(definition.Key.All.Length)));
+        return new IndexEntry(this, entry, key, new EntryMark(Id, BinaryPrimitives.ReadInt64BigEndian(columns[^1].Span)), written);
+    }
+
+    /// <summary>Null: the item is not in the index.</summary>
+    internal RowKey? EntryOf(Item? item, long basis)
+    {
+        if (item is null || definition.Key.All.Any(part => item[part.Name] is not { } value || DynamoTable.KeyProblem(definition.Key, part, value) is not null))
+        {
+            return null;
+        }
+
+        var last = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(last, basis);
+        ReadOnlyMemory<byte>[] columns = [.. definition.Key.All.Concat(table.Key.All).Select(part => item[part.Name]!.ToColumn()), last];
+        return new RowKey(entries, columns[0], RowKey.EntryOf(entries, columns.AsSpan(1)));
+    }
+
+    /// <summary>The entry that is in force for the item; null: none.</summary>
+    internal RowKey? EntryOf(StoredItem stored) => MarkOf(stored) is { } mark ? EntryOf(stored.Item, mark.Basis) : null;
+
+    internal EntryMark? MarkOf(StoredItem stored) => stored.Entries.FirstOrDefault(mark => mark.Index == Id) is var mark && mark.Index == Id ? mark : null;
+
+    /// <summary>Whether it is in the index's key or in the table's.</summary>
+    internal bool IsKey(string attribute) => definition.Key.Has(attribute) || table.Key.Has(attribute);
+
+    internal bool Projects(string attribute) => definition.Projected is not { } named || IsKey(attribute) || named.Contains(attribute);
+
+    internal Item Project(Item item) => definition.Projected is null ? item : item.Where(Projects);
+}
+
+/// <summary>A row of an index.</summary>
+/// <param name="Key">Of the item that it names.</param>
+/// <param name="Mark">The item has it if the entry is in force.</param>
+public sealed record IndexEntry(DynamoIndex Index, RowKey Row, ItemKey Key, EntryMark Mark, WriteTimestamp Written)
+{
+    public bool IsInForce(StoredItem stored) => Row.Equals(Index.EntryOf(stored));
+
+    /// <summary>The write that it was made for can no longer bring it into force, or has been overwritten. This never changes back.</summary>
+    public bool IsDead(ItemRow row) => row.Version >= Mark.Basis && !IsInForce(row.Stored);
+}
