@@ -9,6 +9,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Leaders;
+using Coterie.Dynamo.Tables;
 using Coterie.Replica.Groups;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Outliers;
@@ -55,6 +56,9 @@ public sealed record NodeOptions
     public string Datacenter { get; init; } = "datacenter1";
 
     public string Rack { get; init; } = "rack1";
+
+    /// <summary>Of a table of DynamoDB's API that is created through this node without a tag that says otherwise.</summary>
+    public TableMode DynamoMode { get; init; }
 
     public FormatOptions Formats { get; init; } = new();
 

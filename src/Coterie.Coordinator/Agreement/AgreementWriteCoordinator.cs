@@ -160,7 +160,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 return await TryRefuseAsync();
             }
 
-            var decree = Form(mutation, newest, tally);
+            var decree = await FormAsync(mutation, newest, tally);
             return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), decree, Left)
                 ? TryCommitAccepted(decree) ?? await CommitAsync(decree)
                 : null;
@@ -232,12 +232,13 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
             }
 
-            var decree = Form(mutation, newest, tally);
+            var decree = await FormAsync(mutation, newest, tally);
             return await _owner._proposer.AcceptAsync(_voters, ballot, null, decree, Left) ? await CommitAsync(decree) : null;
         }
 
-        private Decree Form(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
+        private async ValueTask<Decree> FormAsync(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
         {
+            await (_request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
             var decree = _owner._proposer.Form(tally.Newest?.Stamp ?? 0, Stamped(mutation, Math.Max(newest.Microseconds, tally.Written)), _request.Agreement.Scope == RequirementScope.LocalDatacenter);
             _tried.Add(decree);
             return decree;

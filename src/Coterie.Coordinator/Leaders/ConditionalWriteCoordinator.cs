@@ -84,6 +84,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 continue;
             }
 
+            await (request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
             var answer = await CompareAsync(members, request.Read, seen.Hash, form, mutation, request.Timeout - _time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
             {

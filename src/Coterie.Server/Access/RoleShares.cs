@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Coterie.Cluster.Metadata;
 using Coterie.Cql.Plans;
 using Coterie.Model.Access;
-using Coterie.Server.Sessions;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Access;
@@ -15,9 +14,9 @@ internal sealed class RoleShares(IMetadataView metadata, TimeProvider time, ILog
     /// <summary>Those that have limits and have asked for something.</summary>
     public IEnumerable<RoleTurns> All => _roles.Values;
 
-    /// <summary>Where requests of the session get their turns. Null: they need none.</summary>
-    public RoleTurns? Of(Session session) =>
-        session.Login is { } login && login.AuthorityIn(metadata.Current).Roles is [{ } role, ..] && role.RequestLimits != RoleLimits.None ? Of(role) : null;
+    /// <summary>Where requests of a client get their turns. Null: they need none.</summary>
+    public RoleTurns? Of(Login? login) =>
+        login is not null && login.AuthorityIn(metadata.Current).Roles is [{ } role, ..] && role.RequestLimits != RoleLimits.None ? Of(role) : null;
 
     /// <summary>Reads and writes of tables. What drivers ask to find their way they may always ask.</summary>
     public static bool Counts(Plan plan) => plan is ModificationPlan or BatchPlan || (plan is SelectPlan select && !AccessControl.IsOpen(select.Table));

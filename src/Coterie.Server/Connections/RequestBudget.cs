@@ -3,7 +3,7 @@ using Coterie.Model;
 namespace Coterie.Server.Connections;
 
 /// <summary>The bytes of all requests of a node that are being answered or have arrived in part. Over the limit requests are refused.</summary>
-internal sealed class RequestBudget(long bytesMax)
+public sealed class RequestBudget(long bytesMax)
 {
     private long _bytes;
 

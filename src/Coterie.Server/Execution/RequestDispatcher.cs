@@ -162,7 +162,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         request.IsParsed = true;
         request.Kind = RequestKind.Write;
         request.Trace?.Execute("Execute batch of CQL3 queries", $"The batch has {request.Statements.Count} statements", new TraceSubject("BATCH", request.Keyspace, null, null), TraceParameters.Of(request));
-        return _services.Shares.Of(request.Session) is { } turns ? RunBatchInTurnAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
+        return _services.Shares.Of(request.Session.Login) is { } turns ? RunBatchInTurnAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
     }
 
     private ValueTask RunAsync(ClientRequest request, in StatementContext statement)
@@ -174,7 +174,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             TraceParameters.Of(request, statement));
         request.Statement = statement;
         _services.Access.Check(request.Session, statement.Compiled.Plan);
-        return _services.Shares.Of(request.Session) is { } turns && RoleShares.Counts(statement.Compiled.Plan)
+        return _services.Shares.Of(request.Session.Login) is { } turns && RoleShares.Counts(statement.Compiled.Plan)
             ? RunInTurnAsync(turns, request, statement)
             : RunPlanAsync(request, statement);
     }

@@ -26,7 +26,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
         var systemTables = new SystemTableReader(cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections, announced.Contains);
         Logins = node.Options.NeedsLogin ? new Logins(cluster.Metadata, node.Parts.Passwords!, node.Parts.Ids, node.Parts.Audit, node.Time, node.Counters.Server, node.CreateLogger<Logins>()) : null;
         Shares = new RoleShares(cluster.Metadata, node.Time, node.CreateLogger<RoleShares>());
-        var execution = new ExecutionServices
+        var execution = Execution = new ExecutionServices
         {
             Metadata = cluster.Metadata,
             RefreshMetadata = cluster.Metadata.RefreshAsync,
@@ -72,6 +72,9 @@ internal sealed class CqlFrontend : IAsyncDisposable
         _listener = new CqlListener(connections, node.Options.Listener);
         _events = new EventPublisher(_listener, announced, cluster.Metadata, cluster.Liveness, node.Parts.ClientNetwork ?? node.Parts.Network, node.Time, cluster.Own);
     }
+
+    /// <summary>DynamoDB's API executes its plans with the same.</summary>
+    public ExecutionServices Execution { get; }
 
     public PreparedStatements Prepared { get; } = new();
 

@@ -1,0 +1,183 @@
+using System.Net;
+using Coterie.Cluster.Metadata;
+using Coterie.Dynamo;
+using Coterie.Dynamo.Answers;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+using Coterie.Model;
+using Coterie.Model.Schema;
+using Coterie.Server.Access;
+using Coterie.Server.Errors;
+using Coterie.Server.Execution;
+
+namespace Coterie.Server.Dynamo;
+
+/// <summary>A request of DynamoDB's API, without the HTTP that brought it.</summary>
+/// <param name="Operation">Without the API's version before it: <c>PutItem</c>.</param>
+/// <param name="Body">It stays as it is until the request is answered.</param>
+/// <param name="Login">Who has signed it; null where nobody logs in.</param>
+/// <param name="Endpoint">The host and port that the client has reached.</param>
+public readonly record struct DynamoRequest(string Operation, ReadOnlyMemory<byte> Body, Login? Login, IPEndPoint From, string Endpoint);
+
+/// <summary>What DynamoDB's clients see of this node: compiles a request, checks that its role may do it, and gives the plan to its executor.</summary>
+public sealed class DynamoFrontend
+{
+    /// <summary>How often a request is compiled again because its table has changed under it.</summary>
+    private const int AttemptsMax = 16;
+
+    private readonly ExecutionServices _services;
+    private readonly ItemParts _parts;
+    private readonly TableMode _defaultMode;
+    private readonly Func<TableSchema, (long, long)> _sizeOf;
+
+    internal DynamoFrontend(ExecutionServices services, ItemParts parts, TableMode defaultMode, Func<TableSchema, (long, long)> sizeOf) =>
+        (_services, _parts, _defaultMode, _sizeOf) = (services, parts, defaultMode, sizeOf);
+
+    /// <summary>Never throws: every failure is an answer.</summary>
+    public async Task<DynamoAnswer> AnswerAsync(DynamoRequest request)
+    {
+        var (began, kind) = (_services.Time.GetTimestamp(), RequestKind.Other);
+        _services.Counters.Requests.Increment();
+        try
+        {
+            for (var attempt = 0; attempt < AttemptsMax; attempt++)
+            {
+                var plan = await CompileAsync(request);
+                kind = plan is ReadsPlan or PagePlan ? RequestKind.Read : plan is WritesPlan ? RequestKind.Write : RequestKind.Other;
+                CheckAccess(request, plan);
+                if (await (kind == RequestKind.Other ? ChangeAsync(request, plan) : RunInTurnAsync(request, plan)) is { } answer)
+                {
+                    return answer;
+                }
+            }
+
+            throw DynamoException.LimitExceeded("The table is being changed by too many requests at once");
+        }
+        catch (Exception e)
+        {
+            return DynamoAnswer.Of(Failed(request, e));
+        }
+        finally
+        {
+            _services.Counters.Answered(kind, _services.Time.GetElapsedTime(began));
+        }
+    }
+
+    /// <summary>Before it says that there is no such table, this node asks whether it has missed one.</summary>
+    private async ValueTask<DynamoPlan> CompileAsync(DynamoRequest request)
+    {
+        var scope = ScopeOf(request);
+        try
+        {
+            return DynamoCompiler.Compile(request.Operation, request.Body, scope);
+        }
+        catch (DynamoException e) when (e.Type == DynamoException.NotFoundType)
+        {
+            await _services.RefreshMetadata();
+            if (ReferenceEquals(scope.Catalog, _parts.Tables.Catalog))
+            {
+                throw;
+            }
+
+            return DynamoCompiler.Compile(request.Operation, request.Body, ScopeOf(request));
+        }
+    }
+
+    private DynamoScope ScopeOf(in DynamoRequest request) => new(_parts.Tables.Catalog, _services.Time.GetUtcNow(), _services.Ids, _defaultMode, _sizeOf, request.Endpoint);
+
+    private void CheckAccess(in DynamoRequest request, DynamoPlan plan)
+    {
+        Check.Request(request.Login is not null || _services.Logins is null, "a request that nobody has signed");
+        if (request.Login?.AuthorityIn(_services.Metadata.Current) is { IsSuperuser: false } authority)
+        {
+            foreach (var (permission, resource) in plan.Needs)
+            {
+                AccessControl.Demand(authority, permission, resource);
+            }
+        }
+    }
+
+    private async Task<DynamoAnswer?> RunInTurnAsync(DynamoRequest request, DynamoPlan plan)
+    {
+        using var turn = _services.Shares.Of(request.Login) is { } turns ? await turns.BeginAsync() : (RoleTurns.Turn?)null;
+        switch (plan)
+        {
+            case GetPlan get:
+                return get.Answer(await _parts.Reads.GetAsync(get.Read));
+            case WritePlan write:
+                var (before, after) = await _parts.Actions.ApplyAsync(write.Action);
+                return write.Answer(before, after);
+            case PagePlan page:
+                return (await _parts.Reads.FillAsync(page)).Answer();
+            case BatchGetPlan batch:
+                return batch.Answer(await ItemBatch.RunAsync(batch.Reads, _parts.Reads.GetAsync));
+            case BatchWritePlan batch:
+                return batch.Answer(await ItemBatch.RunAsync(batch.Actions, async action => (await _parts.Actions.ApplyAsync(action)).After));
+            case TransactGetPlan transaction:
+                return transaction.Answer(await _parts.Transactions.GetAsync(transaction));
+            case TransactWritePlan transaction:
+                await _parts.Transactions.WriteAsync(transaction);
+                return transaction.Answer();
+            default:
+                throw new BrokenRequestException($"nothing executes a {plan.GetType().Name}");
+        }
+    }
+
+    /// <summary>Null: another change of the table came first, and this one is to be compiled again.</summary>
+    private async Task<DynamoAnswer?> ChangeAsync(DynamoRequest request, DynamoPlan plan)
+    {
+        if (plan is AnsweredPlan answered)
+        {
+            return DynamoAnswer.Of(answered.Answer);
+        }
+
+        var table = plan switch
+        {
+            CreateTablePlan create => await _parts.Tables.CreateAsync(create, request.Login),
+            AlterTablePlan alter => await _parts.Tables.TryChangeAsync(alter.Table, alter.Next),
+            DeleteTablePlan delete => await _parts.Tables.DeleteAsync(delete.Table),
+            _ => throw new BrokenRequestException($"nothing executes a {plan.GetType().Name}"),
+        };
+        if (table is null)
+        {
+            return null;
+        }
+
+        _services.Audit.Note(new AuditEvent(AuditKind.Changed, request.Login?.Role, request.From, $"{request.Operation} {table.Name}"));
+        return plan is AlterTablePlan { Answer: { } answer } ? DynamoAnswer.Of(answer) : TableDescription.Changed(table, ScopeOf(request), isDeleted: plan is DeleteTablePlan);
+    }
+
+    private DynamoException Failed(in DynamoRequest request, Exception e)
+    {
+        var error = e switch
+        {
+            DynamoException known => known,
+            ClientErrorException { Code: ErrorCode.Unauthorized } => new DynamoException(DynamoException.AccessDeniedType, e.Message),
+            ClientErrorException { Code: ErrorCode.Overloaded } => DynamoException.Throttled(e.Message),
+            MetadataUnavailableException => DynamoException.Unavailable($"Tables cannot be changed now: {e.Message}"),
+            OperationCanceledException or ObjectDisposedException => DynamoException.Unavailable("This node is stopping"),
+            _ => null,
+        };
+        if (error is null)
+        {
+            _services.Log.RequestFailed(e);
+        }
+        else if (error.Type == DynamoException.AccessDeniedType)
+        {
+            _services.Audit.Note(new AuditEvent(AuditKind.Refused, request.Login?.Role, request.From, e.Message));
+        }
+
+        // A condition that does not hold is an outcome, as in CQL, and no error to be alerted about.
+        if (error is not ({ Type: DynamoException.ConditionFailedType } or { Reasons: not null }))
+        {
+            _services.Counters.Errors.Increment();
+        }
+
+        if (e is BrokenInvariantException)
+        {
+            _services.Fatal(e);
+        }
+
+        return error ?? DynamoException.Internal("The request failed; this node's log says why");
+    }
+}

@@ -1,0 +1,47 @@
+using Coterie.Dynamo;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+
+namespace Coterie.Server.Dynamo;
+
+/// <summary>Executes a put, an update or a delete of one item.</summary>
+internal sealed class ItemActions(ItemWriter writer, ItemHolds holds)
+{
+    /// <returns>The item before, as far as anybody has looked, and after.</returns>
+    /// <exception cref="DynamoException">Also if a transaction holds the item and the action depends on what is there.</exception>
+    public async Task<(Item? Before, Item? After)> ApplyAsync(ItemAction action)
+    {
+        if (action.IsBlind)
+        {
+            await writer.PutAsync(action.Table, action.Key, action.Item);
+            return (null, action.Item);
+        }
+
+        for (var attempt = 0; attempt < ItemHolds.MeetingsMax; attempt++)
+        {
+            (ItemRow? seen, Item? after) = (null, null);
+            await writer.ChangeAsync(
+                action.Table,
+                action.Key,
+                row =>
+                {
+                    seen = row;
+                    after = row.Stored.Hold is null ? action.Apply(row.Stored.Item) : null;
+                    return row.Stored.Hold is not null || (after is null && row.Stored.IsNothing) ? null : new StoredItem(after);
+                },
+                action.ExpectsNothing);
+            if (seen!.Stored.Hold is null)
+            {
+                return (seen.Stored.Item, after);
+            }
+
+            if (!await holds.TryClearAsync(action.Table, seen))
+            {
+                break;
+            }
+        }
+
+        throw DynamoException.Conflict();
+    }
+}

@@ -1,0 +1,72 @@
+using System.Buffers.Binary;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Ids;
+using Coterie.Model.Items;
+using Coterie.Model.Reads;
+using Coterie.Model.Schema;
+
+namespace Coterie.Server.Dynamo;
+
+/// <summary>
+/// Removes expired items, and ends transactions whose records are due. The replicas' index on the time finds both. Each node that is up takes an equal part of the ring.
+/// </summary>
+/// <param name="expiryTime">The clock by which items expire.</param>
+internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : TableLoop(parts, TimeSpan.FromSeconds(10))
+{
+    /// <summary>As in DynamoDB, a time more than five years ago is taken for a mistake, and its item stays.</summary>
+    private const long PastSecondsMax = 5L * 365 * 24 * 60 * 60;
+
+    protected override bool Concerns(DynamoTable table) => table.Definition.ExpiryAttribute is not null;
+
+    protected override async Task VisitAsync(DynamoTable table)
+    {
+        var (alive, isOfRecords) = (Parts.Alive(), ItemSchema.IsInternal(table.Schema));
+        if (alive.IndexOf(Parts.Self) is not (>= 0 and var place))
+        {
+            return;
+        }
+
+        var now = (isOfRecords ? Parts.Time : expiryTime).GetUtcNow().ToUnixTimeSeconds();
+        var due = new ReadCommand
+        {
+            Table = table.Schema.StorageId,
+            NowSeconds = now,
+            Token = Token.Border(place, alive.Count),
+            EndToken = Token.Border(place + 1, alive.Count),
+            Slices = [RowSlice.All],
+            Limit = RowsAtOnce,
+            Tests = [new RowTest(ColumnKind.Regular, ItemSchema.ExpiryColumn.Value, TestedPart.Value, default, [new ValueRange(BytesOf(now - PastSecondsMax), true, BytesOf(now), false)])],
+            TestsSuffice = true,
+        };
+        var cursor = new RowCursor(Parts.Items.Rows, table, table.Schema, due, isConsistent: false);
+        while (!cursor.IsAtEnd)
+        {
+            Stopping.ThrowIfCancellationRequested();
+            var expired = (await cursor.NextItemsAsync(RowsAtOnce)).Where(row => IsExpired(table, row, now));
+            await Task.WhenAll(expired.Select(row => isOfRecords ? Parts.Items.Holds.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!) : RemoveAsync(table, row, now)));
+        }
+    }
+
+    /// <summary>Only if it still says so: the replica that named it may be behind.</summary>
+    private async Task RemoveAsync(DynamoTable table, ItemRow seen, long now)
+    {
+        var (items, current) = (Parts.Items, Parts.Items.Tables.Current(table));
+        if (table.Mode == TableMode.Eventual)
+        {
+            await (IsExpired(current, seen, now) ? items.Writer.AmendEventualAsync(current, seen, StoredItem.Nothing) : Task.CompletedTask);
+        }
+        else if (seen.Stored.Hold is null || await items.Holds.TryClearAsync(table, seen))
+        {
+            await items.Writer.ChangeAsync(table, seen.Key, row => row.Stored.Hold is null && IsExpired(current, row, now) ? StoredItem.Nothing : null);
+        }
+    }
+
+    private static bool IsExpired(DynamoTable table, ItemRow row, long now) => table.ExpiryOf(row.Stored.Item) is { } time && time < now && time >= now - PastSecondsMax;
+
+    private static byte[] BytesOf(long seconds)
+    {
+        var bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, seconds);
+        return bytes;
+    }
+}

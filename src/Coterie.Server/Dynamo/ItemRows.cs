@@ -1,0 +1,124 @@
+using System.Runtime.CompilerServices;
+using Coterie.Coordinator;
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Dynamo;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Consistency;
+using Coterie.Model.Reads;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Server.Execution;
+
+namespace Coterie.Server.Dynamo;
+
+/// <summary>Reads and writes the rows of items and of their index entries through the coordinators that CQL uses, at the levels that a table's mode asks for. A failure becomes DynamoDB's error.</summary>
+internal sealed class ItemRows(ExecutionServices services)
+{
+    private readonly ConditionalWeakTable<KeyspaceSchema, ReplicaRequirement[]> _requirements = [];
+
+    public FormationTime Now => new(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    public long NowSeconds => services.Time.GetUtcNow().ToUnixTimeSeconds();
+
+    public async ValueTask<ItemRow> ReadAsync(DynamoTable table, ItemKey key, bool isConsistent) =>
+        ItemRow.In((await ReadAsync(table, table.Schema, ItemRow.ReadOf([key], NowSeconds), isConsistent)).Partitions, key);
+
+    /// <param name="rows">The table itself, or the entries of one of its indexes.</param>
+    /// <param name="isConsistent">At the leader, at SERIAL or at QUORUM, by the table's mode. False: at any replica.</param>
+    public async ValueTask<ReadOutcome> ReadAsync(DynamoTable table, TableSchema rows, ReadCommand command, bool isConsistent)
+    {
+        var isOfPartition = command.PartitionKey is not null;
+        var level = isConsistent ? ConsistencyLevel.Quorum : ConsistencyLevel.One;
+        var read = await services.Reads.ReadAsync(
+            new ReadRequest(table.Keyspace, rows, command, Required(table, level), isOfPartition ? services.Timeouts.Read : services.Timeouts.Range, WantVote: false)
+            {
+                AnyReplica = !isConsistent,
+                IsSerial = isConsistent && isOfPartition && table.Mode == TableMode.Agreed && rows == table.Schema,
+            });
+        Check(read.Outcome);
+        return read;
+    }
+
+    /// <summary>Rows of one partition as a compare-and-set sees them: linearizable, and with the timestamps of deletions.</summary>
+    public async Task<ItemRow[]> LookAsync(DynamoTable table, IReadOnlyList<ItemKey> keys)
+    {
+        ItemRow[] seen = [];
+        await CompareAndSetAsync(table, keys, expectsNothing: false, rows =>
+        {
+            seen = rows;
+            return default;
+        });
+        return seen;
+    }
+
+    /// <param name="decide">Gives the mutation, which is empty if nothing is to be written. It is called again if the rows have changed.</param>
+    /// <param name="beforeWrite">Awaited between each decision to write and its write.</param>
+    public async Task CompareAndSetAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, bool expectsNothing, Func<ItemRow[], ReadOnlyMemory<byte>> decide, Func<Task>? beforeWrite = null)
+    {
+        var (read, quorum) = (ItemRow.ReadOf(keys, NowSeconds), Required(table, ConsistencyLevel.Quorum));
+        var request = new ConditionalRequest(table.Keyspace, table.Schema, read, Decide, expectsNothing, services.Timeouts.WriteOf(keys.Count * DynamoLimits.ItemBytesMax / 10))
+        {
+            Agreement = quorum,
+            Requirement = quorum,
+            BeforeWrite = beforeWrite,
+        };
+        Check((await services.ConditionalWrites.WriteAsync(request)).Outcome);
+
+        ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> found) => decide([.. keys.Select(key => ItemRow.In(found, key))]) is { IsEmpty: false } mutation ? mutation : (ReadOnlyMemory<byte>?)null;
+    }
+
+    /// <summary>A blind write. An eventual table is always writable: where no majority can be had, one replica will do.</summary>
+    /// <param name="row">Any that the mutation writes.</param>
+    /// <returns>See <see cref="WriteOutcome.NewerStamp"/>.</returns>
+    public async ValueTask<WriteTimestamp?> WriteAsync(DynamoTable table, RowKey row, ReadOnlyMemory<byte> mutation, bool isStampedByClock = false)
+    {
+        var request = new WriteRequest(table.Keyspace, row.Table, row.Token, mutation, Required(table, ConsistencyLevel.Quorum), services.Timeouts.Write, WantVote: false)
+        {
+            IsStampedByClock = isStampedByClock,
+        };
+        var written = await services.Writes.WriteAsync(request);
+        if (table.Mode == TableMode.Eventual && written.Outcome.Result is RequestResult.Unavailable or RequestResult.Timeout)
+        {
+            written = await services.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
+        }
+
+        Check(written.Outcome);
+        return written.NewerStamp;
+    }
+
+    public Task AddEntriesAsync(DynamoTable table, IEnumerable<RowKey> entries) => Task.WhenAll(entries.Select(entry => WriteEntryAsync(table, entry, isRemoved: false)));
+
+    /// <summary>An entry that cannot be removed now does no harm: readers pass over it, and have it swept.</summary>
+    /// <param name="entries">All are dead.</param>
+    public async Task RemoveEntriesAsync(DynamoTable table, IEnumerable<RowKey> entries)
+    {
+        try
+        {
+            await Task.WhenAll(entries.Select(entry => WriteEntryAsync(table, entry, isRemoved: true)));
+        }
+        catch (DynamoException e) when (e.IsTransient)
+        {
+        }
+    }
+
+    private async Task WriteEntryAsync(DynamoTable table, RowKey entry, bool isRemoved) =>
+        await WriteAsync(table, entry, ItemMutation.OfEntry(entry, isRemoved, new WriteTimestamp(services.Time.Microseconds()), Now));
+
+    private ReplicaRequirement Required(DynamoTable table, ConsistencyLevel level) =>
+        _requirements.GetOrAdd(table.Keyspace, static (keyspace, datacenter) => Requirements.Of(keyspace, datacenter), services.LocalDatacenter)[(int)level];
+
+    private static void Check(in RequestOutcome outcome)
+    {
+        if (!outcome.IsSuccess)
+        {
+            throw outcome.Result switch
+            {
+                RequestResult.Unavailable => DynamoException.Unavailable($"{outcome.Required} replicas are needed, and {outcome.Answered} are up"),
+                RequestResult.Overloaded => DynamoException.Throttled("The cluster is overloaded"),
+                RequestResult.Failure => DynamoException.Internal("Replicas refused the request; its table may have just been deleted"),
+                _ => DynamoException.Internal("Too few replicas answered in time. A write may still be applied"),
+            };
+        }
+    }
+}

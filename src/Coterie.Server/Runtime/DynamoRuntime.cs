@@ -1,0 +1,46 @@
+using Coterie.Model;
+using Coterie.Model.Schema;
+using Coterie.Server.Dynamo;
+using Coterie.Server.Execution;
+
+namespace Coterie.Server.Runtime;
+
+/// <summary>DynamoDB's API on this node: what answers its requests, and the loops that look after its tables. The loops run on every node, whether it listens for that API or not.</summary>
+internal sealed class DynamoRuntime : IAsyncDisposable
+{
+    private readonly NodeContext _node;
+    private readonly ClusterRuntime _cluster;
+    private readonly BackgroundLoop[] _loops;
+
+    public DynamoRuntime(NodeContext node, ClusterRuntime cluster, ExecutionServices services)
+    {
+        (_node, _cluster) = (node, cluster);
+        var items = new ItemParts(services);
+        var parts = new LoopParts(items, cluster.Metadata, cluster.Liveness, cluster.Self, cluster.EpochOf, node.Time);
+        Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf);
+        _loops = [items.Sweeper, new ItemFiller(parts, services.Timeouts.LongestWrite), new ItemExpiry(parts, node.Parts.ExpiryTime ?? node.Time)];
+        Array.ForEach(_loops, node.Start);
+    }
+
+    public DynamoFrontend Frontend { get; }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var loop in _loops)
+        {
+            await loop.DisposeAsync();
+        }
+    }
+
+    /// <summary>From this node's last count of entries, deleted ones too, and its share of the ring. Bytes are counted for the store as a whole, so a table gets them in proportion.</summary>
+    private (long Rows, long Bytes) SizeOf(TableSchema table)
+    {
+        var ranges = _cluster.Maps.For(table.Keyspace)?.Ranges ?? [];
+        var share = ranges.Where(range => range.Replicas.Contains(_cluster.Self)).Sum(static range => (double)range.End.Value - range.Start.Value) / ulong.MaxValue;
+        var all = _cluster.Metadata.Current.Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values).Sum(EntriesOf);
+        var rows = share > 0 ? (long)Math.Round(EntriesOf(table) / share) : 0;
+        return (rows, all > 0 ? rows * (_node.Engine.ApproximateBytes() / all) : 0);
+    }
+
+    private long EntriesOf(TableSchema table) => _node.Leaves.Survey.Describe(table.StorageId.Value).Entries;
+}
