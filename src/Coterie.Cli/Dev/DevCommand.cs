@@ -90,6 +90,16 @@ internal static class DevCommand
             return ExitCodes.Configuration;
         }
 
+        if ((settings.Auth ? "signatures are not checked" : DevPorts.DynamoProblem(DevPlan.WithDynamo(plan))) is { } obstacle)
+        {
+            Console.WriteLine($"starting without DynamoDB's API ({obstacle})");
+        }
+        else
+        {
+            plan = DevPlan.WithDynamo(plan);
+            Console.WriteLine($"DynamoDB's API will be at http://{plan[0].Dynamo}{(plan.Length > 1 ? " and at the other nodes" : "")}");
+        }
+
         CqlCredentials? credentials = null;
         try
         {

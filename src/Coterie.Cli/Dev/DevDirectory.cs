@@ -99,6 +99,11 @@ internal static class DevDirectory
             ["Lab"] = new JsonObject { ["Enabled"] = true },
             ["InitialNodes"] = new JsonArray([.. all.Select(other => JsonValue.Create(other.Peer.ToString()))]),
         };
+        if (node.Dynamo is not null)
+        {
+            configuration["DynamoDb"] = new JsonObject { ["Address"] = node.Dynamo.ToString() };
+        }
+
         if (firstRole is not null)
         {
             configuration["Authentication"] = new JsonObject { ["Enabled"] = true, ["FirstRoleFile"] = firstRole };

@@ -10,6 +10,9 @@ internal sealed record DevNode(int Index, string Datacenter, IPEndPoint Cql, IPE
     /// <summary>How many nodes share the machine with it, and itself.</summary>
     public int NodesOnMachine { get; init; } = 1;
 
+    /// <summary>Where it serves DynamoDB's API; null: nowhere.</summary>
+    public IPEndPoint? Dynamo { get; init; }
+
     public string Name => $"node{Index}";
 
     public string ConfigPath => Path.Combine(Directory, "coterie.json");
@@ -29,6 +32,9 @@ internal static class DevPlan
     public const int CqlPort = 9042;
     public const int PeerPort = 7000;
     public const int AdminPort = 9180;
+
+    /// <summary>That of DynamoDB Local.</summary>
+    public const int DynamoPort = 8000;
 
     /// <param name="first">The first node's address; the others' follow it.</param>
     /// <param name="name">Of the only data centre; null: they are dc1, dc2 and so on.</param>
@@ -53,6 +59,10 @@ internal static class DevPlan
 
         return plan.MoveToImmutable();
     }
+
+    /// <summary>The same nodes, serving DynamoDB's API too.</summary>
+    public static ImmutableArray<DevNode> WithDynamo(ImmutableArray<DevNode> plan) =>
+        [.. plan.Select(static node => node with { Dynamo = new IPEndPoint(node.Cql.Address, DynamoPort + node.Cql.Port - CqlPort) })];
 
     /// <summary>The IPv4 address that comes so many after another one.</summary>
     public static IPAddress Following(IPAddress first, int count)

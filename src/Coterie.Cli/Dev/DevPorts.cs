@@ -30,6 +30,10 @@ internal static class DevPorts
         return problems;
     }
 
+    /// <summary>Why the nodes cannot all serve DynamoDB's API; null: they can. Many programs like its port, so the cluster starts without it then.</summary>
+    public static string? DynamoProblem(ImmutableArray<DevNode> plan) =>
+        plan.Select(static node => node.Dynamo is { } address && PortCheck.ProblemWith(address) is { } problem ? $"{address}: {problem}" : null).FirstOrDefault(static problem => problem is not null);
+
     /// <summary>Names the node of Coterie that has the admin address, if one has it.</summary>
     private static async Task<string?> NeighbourAsync(DevNode node, CancellationToken cancellationToken)
     {

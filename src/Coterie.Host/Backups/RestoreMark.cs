@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
@@ -32,7 +33,9 @@ internal sealed record RestoreMark(string Backup, string? Replaces)
     public static bool WasUnfinished(TableSchema table, ClusterMetadata then) =>
         table.Id.Version == IdVersion && (then.Table(table.Keyspace, table.Name) is not { } earlier || earlier.Id != table.Id || IsFilling(earlier));
 
-    public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata) => metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values);
+    /// <summary>Those that can be restored. The indexes of items are built again, and records of transactions mean nothing later.</summary>
+    public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata) =>
+        metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).Where(static table => !ItemSchema.IsInternal(table));
 
     /// <summary>The id of a restored table. Its first bytes are the same in all tables of one restore, and the others say which rows it gets. It outlasts the comment.</summary>
     /// <param name="run">The id of another table of the restore, or a random one for the first.</param>

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Metadata;
+using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
@@ -47,6 +48,11 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
             throw new BackupException($"{table.Keyspace}.{step.Target} was truncated in the meantime; run the same command to fill it again");
         }
 
+        if (filled is not null)
+        {
+            await RebuildItemIndexesAsync(step, cancellationToken);
+        }
+
         if (name != step.Target)
         {
             await ChangeAsync(new ReplaceTable(table.Keyspace, name, step.Target), cancellationToken);
@@ -55,6 +61,17 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         if (CanMark)
         {
             await ChangeAsync(new AlterTable(table.Keyspace, name, IfExists: false, new SetTableOptions(table.Options with { Comment = comment }, GivenOptions.Comment)), cancellationToken);
+        }
+    }
+
+    /// <summary>Restored items were written without their index entries.</summary>
+    private async Task RebuildItemIndexesAsync(RestoreStep step, CancellationToken cancellationToken)
+    {
+        var before = (Current(step).Options.Items as ItemTable)?.Generation;
+        while (Current(step) is { Options.Items: ItemTable { Indexes.IsEmpty: false } items } table && items.Indexes.Any(index => index.Generation <= before))
+        {
+            var next = items with { Indexes = [.. items.Indexes.Select(static index => index with { Generation = ItemIndex.New })] };
+            await ChangeAsync(new ChangeItemTable(table.Keyspace, table.Name, table.Id, next), cancellationToken);
         }
     }
 

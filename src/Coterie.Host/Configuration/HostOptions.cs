@@ -3,6 +3,7 @@ using System.Net;
 using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Coordinator.Hints;
+using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Telemetry;
 using Coterie.Replica.Outliers;
@@ -33,6 +34,9 @@ public sealed record HostOptions
 
     /// <summary>The same for other machines; null: they have none.</summary>
     public IPEndPoint? RemoteAdminAddress { get; init; }
+
+    /// <summary>Null: the node does not listen for DynamoDB's API.</summary>
+    public DynamoOptions? Dynamo { get; init; }
 
     /// <summary>Where the console is served; null: nowhere.</summary>
     public IPEndPoint? ConsoleAddress { get; init; }

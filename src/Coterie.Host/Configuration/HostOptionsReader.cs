@@ -4,6 +4,8 @@ using System.Net;
 using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Coordinator.Hints;
+using Coterie.Dynamo.Tables;
+using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Trees;
@@ -90,6 +92,7 @@ public static class HostOptionsReader
         var telemetry = TelemetrySettings.Read(settings, sources.TelemetryHeaders);
         var tls = TlsSettings.Read(settings, cql, peer, isAlone: !joins && names.Length < 2);
         var insecure = settings.Boolean(InsecureKey, false);
+        var dynamo = Dynamo(settings, insecure, needsLogin, tls);
         var write = settings.Length("Timeouts:Write", TimeSpan.FromSeconds(2), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
         var read = settings.Length("Timeouts:Read", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
         var range = settings.Length("Timeouts:Range", TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
@@ -144,7 +147,8 @@ public static class HostOptionsReader
         IPEndPoint?[] ofNode = [cql, peer, admin, localAdmin];
         CheckApart(settings, "Console:Address", console, ofNode);
         CheckApart(settings, "Metrics:Address", metrics, [.. ofNode, console]);
-        targets = new StartTargets(clusterName, dataDirectory, cql, peer, localAdmin, console) { RemoteAdminAddress = remoteAdmin, MetricsAddress = metrics, Doubts = settings.Doubts };
+        CheckApart(settings, "DynamoDb:Address", dynamo?.Address, [.. ofNode, console, metrics]);
+        targets = new StartTargets(clusterName, dataDirectory, cql, peer, localAdmin, console) { RemoteAdminAddress = remoteAdmin, MetricsAddress = metrics, DynamoAddress = dynamo?.Address, Doubts = settings.Doubts };
         if (problems.Count > 0 || clusterName is null || dataDirectory is null || cql is null || peer is null || localAdmin is null)
         {
             return null;
@@ -161,6 +165,7 @@ public static class HostOptionsReader
             AdminAddress = localAdmin,
             RemoteAdminAddress = remoteAdmin,
             ConsoleAddress = console,
+            Dynamo = dynamo,
             InitialNames = names,
             InitialNodes = initial,
             LookUp = lookUp,
@@ -199,6 +204,22 @@ public static class HostOptionsReader
             LogLevel = logLevel,
         };
     }
+
+    /// <summary>The address is as safe as that of CQL: it speaks HTTPS where that one requires TLS.</summary>
+    private static DynamoOptions? Dynamo(SettingReader settings, bool insecure, bool needsLogin, TlsOptions tls)
+    {
+        var (address, mode) = (settings.Address("DynamoDb:Address"), settings.Choice("DynamoDb:Consistency", TableMode.Global));
+        CheckReach(settings, "DynamoDb:Address", address, insecure ? null : MissingForClients(needsLogin, tls));
+        if (address is not null && needsLogin)
+        {
+            settings.Report("DynamoDb:Address", "cannot be used with Authentication:Enabled: signatures are not checked");
+        }
+
+        return address is null ? null : new DynamoOptions(address, tls.Clients == ClientTls.Required, mode);
+    }
+
+    private static string MissingForClients(bool needsLogin, TlsOptions tls) =>
+        string.Join(" and ", new[] { needsLogin ? null : "Authentication:Enabled=true", tls.Clients == ClientTls.Required ? null : "Cql:Tls=Required" }.OfType<string>());
 
     private static (SyncMode Mode, TimeSpan Interval) Sync(SettingReader settings)
     {
@@ -244,8 +265,7 @@ public static class HostOptionsReader
     private static void CheckAddresses(
         SettingReader settings, IPEndPoint? cql, IPEndPoint? peer, IPEndPoint? admin, bool insecure, bool needsLogin, TlsOptions tls)
     {
-        string?[] ofClients = [needsLogin ? null : "Authentication:Enabled=true", tls.Clients == ClientTls.Required ? null : "Cql:Tls=Required"];
-        CheckReach(settings, "Cql:Address", cql, insecure ? null : string.Join(" and ", ofClients.OfType<string>()));
+        CheckReach(settings, "Cql:Address", cql, insecure ? null : MissingForClients(needsLogin, tls));
         CheckReach(settings, "Peer:Address", peer, insecure || tls.Peers == PeerTls.Required ? null : "Peer:Tls=Required");
         if (cql is not null && (cql.Equals(peer) || cql.Equals(admin)))
         {
@@ -367,6 +387,8 @@ public sealed record StartTargets(string? ClusterName, string? DataDirectory, IP
     public IPEndPoint? RemoteAdminAddress { get; init; }
 
     public IPEndPoint? MetricsAddress { get; init; }
+
+    public IPEndPoint? DynamoAddress { get; init; }
 
     /// <summary>What the start does not refuse but warns of, a line each.</summary>
     public IReadOnlyList<string> Doubts { get; init; } = [];

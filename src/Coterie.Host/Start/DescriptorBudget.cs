@@ -18,14 +18,18 @@ internal sealed record DescriptorBudget(int CqlConnections, int IncomingPeers, i
     private const int IncomingPeersMax = 1_024;
     private const int AdminConnectionsMax = 100;
 
-    public static DescriptorBudget Of(long limit)
+    /// <summary>For clients of DynamoDB's API.</summary>
+    public int DynamoConnections { get; private init; }
+
+    /// <param name="servesDynamo">Then the two kinds of clients share what is left.</param>
+    public static DescriptorBudget Of(long limit, bool servesDynamo = false)
     {
         var free = Math.Max(0, limit - Own);
         var tables = (int)Math.Min(OpenTablesMax, free / 4);
         var peers = (int)Math.Min(IncomingPeersMax, free / 8);
         var admin = (int)Math.Min(AdminConnectionsMax, free / 16);
-        var cql = (int)Math.Min(Limits.CqlConnectionsMax, free - tables - peers - admin);
-        return new DescriptorBudget(cql, peers, admin, tables);
+        var clients = (int)Math.Min(Limits.CqlConnectionsMax, (free - tables - peers - admin) / (servesDynamo ? 2 : 1));
+        return new DescriptorBudget(clients, peers, admin, tables) { DynamoConnections = servesDynamo ? clients : 0 };
     }
 
     /// <summary>The limit on open files (the runtime has raised it to what the system allows at most); "no limit" where the system does not say.</summary>

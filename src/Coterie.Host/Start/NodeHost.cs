@@ -81,6 +81,7 @@ public static partial class NodeHost
         PortCheck.Run("Admin:Address", targets.RemoteAdminAddress, problems);
         PortCheck.Run("Console:Address", targets.ConsoleAddress, problems);
         PortCheck.Run("Metrics:Address", targets.MetricsAddress, problems);
+        PortCheck.Run("DynamoDb:Address", targets.DynamoAddress, problems);
         DataDirectory.Check(targets, problems);
     }
 

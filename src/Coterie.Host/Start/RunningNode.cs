@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
+using Coterie.Dynamo;
 using Coterie.Host.Access;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Access;
@@ -9,6 +10,7 @@ using Coterie.Host.Admin.Peers;
 using Coterie.Host.Admin.Snapshots;
 using Coterie.Host.Backups;
 using Coterie.Host.Configuration;
+using Coterie.Host.Dynamo;
 using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Telemetry;
@@ -45,7 +47,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly BackupRoutes? _backups;
     private readonly NodeHistory _history;
     private readonly AdminServer _admin;
-    private readonly List<RemoteServer> _remote = [];
+    private readonly List<HttpServer> _remote = [];
+    private readonly HttpServer? _dynamo;
+    private readonly TimeSpan _drainTimeout;
     private readonly Scrubber? _scrubber;
     private readonly SyncMarkFile _mark;
     private readonly TimeProvider _time = TimeProvider.System;
@@ -53,7 +57,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
     private RunningNode(HostOptions options, DataDirectory directory, ILoggerFactory logging, TestRig? rig)
     {
-        var descriptors = DescriptorBudget.Of(DescriptorBudget.SystemLimit());
+        var descriptors = DescriptorBudget.Of(DescriptorBudget.SystemLimit(), servesDynamo: options.Dynamo is not null);
         var time = _time;
         _log = logging.CreateLogger<RunningNode>();
         _mark = new SyncMarkFile(directory.SyncMarkPath, options.BootIdFile);
@@ -123,15 +127,27 @@ internal sealed partial class RunningNode : IAsyncDisposable
         {
             // Without a token it is on loopback, or the operator has said that it need not be safe.
             var gate = Gate(isLocal: token is null);
-            _remote.Add(new RemoteServer(watched, new AdminRequests(desk.ForWatching(), peers: null, gate, takesNames: token is not null || !IPAddress.IsLoopback(watched.Address)), certificates, descriptors.AdminConnections, logging));
+            _remote.Add(Remote(watched, new AdminRequests(desk.ForWatching(), peers: null, gate, takesNames: token is not null || !IPAddress.IsLoopback(watched.Address))));
         }
 
         if (options.RemoteAdminAddress is { } remote)
         {
-            _remote.Add(new RemoteServer(remote, new AdminRequests(desk, peers, Gate(isLocal: false), takesNames: true, audit), certificates, descriptors.AdminConnections, logging));
+            _remote.Add(Remote(remote, new AdminRequests(desk, peers, Gate(isLocal: false), takesNames: true, audit)));
         }
 
         _admin = new AdminServer(options.AdminAddress, new AdminRequests(desk, peers, Gate(isLocal: true), takesNames: false, audit), descriptors.AdminConnections, logging);
+        _drainTimeout = options.DrainTimeout;
+        if (options.Dynamo is { } dynamo)
+        {
+            // The API refuses what is over its limit in its own words. Kestrel reads a little beyond that, so that the client gets to hear them.
+            var secured = dynamo.IsSecured ? certificates : null;
+            _dynamo = new HttpServer(dynamo.Address, new DynamoRequests(_node).AnswerAsync, listen => secured?.Serve(listen), 4L * DynamoLimits.RequestBytesMax, descriptors.DynamoConnections, logging);
+            _remote.Add(_dynamo);
+        }
+
+        HttpServer Remote(IPEndPoint address, AdminRequests requests) =>
+            new(address, requests.AnswerAsync, listen => certificates?.Serve(listen, takesUsers: true), AdminBody.DroppedBytesMax, descriptors.AdminConnections, logging);
+
         AdminGate Gate(bool isLocal) => new(() => _node.Logins, () => _node.Metadata, options.NeedsLogin, isLocal, file, token);
     }
 
@@ -217,7 +233,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
     }
 
     /// <summary>Takes no more clients, answers what is in flight, stores what has been taken.</summary>
-    public Task DrainAsync() => _node.StopAsync();
+    public async Task DrainAsync()
+    {
+        await (_dynamo?.StopAsync(_drainTimeout) ?? Task.CompletedTask);
+        await _node.StopAsync();
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -311,5 +331,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
         Trees = options.Trees,
         Outliers = options.Outliers,
         Formats = options.Formats,
+        DynamoMode = options.Dynamo?.Mode ?? default,
     };
 }

@@ -1,0 +1,85 @@
+using System.Globalization;
+using System.IO.Hashing;
+using System.Net;
+using System.Text.Json.Nodes;
+using Coterie.Dynamo;
+using Coterie.Dynamo.Answers;
+using Coterie.Server;
+using Coterie.Server.Connections;
+using Coterie.Server.Dynamo;
+using Microsoft.AspNetCore.Http;
+
+namespace Coterie.Host.Dynamo;
+
+/// <summary>The HTTP of DynamoDB's API: takes a request's body within the limits, gives it to the node, and sends the answer with the headers that SDKs look for.</summary>
+internal sealed class DynamoRequests(CoterieNode node)
+{
+    private const string TargetPrefix = "DynamoDB_20120810.";
+    private const string JsonType = "application/x-amz-json-1.0";
+
+    /// <summary>JSON takes several times its size while it is parsed.</summary>
+    private readonly RequestBudget _budget = new(4L * DynamoLimits.RequestBytesMax);
+    private readonly string _run = Guid.NewGuid().ToString("N")[..16];
+    private long _count;
+
+    public async Task AnswerAsync(HttpContext context)
+    {
+        var (request, response) = (context.Request, context.Response);
+        if (HttpMethods.IsGet(request.Method))
+        {
+            await AnswerGetAsync(context);
+            return;
+        }
+
+        var answer = await TakeAsync(context);
+        response.StatusCode = answer.Status;
+        response.ContentType = JsonType;
+        response.ContentLength = answer.Body.Length;
+        response.Headers["x-amzn-RequestId"] = string.Create(CultureInfo.InvariantCulture, $"{_run}{Interlocked.Increment(ref _count):x16}");
+        response.Headers["x-amz-crc32"] = Crc32.HashToUInt32(answer.Body.Span).ToString(CultureInfo.InvariantCulture);
+        await response.Body.WriteAsync(answer.Body);
+    }
+
+    private async Task<DynamoAnswer> TakeAsync(HttpContext context)
+    {
+        var body = new RequestBody(_budget);
+        try
+        {
+            await body.ReadAsync(context.Request);
+            var target = context.Request.Headers["X-Amz-Target"].ToString();
+            var from = new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort);
+            var operation = HttpMethods.IsPost(context.Request.Method) && target.StartsWith("DynamoDB", StringComparison.Ordinal) ? target.Replace(TargetPrefix, "", StringComparison.Ordinal) : "";
+            return await (node.Dynamo ?? throw DynamoException.Unavailable("This node is starting or stopping")).AnswerAsync(new DynamoRequest(operation, body.Bytes, null, from, context.Request.Host.Value ?? ""));
+        }
+        catch (DynamoException refusal)
+        {
+            return DynamoAnswer.Of(refusal);
+        }
+        finally
+        {
+            body.Release();
+        }
+    }
+
+    /// <summary>For load balancers, as ScyllaDB's Alternator answers them: <c>/</c> says whether the node serves, and <c>/localnodes</c> lists the nodes of a data centre that are up.</summary>
+    private Task AnswerGetAsync(HttpContext context)
+    {
+        var (request, response, metadata) = (context.Request, context.Response, node.Metadata);
+        if (!node.IsServing || request.Path.Value is not ("/" or "/localnodes"))
+        {
+            response.StatusCode = node.IsServing ? StatusCodes.Status404NotFound : StatusCodes.Status503ServiceUnavailable;
+            return Task.CompletedTask;
+        }
+
+        if (request.Path == "/")
+        {
+            response.ContentType = "text/plain; charset=utf-8";
+            return response.WriteAsync($"healthy: {request.Host}");
+        }
+
+        var (datacenter, rack) = (request.Query["dc"].FirstOrDefault() ?? metadata.Nodes[node.Id].Datacenter, request.Query["rack"].FirstOrDefault());
+        var up = metadata.Nodes.Values.Where(one => one.Datacenter == datacenter && (rack ?? one.Rack) == one.Rack && node.Liveness!.IsAlive(one.Id));
+        response.ContentType = "application/json";
+        return response.WriteAsync(new JsonArray([.. up.Select(static one => one.CqlAddress.Address.ToString()).Distinct().Select(static host => JsonValue.Create(host))]).ToJsonString());
+    }
+}
