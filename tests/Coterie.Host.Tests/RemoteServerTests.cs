@@ -6,6 +6,7 @@ using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Access;
 using Coterie.Host.Certificates;
+using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
 using Coterie.Model.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -103,7 +104,7 @@ public sealed class RemoteServerTests : IDisposable
         });
     }
 
-    private async Task<RemoteServer> StartAsync(string? token, NodeCertificates? certificates)
+    private async Task<HttpServer> StartAsync(string? token, NodeCertificates? certificates)
     {
         var routes = new Dictionary<string, AdminRoute>
         {
@@ -113,7 +114,8 @@ public sealed class RemoteServerTests : IDisposable
         };
         var desk = new AdminDesk(routes, new Dictionary<string, AdminJob>()).ForWatching();
         var gate = new AdminGate(static () => null, static () => ClusterMetadata.Empty, needsLogin: false, isLocal: false, file: null, token);
-        var server = new RemoteServer(_address, new AdminRequests(desk, peers: null, gate, takesNames: true), certificates, connectionsMax: 10, NullLoggerFactory.Instance);
+        var requests = new AdminRequests(desk, peers: null, gate, takesNames: true);
+        var server = new HttpServer(_address, requests.AnswerAsync, listen => certificates?.Serve(listen, takesUsers: true), AdminBody.DroppedBytesMax, connectionsMax: 10, NullLoggerFactory.Instance);
         await server.StartAsync(CancellationToken.None);
         return server;
     }

@@ -1,0 +1,125 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Coterie.Clients.Cql;
+using Coterie.Host.Admin;
+using Coterie.Host.Backups;
+using Coterie.Processes.Fixtures;
+using Coterie.Testing;
+
+namespace Coterie.Host.Tests.Backups;
+
+/// <summary>What CQL and operators do with the tables of DynamoDB's API, on one node with real files.</summary>
+public sealed class ItemTablesTests : IAsyncLifetime
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-items-");
+    private readonly AdminClient _admin = new(TimeSpan.FromSeconds(30));
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private CoterieCluster _cluster = null!;
+    private CqlClientConnection _client = null!;
+
+    private IPEndPoint Admin => _cluster.Nodes[0].AdminAddress;
+
+    public async ValueTask InitializeAsync()
+    {
+        var address = FreeAddress();
+        _http.BaseAddress = new Uri($"http://{address}");
+        _cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions
+        {
+            Nodes = 1,
+            Settings = new Dictionary<string, string> { ["DataDirectory"] = Path.Combine(_directory.FullName, "data"), ["DynamoDb:Address"] = address.ToString(), ["Timeouts:Write"] = "10s" },
+        });
+        _client = await Client.ConnectAsync(_cluster.Nodes[0].ContactPoint);
+        await AskAsync("CreateTable", """
+            {"TableName": "orders", "BillingMode": "PAY_PER_REQUEST", "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+             "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "N"}, {"AttributeName": "buyer", "AttributeType": "S"}],
+             "GlobalSecondaryIndexes": [{"IndexName": "by-buyer", "KeySchema": [{"AttributeName": "buyer", "KeyType": "HASH"}], "Projection": {"ProjectionType": "ALL"}}]}
+            """);
+        await AskAsync("TransactWriteItems", """
+            {"TransactItems": [{"Put": {"TableName": "orders", "Item": {"id": {"N": "1.50"}, "buyer": {"S": "mia"}}}}, {"Put": {"TableName": "orders", "Item": {"id": {"N": "2"}, "buyer": {"S": "mia"}}}}]}
+            """);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _admin.Dispose();
+        _http.Dispose();
+        await _client.DisposeAsync();
+        await _cluster.DisposeAsync();
+        _directory.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task CQL_reads_an_item_as_JSON() =>
+        Assert.Equal("""{"buyer":{"S":"mia"}}""", Client.Text(Assert.Single((await _client.AskAsync("SELECT item_json(item) FROM dynamodb.orders WHERE id = 1.5")).Rows)[0]));
+
+    [Fact]
+    public async Task CQL_changes_nothing_in_a_table_of_items()
+    {
+        string[] statements =
+        [
+            "INSERT INTO dynamodb.orders (id, item) VALUES (3, 0x00)", "UPDATE dynamodb.orders SET item = 0x00 WHERE id = 2 IF EXISTS", "BEGIN BATCH DELETE FROM dynamodb.orders WHERE id = 2; APPLY BATCH",
+            "TRUNCATE dynamodb.orders", "ALTER TABLE dynamodb.orders DROP item", "CREATE INDEX ON dynamodb.orders (item)", "DROP TABLE dynamodb.tx", "DROP INDEX dynamodb.tx_expires_idx",
+        ];
+        foreach (var statement in statements)
+        {
+            Assert.Contains("belongs to DynamoDB's API", (await Assert.ThrowsAsync<CqlErrorException>(() => _client.AskAsync(statement))).Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Theory]
+    [InlineData(null, true, "orders")]
+    [InlineData("orders_then", false, "orders_then")]
+    public async Task A_restored_table_has_its_items_and_its_index(string? name, bool replaces, string restored)
+    {
+        var backups = _directory.CreateSubdirectory("backups").FullName;
+        var backup = await _admin.PostAsync(Admin, "/backup", new BackupRequest(backups, "one"), BackupJson.Default.BackupRequest, BackupJson.Default.RunBegun, Cancel);
+        await Until.TrueAsync("the backup has ended", async () => (await _admin.GetAsync(Admin, $"/backup/{backup.Id}", BackupJson.Default.BackupProgress, Cancel)).Done);
+        await AskAsync("DeleteItem", """{"TableName": "orders", "Key": {"id": {"N": "2"}}}""");
+
+        var restore = await _admin.PostAsync(Admin, "/restore", new RestoreRequest(backups, [], name, replaces), BackupJson.Default.RestoreRequest, BackupJson.Default.RunBegun, Cancel);
+        RestoreProgress? progress = null;
+        await Until.TrueAsync("the restore has ended", async () => (progress = await _admin.GetAsync(Admin, $"/restore/{restore.Id}", BackupJson.Default.RestoreProgress, Cancel)).Done);
+
+        Assert.Null(progress!.Failure);
+        Assert.Equal(["1.5", "2"], await BoughtAsync(restored));
+    }
+
+    [Fact]
+    public async Task An_undropped_table_has_its_items_and_its_index()
+    {
+        await AskAsync("DeleteTable", """{"TableName": "orders"}""");
+
+        using var undropped = await _http.PostAsync($"http://{Admin}/undrop", JsonContent("""{"name": "dynamodb.orders"}""", "application/json"), Cancel);
+
+        Assert.True(undropped.IsSuccessStatusCode, await undropped.Content.ReadAsStringAsync(Cancel));
+        Assert.Equal(["1.5", "2"], await BoughtAsync("orders"));
+    }
+
+    private static IPEndPoint FreeAddress()
+    {
+        using var listener = new System.Net.Sockets.TcpListener(new IPAddress([127, 77, (byte)Random.Shared.Next(256), (byte)Random.Shared.Next(1, 255)]), 0);
+        listener.Start();
+        return (IPEndPoint)listener.LocalEndpoint;
+    }
+
+    private static StringContent JsonContent(string json, string type) => new(json, new System.Net.Http.Headers.MediaTypeHeaderValue(type));
+
+    /// <summary>The ids that the index finds, once it can be read.</summary>
+    private async Task<IEnumerable<string>> BoughtAsync(string table)
+    {
+        await Until.TrueAsync("the index is filled", async () => (string?)(await AskAsync("DescribeTable", $$"""{"TableName": "{{table}}"}"""))["Table"]!["GlobalSecondaryIndexes"]![0]!["IndexStatus"] == "ACTIVE");
+        var found = await AskAsync("Query", $$$"""{"TableName": "{{{table}}}", "IndexName": "by-buyer", "ExpressionAttributeValues": {":b": {"S": "mia"}}, "KeyConditionExpression": "buyer = :b"}""");
+        return found["Items"]!.AsArray().Select(static item => (string)item!["id"]!["N"]!);
+    }
+
+    private async Task<JsonNode> AskAsync(string operation, string json)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/") { Content = JsonContent(json, "application/x-amz-json-1.0"), Headers = { { "X-Amz-Target", $"DynamoDB_20120810.{operation}" } } };
+        using var response = await _http.SendAsync(request, Cancel);
+        var answer = await response.Content.ReadAsStringAsync(Cancel);
+        Assert.True(response.IsSuccessStatusCode, answer);
+        return JsonNode.Parse(answer)!;
+    }
+}

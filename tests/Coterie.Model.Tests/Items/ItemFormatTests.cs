@@ -1,0 +1,85 @@
+using System.Buffers;
+using Coterie.Model.Items;
+using Coterie.Model.Metadata;
+using Coterie.Model.Tests.Golden;
+
+namespace Coterie.Model.Tests.Items;
+
+public sealed class ItemFormatTests
+{
+    private static readonly Item Key = new(new() { ["id"] = ItemValue.Of("k") });
+
+    private static readonly Item OfEachKind = new(new(Key.Attributes)
+    {
+        ["s"] = ItemValue.Of("für"),
+        ["n"] = ItemValue.Of(ItemNumber.Parse("-12.50")),
+        ["b"] = ItemValue.OfBytes(ItemKind.B, new byte[] { 0, 255 }),
+        ["ss"] = ItemValue.OfSet(ItemKind.SS, [ItemValue.Of("b"), ItemValue.Of("a")]),
+        ["ns"] = ItemValue.OfSet(ItemKind.NS, [ItemValue.Of(ItemNumber.Parse("1e-130")), ItemValue.Of(ItemNumber.Parse(new string('9', 38) + "e88"))]),
+        ["bs"] = ItemValue.OfSet(ItemKind.BS, [ItemValue.OfBytes(ItemKind.B, default)]),
+        ["l"] = ItemValue.OfList([ItemValue.True, ItemValue.Null, ItemValue.Of(0), ItemValue.Of(Key)]),
+    });
+
+    private static readonly Guid Attempt = new(7, 0, 0, new byte[8]);
+
+    private static readonly (string Name, StoredItem Stored)[] Cells =
+    [
+        ("key-only", new StoredItem(Key)),
+        ("each-kind", new StoredItem(OfEachKind) { Entries = [new EntryMark(-2, 1_700_000_000_000_000)] }),
+        ("held-for-a-put", StoredItem.Nothing with { Hold = new ItemHold("token", Attempt, Writes: true, Key) }),
+        ("held-for-a-delete", new StoredItem(Key) { Hold = new ItemHold("token", Attempt, Writes: true, null) }),
+        ("held-for-a-check", new StoredItem(Key) { Hold = new ItemHold("token", Attempt, Writes: false, null) }),
+    ];
+
+    [Fact]
+    public void The_bytes_stay_as_they_are() => GoldenFile.Check("items.txt",
+    [
+        .. Cells.Select(static cell => $"{cell.Name} {Convert.ToHexString(Encode(cell.Stored))}"),
+        $"change {Convert.ToHexString(MetadataCodec.Encode(new ChangeItemTable(ItemSchema.Keyspace, "orders", Attempt, ItemTransitionTests.Orders)))}",
+        $"metadata {Convert.ToHexString(MetadataCodec.Encode(ItemTransitionTests.WithOrders))}",
+    ]);
+
+    [Fact]
+    public void A_cell_is_read_as_it_was_written()
+    {
+        foreach (var (_, stored) in Cells)
+        {
+            var read = ItemCodec.Read(Encode(stored), Key);
+
+            Assert.Equal((stored.Item, stored.Hold), (read.Item, read.Hold));
+            Assert.Equal(stored.Entries, read.Entries);
+        }
+    }
+
+    [Fact]
+    public void Metadata_with_items_is_read_as_it_was_written()
+    {
+        var bytes = MetadataCodec.Encode(ItemTransitionTests.WithOrders);
+
+        Assert.Equal(bytes, MetadataCodec.Encode(MetadataCodec.DecodeMetadata(bytes)));
+    }
+
+    [Fact]
+    public void A_damaged_cell_is_read_or_called_malformed()
+    {
+        var (random, refused) = (new Random(7), 0);
+        for (var i = 0; i < 20_000; i++)
+        {
+            var bytes = Encode(Cells[i % Cells.Length].Stored);
+            bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+            var error = Record.Exception(() => ItemCodec.Read(bytes, Key));
+
+            Assert.True(error is null or MalformedDataException, $"{Convert.ToHexString(bytes)}: {error}");
+            refused += error is null ? 0 : 1;
+        }
+
+        Assert.InRange(refused, 1_000, 19_000);
+    }
+
+    private static byte[] Encode(StoredItem stored)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        ItemCodec.Write(bytes, stored, Key);
+        return bytes.WrittenSpan.ToArray();
+    }
+}
