@@ -44,7 +44,14 @@ internal abstract class TableLoop(LoopParts parts, TimeSpan period) : Background
                     await TryVisitAsync(table);
                 }
 
-                await (tables.Count == 0 ? changed.Reader.ReadAsync(Stopping).AsTask() : Task.Delay(parts.Time.UntilNext(period), parts.Time, Stopping));
+                if (tables.Count == 0)
+                {
+                    await changed.Reader.ReadAsync(Stopping);
+                }
+                else
+                {
+                    await Task.Delay(parts.Time.UntilNext(period), parts.Time, Stopping);
+                }
             }
         }
         finally
