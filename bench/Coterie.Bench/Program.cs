@@ -57,10 +57,12 @@ switch (args.FirstOrDefault())
     case "tls":
         await TlsCase.RunAsync(number ?? 4);
         break;
+    case "dynamodb":
+        return await DynamoCase.RunAsync(number ?? 4);
     case "test-cluster":
         return await TestClusterCase.RunAsync(Math.Max(1, number ?? 11));
     default:
-        Console.Error.WriteLine("cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], test-cluster [CLUSTERS]");
+        Console.Error.WriteLine("cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], test-cluster [CLUSTERS]");
         return 64;
 }
 

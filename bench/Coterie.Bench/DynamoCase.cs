@@ -1,0 +1,163 @@
+using System.Globalization;
+using System.Net;
+using System.Text.Json.Nodes;
+using Coterie.Clients.LoadGenerator;
+using Coterie.Model.Consistency;
+using Coterie.Processes.Fixtures;
+
+namespace Coterie.Bench;
+
+/// <summary>DynamoDB's API beside CQL, on leader-based tables with the same bytes. Each kind of request takes its turn right after the one that it is compared with.</summary>
+internal static class DynamoCase
+{
+    private const int Rounds = 3;
+    private const int Clients = 64;
+    private const int FewClients = 2;
+    private const int Rows = 10_000;
+    private const int Port = 8000;
+    private const int ValueBytes = 100;
+
+    private static readonly string Value = $$"""{"S":"{{new string('x', ValueBytes)}}"}""";
+
+    private delegate Task<(double Rate, double Median)> Load(int clients, TimeSpan duration);
+
+    /// <returns>1 if an addition was lost, or counted twice.</returns>
+    public static async Task<int> RunAsync(int seconds)
+    {
+        await using var cluster = await BenchCluster.StartAsync(static (nodes, _) =>
+        {
+            foreach (var node in nodes)
+            {
+                node.Settings["DynamoDb"] = new JsonObject { ["Address"] = new IPEndPoint(node.Address, Port).ToString() };
+            }
+
+            return [];
+        });
+        IPEndPoint[] servers = [.. cluster.Servers.Select(static server => new IPEndPoint(server.Address, Port))];
+        await CreateAsync(cluster, servers[0]);
+        var (added, fresh) = (0L, (long)Rows);
+        var put = Items("PutItem", static _ => Put("plain", Random.Shared.Next(Rows)));
+        var compared = "UPDATE g.w SET value = ? WHERE id = ? IF v = 1";
+        (string Name, Load Own, string Beside, Load Other)[] pairs =
+        [
+            ("PutItem", put, "INSERT", await CqlAsync(cluster, "INSERT INTO g.w (id, value) VALUES (?, ?)", LoadWorkload.Write, Rows)),
+            ("consistent GetItem", Items("GetItem", static _ => $$"""{"TableName":"plain","Key":{{Key(Random.Shared.Next(Rows))}},"ConsistentRead":true}"""),
+                "SELECT", await CqlAsync(cluster, "SELECT value FROM g.w WHERE id = ?", LoadWorkload.Read, Rows)),
+            ("conditional UpdateItem", Items("UpdateItem", static _ => Update(Random.Shared.Next(Rows))), "UPDATE IF", await CqlAsync(cluster, compared, LoadWorkload.Write, Rows, valueFirst: true)),
+            ("ADD to one item", AddAsync, "UPDATE IF, one row", await CqlAsync(cluster, compared, LoadWorkload.Write, 1, valueFirst: true)),
+            ("index: new item", Items("PutItem", _ => Put("indexed", Interlocked.Increment(ref fresh), Random.Shared.Next())), "PutItem", put),
+            ("index: same key", Items("PutItem", static _ => Unmoved(Random.Shared.Next(Rows))), "PutItem", put),
+            ("index: other key", Items("PutItem", static _ => Put("indexed", -1 - Random.Shared.Next(Rows), Random.Shared.Next())), "PutItem", put),
+            ("transaction of two", Items("TransactWriteItems", Transaction), "two PutItem", TwoPutsAsync),
+        ];
+
+        await Task.WhenAll(servers.Select(async (server, first) =>
+        {
+            for (var id = first; id < Rows; id += servers.Length)
+            {
+                await DynamoLoad.AskAsync(server, "PutItem", Put("plain", id));
+            }
+        }));
+        Console.WriteLine($"{Clients} clients with one request each, values of {ValueBytes} bytes, medians of {Rounds} rounds of {seconds} s; p50 with {FewClients} clients");
+        Console.WriteLine($"{"",-24}{"a second",10}{"p50 ms",8}   {"beside",-20}{"a second",10}{"p50 ms",8}{"ratio",8}");
+        foreach (var (name, own, beside, other) in pairs)
+        {
+            var rounds = new List<(double Own, double Other)>();
+            for (var round = -1; round < Rounds; round++)
+            {
+                // The first is while code is still being compiled.
+                rounds.Add(((await own(Clients, TimeSpan.FromSeconds(seconds))).Rate, (await other(Clients, TimeSpan.FromSeconds(seconds))).Rate));
+            }
+
+            rounds.RemoveAt(0);
+            var calm = (Own: await own(FewClients, TimeSpan.FromSeconds(1)), Other: await other(FewClients, TimeSpan.FromSeconds(1)));
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{name,-24}{Median(static one => one.Own),10:F0}{calm.Own.Median,8:F2}   {beside,-20}{Median(static one => one.Other),10:F0}{calm.Other.Median,8:F2}{Median(static one => one.Own / one.Other),8:F2}"));
+
+            double Median(Func<(double Own, double Other), double> figure) => Figures.Median(rounds.Select(figure));
+        }
+
+        var sum = JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], "GetItem", $$"""{"TableName":"plain","Key":{{Key(-1)}},"ConsistentRead":true}"""))!["Item"]!["n"]!["N"]!.GetValue<string>();
+        Console.WriteLine($"{added} additions were acknowledged, and the item says {sum}");
+        return sum == added.ToString(CultureInfo.InvariantCulture) ? 0 : 1;
+
+        Load Items(string operation, Func<int, string> body) => async (clients, duration) =>
+        {
+            var (rate, median, _) = await DynamoLoad.RunAsync(servers, clients, duration, operation, body);
+            return (rate, median);
+        };
+
+        async Task<(double, double)> TwoPutsAsync(int clients, TimeSpan duration)
+        {
+            var (rate, median) = await put(clients, duration);
+            return (rate / 2, median);
+        }
+
+        async Task<(double, double)> AddAsync(int clients, TimeSpan duration)
+        {
+            var body = $$$$"""{"TableName":"plain","Key":{{{{Key(-1)}}}},"UpdateExpression":"ADD n :one","ExpressionAttributeValues":{":one":{"N":"1"}}}""";
+            var (rate, median, all) = await DynamoLoad.RunAsync(servers, clients, duration, "UpdateItem", _ => body);
+            added += all;
+            return (rate, median);
+        }
+    }
+
+    private static async Task CreateAsync(BenchCluster cluster, IPEndPoint server)
+    {
+        await cluster.CreateLeaderBasedAsync("g");
+        await using var client = await cluster.ConnectAsync(0);
+        await client.AskAsync("CREATE TABLE g.w (id bigint PRIMARY KEY, value blob, v int)");
+        new LoadLoop(OptionsOf(cluster, await cluster.PrepareAsync("INSERT INTO g.w (id, value, v) VALUES (?, ?, 1)"), LoadWorkload.Write, Rows)).Fill(CancellationToken.None);
+        const string Common = """ "BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],"AttributeDefinitions":[{"AttributeName":"id","AttributeType":"N"}""";
+        await DynamoLoad.AskAsync(server, "CreateTable", $$"""{"TableName":"plain",{{Common}}]}""");
+        await DynamoLoad.AskAsync(server, "CreateTable", $$$"""
+            {"TableName":"indexed",{{{Common}}},{"AttributeName":"v","AttributeType":"N"}],
+             "GlobalSecondaryIndexes":[{"IndexName":"by-v","KeySchema":[{"AttributeName":"v","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"}}]}
+            """);
+    }
+
+    /// <summary>Only what succeeds counts: CQL's rivals for one row may be overtaken for too long.</summary>
+    private static async Task<Load> CqlAsync(BenchCluster cluster, string statement, LoadWorkload workload, long rows, bool valueFirst = false)
+    {
+        var options = OptionsOf(cluster, await cluster.PrepareAsync(statement), workload, rows) with { ValueFirst = valueFirst };
+        return (clients, duration) =>
+        {
+            var report = new LoadLoop(options with { Connections = clients, Duration = duration }).Run(CancellationToken.None);
+            return Task.FromResult((report.ThroughputPerSecond, report.P50Ms));
+        };
+    }
+
+    private static LoadOptions OptionsOf(BenchCluster cluster, ReadOnlyMemory<byte> id, LoadWorkload workload, long rows) => new()
+    {
+        Workload = workload,
+        Consistency = ConsistencyLevel.Quorum,
+        Servers = cluster.Servers,
+        Connections = Clients,
+        InFlight = 1,
+        Rate = null,
+        Warmup = TimeSpan.FromSeconds(1),
+        Duration = TimeSpan.Zero,
+        ValueBytes = ValueBytes,
+        Rows = rows,
+        WriteId = id,
+        ReadId = id,
+    };
+
+    private static string Key(long id) => $$$"""{"id":{"N":"{{{id}}}"}}""";
+
+    private static string Put(string table, long id, long v = 1) => $$$$"""{"TableName":"{{{{table}}}}","Item":{"id":{"N":"{{{{id}}}}"},"payload":{{{{Value}}}},"v":{"N":"{{{{v}}}}"}}}""";
+
+    /// <summary>Its key in the index is always the same.</summary>
+    private static string Unmoved(long id) => Put("indexed", id, id);
+
+    private static string Update(long id) =>
+        $$$$"""{"TableName":"plain","Key":{{{{Key(id)}}}},"UpdateExpression":"SET payload = :p","ConditionExpression":"v = :v","ExpressionAttributeValues":{":p":{{{{Value}}}},":v":{"N":"1"}}}""";
+
+    /// <summary>With a token, as SDKs send it. Each client has its own items, so none is cancelled.</summary>
+    private static string Transaction(int client)
+    {
+        var first = Rows + (2 * (client + (Clients * Random.Shared.Next(Rows / Clients))));
+        return $$"""{"ClientRequestToken":"{{Guid.NewGuid()}}","TransactItems":[{"Put":{{Put("plain", first)}}},{"Put":{{Put("plain", first + 1)}}}]}""";
+    }
+}
