@@ -11,6 +11,7 @@ public sealed class DynamoException(string type, string message, int status = 40
     public const string ConflictType = "TransactionConflictException";
     public const string NotFoundType = "ResourceNotFoundException";
     public const string AccessDeniedType = "AccessDeniedException";
+    public const string LimitType = "LimitExceededException";
     public const string ThrottlingType = "ThrottlingException";
 
     public string Type => type;
@@ -46,7 +47,7 @@ public sealed class DynamoException(string type, string message, int status = 40
 
     public static DynamoException InUse(string message) => new("ResourceInUseException", message);
 
-    public static DynamoException LimitExceeded(string message) => new("LimitExceededException", message);
+    public static DynamoException LimitExceeded(string message) => new(LimitType, message);
 
     public static DynamoException ConditionFailed(Item? shown) => new(ConditionFailedType, "The conditional request failed") { Item = shown };
 

@@ -335,6 +335,9 @@ public static class Limits
     /// <summary>Bytes of the answer: all that a node says of 1,000 tables and 100 nodes.</summary>
     public const int NodeAnswerBytesMax = 16 * 1024 * 1024;
 
+    /// <summary>What a logged batch over several leader-based partitions writes to one of them. It waits there in a cell, which a compare-and-set must read whole.</summary>
+    public const int HeldMutationBytesMax = 4 * 1024 * 1024;
+
     /// <summary>Levels of lists and maps in an item of DynamoDB's API, as there.</summary>
     public const int ItemDepthMax = 32;
 

@@ -45,7 +45,6 @@ public sealed class CoterieNode : IAsyncDisposable
     private ClockKeeper? _clockKeeper;
     private CoordinatorRuntime? _coordinator;
     private CqlFrontend? _frontend;
-    private DynamoRuntime? _dynamo;
     private LossWatch? _lossWatch;
 
     public CoterieNode(NodeParts parts)
@@ -135,7 +134,7 @@ public sealed class CoterieNode : IAsyncDisposable
     public int PreparedStatements => _frontend?.Prepared.Count ?? 0;
 
     /// <summary>Answers requests of DynamoDB's API, for whoever listens for them. Null unless the node serves.</summary>
-    public DynamoFrontend? Dynamo => IsServing ? _dynamo?.Frontend : null;
+    public DynamoFrontend? Dynamo => IsServing ? _frontend?.Dynamo.Frontend : null;
 
     /// <summary>Lets in who comes by another way than CQL. Null: nobody is asked who they are, or not yet.</summary>
     public Logins? Logins => _frontend?.Logins;
@@ -177,7 +176,6 @@ public sealed class CoterieNode : IAsyncDisposable
         await cluster.SettleInAsync(linked.Token);
         _frontend = new CqlFrontend(_context, cluster, _coordinator, replica, clock, _stopping.Token);
         await _frontend.StartAsync(linked.Token);
-        _dynamo = new DynamoRuntime(_context, cluster, _frontend.Execution);
         IsServing = true;
         _context.Log.Serving(Id);
         _lossWatch = new LossWatch(_context, CountIncomplete);
@@ -242,7 +240,7 @@ public sealed class CoterieNode : IAsyncDisposable
         }
 
         _stopping.Cancel();
-        await StopAsync(_dynamo);
+        await StopAsync(_frontend?.Dynamo);
         await StopAsync(_lossWatch);
         await StopAsync(_replica);
         await StopAsync(_coordinator);

@@ -9,7 +9,7 @@ namespace Coterie.Cql.Binding;
 internal static class ItemTableRules
 {
     public static Plan Check(Plan plan, ClusterMetadata metadata) => Changed(plan, metadata).FirstOrDefault(static table => table.Options.Items is not null) is { } items
-        ? throw new CqlInvalidException($"Table {items.Keyspace}.{items.Name} belongs to DynamoDB's API: CQL can read it, but not change it")
+        ? throw new CqlInvalidException($"Table {items.Keyspace}.{items.Name} belongs to {(ItemSchema.IsInternal(items) ? "Coterie itself" : "DynamoDB's API")}: CQL can read it, but not change it")
         : plan;
 
     private static IEnumerable<TableSchema> Changed(Plan plan, ClusterMetadata metadata) => plan switch

@@ -13,14 +13,14 @@ public sealed class DynamoCatalog
     public DynamoCatalog(ClusterMetadata metadata)
     {
         Metadata = metadata;
-        foreach (var keyspace in ItemSchema.Keyspaces.Where(metadata.Keyspaces.ContainsKey).Select(name => metadata.Keyspaces[name]))
+        foreach (var keyspace in metadata.Keyspaces.Values)
         {
             var byRole = keyspace.Tables.Values.Where(static table => table.Options.Items is ItemEntries).ToLookup(static table => (ItemEntries)table.Options.Items!);
             foreach (var schema in keyspace.Tables.Values.Where(static table => table.Options.Items is ItemTable))
             {
                 var table = new DynamoTable(keyspace, schema, role => byRole[role].First());
                 _byId[schema.StorageId] = table;
-                if (!ItemSchema.IsInternal(schema))
+                if (!ItemSchema.IsInternal(schema) && ItemSchema.Keyspaces.Contains(keyspace.Name))
                 {
                     _byName.TryAdd(table.Name, table);
                 }
@@ -40,5 +40,5 @@ public sealed class DynamoCatalog
     public DynamoTable? Find(StorageId id) => _byId.GetValueOrDefault(id);
 
     /// <summary>Where the transactions of a keyspace's tables have their records. Null: there has been no transaction yet.</summary>
-    public DynamoTable? TransactionsOf(string keyspace) => Metadata.Table(keyspace, ItemSchema.Transactions) is { } table ? Find(table.StorageId) : null;
+    public DynamoTable? TransactionsOf(string keyspace) => Metadata.Table(keyspace, TransactionRecord.TableName) is { } table ? Find(table.StorageId) : null;
 }

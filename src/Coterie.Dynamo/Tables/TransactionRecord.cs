@@ -31,6 +31,10 @@ public sealed record TransactionRecord(string Name, Guid Attempt, TransactionSta
 {
     private const string NameAttribute = "name";
     private const string DueAttribute = "due";
+    private const string PartitionAttribute = "partition";
+
+    /// <summary>In CQL.</summary>
+    public static string TableName { get; } = ItemSchema.CqlName(ItemSchema.Transactions);
 
     public bool HasCommitted => State is TransactionState.Committed or TransactionState.Finished;
 
@@ -39,6 +43,14 @@ public sealed record TransactionRecord(string Name, Guid Attempt, TransactionSta
         keyspace, id, new ItemKeySchema(new KeyAttribute(NameAttribute, ItemKind.S), null), new ItemTable(ItemSchema.Transactions, now) { IsAgreed = true, ExpiryAttribute = DueAttribute });
 
     public static ItemKey KeyOf(DynamoTable records, string name) => records.KeyOf(new Item(new() { [NameAttribute] = ItemValue.Of(name) }));
+
+    /// <summary>Of one without a token. It is longer than any token.</summary>
+    public static string NameOf(Guid attempt) => $"attempt {attempt}";
+
+    /// <summary>How <see cref="Items"/> names a partition of a CQL table.</summary>
+    public static Item KeyOfPartition(ReadOnlyMemory<byte> key) => new(new() { [PartitionAttribute] = ItemValue.OfBytes(ItemKind.B, key) });
+
+    public static ReadOnlyMemory<byte> PartitionOf(Item key) => key[PartitionAttribute]!.Bytes;
 
     public static TransactionRecord? Of(Item? item) => item is null ? null : new(
         item[NameAttribute]!.Text,

@@ -15,8 +15,8 @@ public static class ItemSchema
 
     public const string LeaderlessKeyspace = "dynamodb_leaderless";
 
-    /// <summary>The table that has the records of transactions. No client can name it: names have three characters at least.</summary>
-    public const string Transactions = "tx";
+    /// <summary>Marks the table that has a keyspace's records of transactions and of logged batches. No client can give a table this name.</summary>
+    public const string Transactions = "coterie:transactions";
 
     /// <summary>Leaves room in a name for what makes it unique.</summary>
     private const int StemLengthMax = 180;

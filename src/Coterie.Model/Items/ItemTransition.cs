@@ -33,7 +33,7 @@ internal static class ItemTransition
     {
         // A table that is created with its indexes has no item that lacks them.
         var born = (change is MadeBy made ? made.Change : change) is CreateTable create ? create.Table.Id : (Guid?)null;
-        foreach (var keyspace in ItemSchema.Keyspaces.Select(name => metadata.Keyspaces.GetValueOrDefault(name)).OfType<KeyspaceSchema>())
+        foreach (var keyspace in metadata.Keyspaces.Values)
         {
             var next = metadata.NextStorageId;
             var followed = Follow(keyspace, born, () => new StorageId(next++));
@@ -45,6 +45,11 @@ internal static class ItemTransition
 
     private static KeyspaceSchema Follow(KeyspaceSchema keyspace, Guid? born, Func<StorageId> nextId)
     {
+        if (!keyspace.Tables.IsEmpty && !keyspace.Shown.Any())
+        {
+            return keyspace with { Tables = keyspace.Tables.Clear() };
+        }
+
         var spare = keyspace.Tables.Values.Where(static table => table.Options.Items is ItemEntries).ToList();
         var kept = spare.Select(static table => (ItemEntries)table.Options.Items!).ToHashSet();
         var needed = new HashSet<ItemEntries>();

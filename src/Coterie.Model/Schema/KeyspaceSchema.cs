@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Items;
 using Coterie.Model.Types;
 
 namespace Coterie.Model.Schema;
@@ -82,6 +83,9 @@ public sealed record KeyspaceSchema(
     private static ImmutableSortedDictionary<string, DroppedTable> NothingDropped { get; } = ImmutableSortedDictionary.Create<string, DroppedTable>(StringComparer.Ordinal);
 
     public bool IsLeaderBased => Consistency == KeyspaceConsistency.Global;
+
+    /// <summary>The tables that clients are told of: not those that hold the entries of item indexes, or the records of transactions.</summary>
+    public IEnumerable<TableSchema> Shown => Tables.Values.Where(static table => !ItemSchema.IsInternal(table));
 
     /// <summary>All tables whose rows are kept: <see cref="Dropped"/> are among <see cref="Tables"/>.</summary>
     public KeyspaceSchema Stored() => Dropped.IsEmpty ? this

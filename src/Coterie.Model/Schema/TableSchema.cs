@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Coterie.Model.Ids;
+using Coterie.Model.Mutations;
 using Coterie.Model.Types;
 
 namespace Coterie.Model.Schema;
@@ -32,6 +33,7 @@ public sealed class TableSchema
         _byName = Columns.ToDictionary(c => c.Name, StringComparer.Ordinal);
         _isDropped = DroppedById();
         Lists = Columns.Where(static column => column.Type is ListType { IsMultiCell: true }).Select(static column => column.Id).ToFrozenSet();
+        CanBeHeld = Statics.Concat(Regulars).All(static column => column.Id != PartitionHold.Column);
         IsCounter = Statics.Concat(Regulars).Any(static column => column.IsCounter) || Dropped.Values.Any(static column => column.Type is CounterType);
     }
 
@@ -63,6 +65,9 @@ public sealed class TableSchema
     /// <summary>All columns beside the key are counters, and there are some, or have been.</summary>
     public bool IsCounter { get; }
 
+    /// <summary>False only after 65,536 columns were added in its life: the last has the id that holds need.</summary>
+    public bool CanBeHeld { get; }
+
     /// <summary>Whose clock orders what is written: of counters always the nodes', which stamp their sums.</summary>
     public TimestampSource Timestamps => IsCounter ? TimestampSource.Server : Options.Timestamps;
 
@@ -78,8 +83,8 @@ public sealed class TableSchema
 
     public ColumnSchema? Column(string name) => _byName.GetValueOrDefault(name);
 
-    /// <summary>There was a column of this id, and there is none any more: a cell of it says nothing, not even that its row is alive.</summary>
-    public bool IsDropped(ColumnId column) => column.Value < _isDropped.Length && _isDropped[column.Value];
+    /// <summary>There was a column of this id, and there is none any more; or it is that of a batch's hold. A cell of it says nothing, not even that its row is alive.</summary>
+    public bool IsDropped(ColumnId column) => column.Value < _isDropped.Length ? _isDropped[column.Value] : column == PartitionHold.Column && CanBeHeld;
 
     public TableSchema WithName(string name) => new(Keyspace, name, Id, StorageId, Columns, Options, Dropped, Indexes);
 

@@ -9,7 +9,7 @@ namespace Coterie.Server.Dynamo;
 /// Brings transactions to their end, whoever began them, and tells those who meet a held item what to make of it. Every step is a compare-and-set, so any number of nodes may take it at once.
 /// Clocks only decide when a transaction is given up, and never whether it has committed.
 /// </summary>
-internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer)
+internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer, PartitionHolds partitions)
 {
     /// <summary>A request gives up after it has found its item held so many times.</summary>
     public const int MeetingsMax = 4;
@@ -21,20 +21,23 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
     /// <summary>Removes the hold from a row if its transaction is decided, or overdue. False: it is under way.</summary>
     public async Task<bool> TryClearAsync(DynamoTable table, ItemRow row)
     {
-        var (hold, records) = (row.Stored.Hold!, await tables.RecordsOfAsync(table));
-        var record = await FindAsync(records, hold);
-        if (record is { State: TransactionState.Pending })
+        var hold = row.Stored.Hold!;
+        if (await HasCommittedAsync(await tables.RecordsOfAsync(table.Keyspace.Name), hold.Transaction, hold.Attempt) is not { } hasCommitted)
         {
-            if (record.Due >= rows.NowSeconds)
-            {
-                return false;
-            }
-
-            record = await DecideAsync(records, record, TransactionState.Aborted);
+            return false;
         }
 
-        await ReleaseAsync(table, [row.Key], hold.Attempt, record?.HasCommitted == true);
+        await ReleaseAsync(table, [row.Key], hold.Attempt, hasCommitted);
         return true;
+    }
+
+    /// <summary>For who has met a hold: aborts the transaction if it is overdue. Null: it is under way.</summary>
+    public async Task<bool?> HasCommittedAsync(DynamoTable records, string name, Guid attempt)
+    {
+        var record = await FindAsync(records, name, attempt);
+        return record is not { State: TransactionState.Pending } ? record?.HasCommitted == true
+            : record.Due >= rows.NowSeconds ? null
+            : (await DecideAsync(records, record, TransactionState.Aborted))?.HasCommitted == true;
     }
 
     /// <summary>
@@ -42,10 +45,10 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
     /// </summary>
     public async Task<Item?> ResolveAsync(DynamoTable table, ItemRow row)
     {
-        var (began, pause, records) = (services.Time.GetTimestamp(), FirstPause, await tables.RecordsOfAsync(table));
+        var (began, pause, records) = (services.Time.GetTimestamp(), FirstPause, await tables.RecordsOfAsync(table.Keyspace.Name));
         while (row.Stored.Hold is { } hold)
         {
-            var (record, waited) = (await FindAsync(records, hold), services.Time.GetElapsedTime(began));
+            var (record, waited) = (await FindAsync(records, hold.Transaction, hold.Attempt), services.Time.GetElapsedTime(began));
             if (record is null)
             {
                 // It was aborted, unless it has been finished since the row was read.
@@ -109,6 +112,10 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
             {
                 await Task.WhenAll(held.Select(table.KeyOf).GroupBy(static key => key.Row, RowKey.ByPartition).Select(keys => ReleaseAsync(table, [.. keys], record.Attempt, record.HasCommitted)));
             }
+            else
+            {
+                await partitions.ReleaseAsync(held.Key, held.Select(TransactionRecord.PartitionOf), record.Attempt, record.HasCommitted);
+            }
         }));
 
         // Only now: without the record, what is still held would count as aborted.
@@ -120,8 +127,8 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
     private Task ReleaseAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, Guid attempt, bool hasCommitted) => writer.ChangeAsync(table, keys, found =>
         Array.ConvertAll(found, row => row.Stored.Hold is { } hold && hold.Attempt == attempt ? new StoredItem(hasCommitted && hold.Writes ? hold.Item : row.Stored.Item) : null));
 
-    private async Task<TransactionRecord?> FindAsync(DynamoTable records, ItemHold hold) =>
-        Of(await rows.ReadAsync(records, TransactionRecord.KeyOf(records, hold.Transaction), isConsistent: true), hold.Attempt);
+    private async Task<TransactionRecord?> FindAsync(DynamoTable records, string name, Guid attempt) =>
+        Of(await rows.ReadAsync(records, TransactionRecord.KeyOf(records, name), isConsistent: true), attempt);
 
     private static TransactionRecord? Of(ItemRow row, Guid attempt) => TransactionRecord.Of(row.Stored.Item) is { } record && record.Attempt == attempt ? record : null;
 }

@@ -10,7 +10,8 @@ internal sealed class ItemParts
         Tables = new ItemTables(services);
         Rows = new ItemRows(services);
         Writer = new ItemWriter(services, Tables, Rows);
-        Holds = new ItemHolds(services, Tables, Rows, Writer);
+        Partitions = new PartitionHolds(services);
+        Holds = new ItemHolds(services, Tables, Rows, Writer, Partitions);
         Sweeper = new EntrySweeper(Rows, Writer, services.Time);
         Reads = new ItemReader(Rows, Holds, Sweeper);
         Actions = new ItemActions(Writer, Holds);
@@ -22,6 +23,8 @@ internal sealed class ItemParts
     public ItemRows Rows { get; }
 
     public ItemWriter Writer { get; }
+
+    public PartitionHolds Partitions { get; }
 
     public ItemHolds Holds { get; }
 

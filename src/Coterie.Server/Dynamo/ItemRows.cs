@@ -108,7 +108,8 @@ internal sealed class ItemRows(ExecutionServices services)
     private ReplicaRequirement Required(DynamoTable table, ConsistencyLevel level) =>
         _requirements.GetOrAdd(table.Keyspace, static (keyspace, datacenter) => Requirements.Of(keyspace, datacenter), services.LocalDatacenter)[(int)level];
 
-    private static void Check(in RequestOutcome outcome)
+    /// <exception cref="DynamoException">It is no success.</exception>
+    public static void Check(in RequestOutcome outcome)
     {
         if (!outcome.IsSuccess)
         {

@@ -20,7 +20,7 @@ internal sealed class ItemTables(ExecutionServices services)
     /// <summary>The same table as it is now: it may have gained an index since a request for it was compiled.</summary>
     public DynamoTable Current(DynamoTable table) => Catalog.Find(table.Schema.StorageId) ?? throw DynamoException.NotFound(table.Name);
 
-    /// <summary>Null: it has been dropped. A table that this node has only not heard of yet is never taken for that.</summary>
+    /// <summary>Null: it has been dropped, or it is a table of CQL. A table that this node has only not heard of yet is never taken for that.</summary>
     public async ValueTask<DynamoTable?> FindAsync(StorageId table)
     {
         if (services.Metadata.Current.NextStorageId <= table.Value)
@@ -32,17 +32,18 @@ internal sealed class ItemTables(ExecutionServices services)
         return catalog.Metadata.NextStorageId > table.Value ? catalog.Find(table) : throw DynamoException.Unavailable("This node has not heard of a table of the transaction yet");
     }
 
-    /// <summary>The table for the records of the transactions that touch this one. The first transaction creates it.</summary>
-    public async ValueTask<DynamoTable> RecordsOfAsync(DynamoTable table)
+    /// <summary>The table for the records of the transactions of a keyspace. The first transaction creates it.</summary>
+    public async ValueTask<DynamoTable> RecordsOfAsync(string keyspace)
     {
-        var keyspace = table.Keyspace.Name;
         if (Catalog.TransactionsOf(keyspace) is { } records)
         {
             return records;
         }
 
-        var created = await ChangeAsync(new CreateTable(TransactionRecord.TableOf(keyspace, services.Ids.NextGuid(), services.Time.GetUtcNow()), IfNotExists: true), table.Name);
-        return new DynamoCatalog(created.Metadata).TransactionsOf(keyspace) ?? throw DynamoException.Validation($"Transactions need the table {keyspace}.{ItemSchema.Transactions}, and CQL has one of that name");
+        var created = await ChangeAsync(new CreateTable(TransactionRecord.TableOf(keyspace, services.Ids.NextGuid(), services.Time.GetUtcNow()), IfNotExists: true), keyspace);
+        return new DynamoCatalog(created.Metadata).TransactionsOf(keyspace) ?? throw (created.Metadata.Table(keyspace, TransactionRecord.TableName) is null
+            ? DynamoException.NotFound(keyspace)
+            : DynamoException.Validation($"Transactions need the table {keyspace}.{TransactionRecord.TableName}, and a user has one of that name"));
     }
 
     public async Task<DynamoTable> CreateAsync(CreateTablePlan plan, Login? login)

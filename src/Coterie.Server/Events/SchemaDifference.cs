@@ -54,7 +54,7 @@ internal static class SchemaDifference
         }
 
         var oldTables = old?.Tables ?? ImmutableSortedDictionary<string, TableSchema>.Empty;
-        foreach (var name in oldTables.Keys.Union(current.Tables.Keys).Order(StringComparer.Ordinal))
+        foreach (var name in (old?.Shown ?? []).Concat(current.Shown).Select(static table => table.Name).Distinct().Order(StringComparer.Ordinal))
         {
             if (ChangeOf(oldTables.GetValueOrDefault(name), current.Tables.GetValueOrDefault(name)) is { } change)
             {

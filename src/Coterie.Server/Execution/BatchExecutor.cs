@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Cql.Binding;
 using Coterie.Cql.Plans;
 using Coterie.Model;
@@ -14,7 +15,7 @@ namespace Coterie.Server.Execution;
 /// whole or not at all on each replica; so a logged batch within one partition needs no log. One over several partitions is kept by two nodes until all
 /// of it has been applied. One with conditions is of one partition.
 /// </summary>
-internal sealed class BatchExecutor(ExecutionServices services, ModificationExecutor modifications, ConditionalExecutor conditional, MutationSender sender)
+internal sealed class BatchExecutor(ExecutionServices services, ModificationExecutor modifications, ConditionalExecutor conditional, MutationSender sender, LeaderBatches leaderBatches)
 {
     public async ValueTask ExecuteMessageAsync(ClientRequest request, BatchKind kind)
     {
@@ -133,10 +134,29 @@ internal sealed class BatchExecutor(ExecutionServices services, ModificationExec
             return;
         }
 
-        LeaderBasedRules.CheckBatch(services.Metadata.Current, request.Mutations);
+        if (LeaderBasedRules.NeedsHolds(services.Metadata.Current, request.Mutations, isLogged: kind == BatchKind.Logged))
+        {
+            await WriteLeaderBasedAsync(request, compiled);
+            return;
+        }
+
         await (request.Mutations.Table(0).IsCounter ? sender.WriteCountersAsync(request, compiled)
             : kind == BatchKind.Logged && request.Mutations.Count > 1
             ? sender.WriteLoggedAsync(request, compiled)
             : sender.WriteAsync(request, compiled));
+    }
+
+    private async Task WriteLeaderBasedAsync(ClientRequest request, CompiledStatement compiled)
+    {
+        // Refuses a level that is none of writes; any other means a majority here.
+        Consistencies.OfWrite(request, Requirements.Of(ModificationExecutor.KeyspaceOf(services.Metadata.Current, request.Mutations.Table(0).Keyspace), services.LocalDatacenter));
+        if (await leaderBatches.WriteAsync(request.Mutations) is { } type)
+        {
+            Answer.FailedWrite(request, new WriteFailure(new RequestOutcome(RequestResult.Timeout, 1, 0, 0, DataPresent: false), type, null), compiled.Metadata);
+        }
+        else
+        {
+            Answer.Void(request, null, compiled.Metadata);
+        }
     }
 }

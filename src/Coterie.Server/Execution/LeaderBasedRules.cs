@@ -1,5 +1,7 @@
 using Coterie.Cql.Plans;
+using Coterie.Model;
 using Coterie.Model.Metadata;
+using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Server.Errors;
 
@@ -26,8 +28,9 @@ internal static class LeaderBasedRules
         }
     }
 
-    /// <summary>A batch is one write of one group, so it goes to one partition; and to keyspaces of one kind.</summary>
-    public static void CheckBatch(ClusterMetadata metadata, MutationSet mutations)
+    /// <summary>Whether a batch writes several leader-based partitions (<see cref="LeaderBatches"/>).</summary>
+    /// <exception cref="ClientErrorException">It may not: only a logged one may, and only in keyspaces of one kind.</exception>
+    public static bool NeedsHolds(ClusterMetadata metadata, MutationSet mutations, bool isLogged)
     {
         var leaderBased = 0;
         string? name = null;
@@ -43,10 +46,20 @@ internal static class LeaderBasedRules
             throw ClientErrorException.Invalid($"A batch cannot write to leader-based keyspace {name} and to a leaderless one: it would be atomic in neither");
         }
 
-        if (leaderBased > 1)
-        {
-            throw ClientErrorException.Invalid($"A batch in leader-based keyspace {name} can write to one partition only");
-        }
+        return leaderBased > 1 && (HoldProblem(metadata, mutations, isLogged) is not { } problem
+            ? true
+            : throw ClientErrorException.Invalid($"A batch in leader-based keyspace {name} can write to one partition only, {problem}"));
+    }
+
+    private static string? HoldProblem(ClusterMetadata metadata, MutationSet mutations, bool isLogged)
+    {
+        var parts = Enumerable.Range(0, mutations.Count).ToList();
+        return !isLogged ? "unless it is logged"
+            : metadata.FormatLevel < PartitionHold.Since ? $"until the cluster has format level {PartitionHold.Since}"
+            : parts.Exists(i => mutations.Encoded(i).Length > Limits.HeldMutationBytesMax) ? $"if it writes more than {Limits.HeldMutationBytesMax} bytes to one"
+            : parts.Sum(i => (long)mutations.Encoded(i).Length) > Limits.BatchRecordBytesMax ? $"if it has more than {Limits.BatchRecordBytesMax} bytes"
+            : parts.Exists(i => !mutations.Table(i).CanBeHeld) ? "if a table has had as many columns as there can be"
+            : null;
     }
 
     private static string Text(string format, string keyspace) => string.Format(System.Globalization.CultureInfo.InvariantCulture, format, keyspace);

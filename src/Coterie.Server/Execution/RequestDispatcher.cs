@@ -25,14 +25,14 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     private readonly DescribeExecutor _describe;
     private readonly AccessExecutor _roles;
 
-    public RequestDispatcher(ExecutionServices services)
+    public RequestDispatcher(ExecutionServices services, LeaderBatches leaderBatches)
     {
         _services = services;
         _select = new SelectExecutor(services);
         var conditional = new ConditionalExecutor(services);
         var sender = new MutationSender(services);
         _modifications = new ModificationExecutor(services, conditional, sender);
-        _batches = new BatchExecutor(services, _modifications, conditional, sender);
+        _batches = new BatchExecutor(services, _modifications, conditional, sender, leaderBatches);
         _schema = new SchemaExecutor(services);
         _describe = new DescribeExecutor(services);
         _roles = new AccessExecutor(services, services.Passwords);

@@ -26,7 +26,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
         var systemTables = new SystemTableReader(cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections, announced.Contains);
         Logins = node.Options.NeedsLogin ? new Logins(cluster.Metadata, node.Parts.Passwords!, node.Parts.Ids, node.Parts.Audit, node.Time, node.Counters.Server, node.CreateLogger<Logins>()) : null;
         Shares = new RoleShares(cluster.Metadata, node.Time, node.CreateLogger<RoleShares>());
-        var execution = Execution = new ExecutionServices
+        var execution = new ExecutionServices
         {
             Metadata = cluster.Metadata,
             RefreshMetadata = cluster.Metadata.RefreshAsync,
@@ -57,7 +57,8 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Fatal = node.Fail,
             Stopping = stopping,
         };
-        IRequestDispatcher dispatcher = new RequestDispatcher(execution);
+        Dynamo = new DynamoRuntime(node, cluster, execution);
+        IRequestDispatcher dispatcher = new RequestDispatcher(execution, Dynamo.Batches);
         if (node.Parts.Traces is { PerSecond: > 0 and var perSecond })
         {
             dispatcher = new TraceChooser(dispatcher, replica.Traces.Log, new TraceRate(node.Time.TimestampFrequency, perSecond));
@@ -73,8 +74,8 @@ internal sealed class CqlFrontend : IAsyncDisposable
         _events = new EventPublisher(_listener, announced, cluster.Metadata, cluster.Liveness, node.Parts.ClientNetwork ?? node.Parts.Network, node.Time, cluster.Own);
     }
 
-    /// <summary>DynamoDB's API executes its plans with the same.</summary>
-    public ExecutionServices Execution { get; }
+    /// <summary>It executes its plans with the same services. Whoever stops the node disposes of it, once no request waits any more.</summary>
+    public DynamoRuntime Dynamo { get; }
 
     public PreparedStatements Prepared { get; } = new();
 

@@ -18,11 +18,15 @@ internal sealed class DynamoRuntime : IAsyncDisposable
         var items = new ItemParts(services);
         var parts = new LoopParts(items, cluster.Metadata, cluster.Liveness, cluster.Self, cluster.EpochOf, node.Time);
         Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf);
+        Batches = new LeaderBatches(services, items);
         _loops = [items.Sweeper, new ItemFiller(parts, services.Timeouts.LongestWrite), new ItemExpiry(parts, node.Parts.ExpiryTime ?? node.Time)];
         Array.ForEach(_loops, node.Start);
     }
 
     public DynamoFrontend Frontend { get; }
+
+    /// <summary>CQL's logged batches over several leader-based partitions have their records and their recovery in common with transactions.</summary>
+    public LeaderBatches Batches { get; }
 
     public async ValueTask DisposeAsync()
     {

@@ -21,13 +21,13 @@ internal static class SchemaRows
         ["replication"] = SystemValue.Map(Replication(k)),
     });
 
-    public static IEnumerable<SystemRow> Tables(SystemSource source) => All(source.Metadata).SelectMany(k => k.Tables.Values).Select(Table);
+    public static IEnumerable<SystemRow> Tables(SystemSource source) => All(source.Metadata).SelectMany(k => k.Shown).Select(Table);
 
     public static IEnumerable<SystemRow> Columns(SystemSource source) =>
-        All(source.Metadata).SelectMany(k => k.Tables.Values).SelectMany(t => t.Columns.Select(c => Column(t, c)));
+        All(source.Metadata).SelectMany(k => k.Shown).SelectMany(t => t.Columns.Select(c => Column(t, c)));
 
     public static IEnumerable<SystemRow> DroppedColumns(SystemSource source) =>
-        All(source.Metadata).SelectMany(static k => k.Tables.Values).SelectMany(static t => t.Dropped.Values.Select(c => new SystemRow
+        All(source.Metadata).SelectMany(static k => k.Shown).SelectMany(static t => t.Dropped.Values.Select(c => new SystemRow
         {
             ["keyspace_name"] = SystemValue.Text(t.Keyspace),
             ["table_name"] = SystemValue.Text(t.Name),
@@ -46,7 +46,7 @@ internal static class SchemaRows
     });
 
     public static IEnumerable<SystemRow> Indexes(SystemSource source) =>
-        source.Metadata.Keyspaces.Values.SelectMany(static k => k.Tables.Values).SelectMany(static t => t.Indexes.Values.Select(index => new SystemRow
+        source.Metadata.Keyspaces.Values.SelectMany(static k => k.Shown).SelectMany(static t => t.Indexes.Values.Select(index => new SystemRow
         {
             ["keyspace_name"] = SystemValue.Text(t.Keyspace),
             ["table_name"] = SystemValue.Text(t.Name),

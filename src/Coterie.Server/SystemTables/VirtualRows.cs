@@ -39,7 +39,7 @@ internal static class VirtualRows
 
     /// <summary>All of them, of whatever kind. One that is not built yet answers by looking at all rows.</summary>
     public static IEnumerable<SystemRow> Indexes(SystemSource source) =>
-        source.Metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).SelectMany(table => table.Indexes.Values.Select(index => new SystemRow
+        source.Metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Shown).SelectMany(table => table.Indexes.Values.Select(index => new SystemRow
         {
             ["keyspace_name"] = SystemValue.Text(table.Keyspace),
             ["index_name"] = SystemValue.Text(index.Name),
@@ -51,7 +51,7 @@ internal static class VirtualRows
 
     /// <summary><c>system."IndexInfo"</c>, where the name of the keyspace stands under <c>table_name</c>.</summary>
     public static IEnumerable<SystemRow> BuiltIndexes(SystemSource source) => source.Metadata.Keyspaces.Values
-        .SelectMany(static keyspace => keyspace.Tables.Values)
+        .SelectMany(static keyspace => keyspace.Shown)
         .SelectMany(static table => table.Indexes.Values.Select(index => (table.Keyspace, Index: index)))
         .Where(one => !source.Tables.IsBuilding(one.Index.StorageId))
         .Select(static one => new SystemRow { ["table_name"] = SystemValue.Text(one.Keyspace), ["index_name"] = SystemValue.Text(one.Index.Name) });

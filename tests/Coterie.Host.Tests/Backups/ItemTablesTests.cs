@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
 using Coterie.Host.Backups;
+using Coterie.Model.Items;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
 
@@ -57,14 +58,16 @@ public sealed class ItemTablesTests : IAsyncLifetime
     [Fact]
     public async Task CQL_changes_nothing_in_a_table_of_items()
     {
+        var records = ItemSchema.CqlName(ItemSchema.Transactions);
         string[] statements =
         [
             "INSERT INTO dynamodb.orders (id, item) VALUES (3, 0x00)", "UPDATE dynamodb.orders SET item = 0x00 WHERE id = 2 IF EXISTS", "BEGIN BATCH DELETE FROM dynamodb.orders WHERE id = 2; APPLY BATCH",
-            "TRUNCATE dynamodb.orders", "ALTER TABLE dynamodb.orders DROP item", "CREATE INDEX ON dynamodb.orders (item)", "DROP TABLE dynamodb.tx", "DROP INDEX dynamodb.tx_expires_idx",
+            "TRUNCATE dynamodb.orders", "ALTER TABLE dynamodb.orders DROP item", "CREATE INDEX ON dynamodb.orders (item)",
+            $"DROP TABLE dynamodb.{records}", $"DROP INDEX dynamodb.{records}_expires_idx",
         ];
         foreach (var statement in statements)
         {
-            Assert.Contains("belongs to DynamoDB's API", (await Assert.ThrowsAsync<CqlErrorException>(() => _client.AskAsync(statement))).Message, StringComparison.Ordinal);
+            Assert.Contains("CQL can read it, but not change it", (await Assert.ThrowsAsync<CqlErrorException>(() => _client.AskAsync(statement))).Message, StringComparison.Ordinal);
         }
     }
 

@@ -73,9 +73,16 @@ def test_a_batch_within_one_partition(ordered):
     assert [row.v for row in ordered.execute("SELECT v FROM t WHERE p = 1")] == ["a", "b"]
 
 
-@pytest.mark.parametrize("kind", [BatchType.LOGGED, BatchType.UNLOGGED], ids=["logged", "unlogged"])
-def test_a_batch_over_two_partitions_is_refused(ordered, kind):
-    batch = BatchStatement(batch_type=kind)
+def test_a_logged_batch_over_two_partitions_is_applied(ordered):
+    batch = BatchStatement(batch_type=BatchType.LOGGED)
+    batch.add("INSERT INTO t (p, c, v) VALUES (1, 1, 'a')")
+    batch.add("INSERT INTO t (p, c, v) VALUES (2, 1, 'b')")
+    ordered.execute(batch)
+    assert sorted((row.p, row.v) for row in ordered.execute("SELECT p, v FROM t")) == [(1, "a"), (2, "b")]
+
+
+def test_an_unlogged_batch_over_two_partitions_is_refused(ordered):
+    batch = BatchStatement(batch_type=BatchType.UNLOGGED)
     batch.add("INSERT INTO t (p, c, v) VALUES (1, 1, 'a')")
     batch.add("INSERT INTO t (p, c, v) VALUES (2, 1, 'b')")
     with pytest.raises(InvalidRequest, match="one partition only"):
