@@ -61,6 +61,21 @@ public sealed class TakenPortsTests
         Assert.Equal(2, refused.ErrorLines.Length);
     }
 
+    [Fact]
+    public async Task With_the_port_of_DynamoDB_taken_it_starts_without_that_API_and_says_so()
+    {
+        using var directory = new TemporaryDirectory();
+        var taken = new IPEndPoint(Addresses.First(), 8000);
+        using var stranger = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        stranger.Bind(taken);
+        stranger.Listen();
+
+        await using var cluster = await DevCluster.StartAsync(taken.Address, directory.Path, "--nodes", "1");
+
+        await cluster.Supervisor.LineAsync(line => line.StartsWith($"starting without DynamoDB's API ({taken}: ", StringComparison.Ordinal));
+        Assert.Equal(0, (await cluster.ShellAsync("-e", "SELECT key FROM system.local")).ExitCode);
+    }
+
     [Theory]
     [InlineData("--nodes", "0", "--nodes must be from 1 to 50")]
     [InlineData("--nodes", "many", "'many' is not a whole number")]
