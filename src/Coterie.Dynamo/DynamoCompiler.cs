@@ -44,8 +44,9 @@ public static class DynamoCompiler
         using var json = Parse(body);
         var request = new Fields(json.RootElement, "the request");
         var report = request.Choice("ReturnConsumedCapacity", "NONE", "TOTAL", "INDEXES");
-        request.Choice("ReturnItemCollectionMetrics", "NONE", "SIZE");
+        var wantsSizes = request.Choice("ReturnItemCollectionMetrics", "NONE", "SIZE") == "SIZE";
         var plan = bind(request, scope);
+        plan = wantsSizes && plan is WritesPlan writes ? writes with { SizeOf = scope.SizeOf } : plan;
         return report is null or "NONE" ? plan : plan with { Report = report == "TOTAL" ? CapacityReport.Total : CapacityReport.Indexes };
     }
 

@@ -12,7 +12,8 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
 
     public bool IsSuccess => Status == Ok;
 
-    public static DynamoAnswer Of(JsonObject answer) => Of(writer =>
+    /// <summary>As in DynamoDB, an operation on tables that has nothing to say sends no body.</summary>
+    public static DynamoAnswer Of(JsonObject answer) => answer.Count == 0 ? new DynamoAnswer(Ok, default) : Of(writer =>
     {
         foreach (var (name, value) in answer)
         {

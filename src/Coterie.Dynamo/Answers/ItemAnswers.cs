@@ -27,6 +27,7 @@ public static class ItemAnswers
         }
 
         ConsumedCapacity.Write(writer, plan, plan.Action.Table, () => ConsumedCapacity.OfWrite(Math.Max(before?.Size ?? 0, after?.Size ?? 0)));
+        CollectionMetrics.Write(writer, plan);
     });
 
     public static DynamoAnswer Answer(this Page page) => DynamoAnswer.Of(writer =>
@@ -96,6 +97,7 @@ public static class ItemAnswers
 
         writer.WriteEndObject();
         ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Where((_, place) => parts[place].IsProcessed).Select(static action => (action.Table, ConsumedCapacity.OfWrite(action.Item?.Size ?? 0))));
+        CollectionMetrics.WriteAll(writer, plan);
     });
 
     public static DynamoAnswer Answer(this TransactGetPlan plan, IReadOnlyList<Item?> items) => DynamoAnswer.Of(writer =>
@@ -117,8 +119,11 @@ public static class ItemAnswers
         ConsumedCapacity.WriteAll(writer, plan, plan.Reads.Zip(items, static (read, item) => (read.Table, 2 * ConsumedCapacity.OfRead(item?.Size ?? 0, isConsistent: true))));
     });
 
-    public static DynamoAnswer Answer(this TransactWritePlan plan) =>
-        DynamoAnswer.Of(writer => ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Select(static action => (action.Table, 2 * ConsumedCapacity.OfWrite(action.Item?.Size ?? 0)))));
+    public static DynamoAnswer Answer(this TransactWritePlan plan) => DynamoAnswer.Of(writer =>
+    {
+        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Select(static action => (action.Table, 2 * ConsumedCapacity.OfWrite(action.Item?.Size ?? 0))));
+        CollectionMetrics.WriteAll(writer, plan);
+    });
 
     private static void WriteFound(Utf8JsonWriter writer, ItemRead read, Item? item)
     {

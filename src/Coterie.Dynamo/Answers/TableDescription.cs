@@ -21,9 +21,6 @@ public static class TableDescription
             ["TableArn"] = table.Arn,
             ["TableId"] = table.Schema.Id.ToString(),
             ["TableStatus"] = isDeleted ? "DELETING" : "ACTIVE",
-            ["CreationDateTime"] = created,
-            ["AttributeDefinitions"] = new JsonArray([.. attributes.Select(static part => new JsonObject { ["AttributeName"] = part.Name, ["AttributeType"] = part.Kind.ToString() })]),
-            ["KeySchema"] = Of(table.Key),
             ["ProvisionedThroughput"] = Of(definition.Capacity),
             ["ItemCount"] = rows,
             ["TableSizeBytes"] = bytes,
@@ -34,6 +31,14 @@ public static class TableDescription
             description["BillingModeSummary"] = new JsonObject { ["BillingMode"] = "PAY_PER_REQUEST", ["LastUpdateToPayPerRequestDateTime"] = created };
         }
 
+        if (isDeleted)
+        {
+            return description;
+        }
+
+        description["CreationDateTime"] = created;
+        description["AttributeDefinitions"] = new JsonArray([.. attributes.Select(static part => new JsonObject { ["AttributeName"] = part.Name, ["AttributeType"] = part.Kind.ToString() })]);
+        description["KeySchema"] = Of(table.Key);
         foreach (var kind in table.Indexes.GroupBy(static index => index.Definition.IsGlobal))
         {
             description[kind.Key ? "GlobalSecondaryIndexes" : "LocalSecondaryIndexes"] = new JsonArray([.. kind.Select(index => Of(table, index, scope))]);

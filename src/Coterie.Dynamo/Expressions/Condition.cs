@@ -71,6 +71,7 @@ internal sealed record Comparison : Condition
             ? $"Incorrect operand type for operator or function; operator or function: {comparator}, operand type: {misfit.Value.Kind}"
             : (comparator, others) switch
             {
+                (Comparator.HasType, [not Constant]) => "The type in attribute_type must be an expression attribute value",
                 (Comparator.HasType, [Constant { Value: var type }]) when type.Kind != ItemKind.S || ItemKinds.Parse(type.Text) is null => "Invalid attribute type name found",
                 (Comparator.Between, [Constant low, Constant high]) when low.Value.Kind != high.Value.Kind => "The BETWEEN operator requires same data type for lower and upper bounds",
                 (Comparator.Between, [Constant low, Constant high]) when Order(low.Value, high.Value) > 0 => "The BETWEEN operator requires upper bound to be greater than or equal to lower bound",
@@ -99,7 +100,7 @@ internal sealed record Comparison : Condition
             Comparator.Between => Order(value, other) >= 0 && Order(value, Others[1].Evaluate(item)) <= 0,
             Comparator.BeginsWith => AreStrings(value, other) && value.Bytes.Span.StartsWith(other.Bytes.Span),
             Comparator.Contains => AreStrings(value, other) ? value.Bytes.Span.IndexOf(other.Bytes.Span) >= 0 : (value.Kind.IsSet || value.Kind == ItemKind.L) && value.Elements.Contains(other),
-            _ => other.Kind == ItemKind.S && ItemKinds.Parse(other.Text) == value.Kind,
+            _ => ItemKinds.Parse(other.Text) == value.Kind,
         };
     }
 

@@ -67,7 +67,9 @@ internal sealed class UpdateParser(ExpressionReader reader)
 
         var name = reader.Token;
         var arguments = name is "if_not_exists" or "list_append" ? reader.Call(2, Operand) : throw reader.UnknownFunction();
-        return name == "if_not_exists" ? new IfNotExists(reader.RequirePath(arguments[0], name), arguments[1]) : new ListAppend(Typed(arguments[0], name, IsList), Typed(arguments[1], name, IsList));
+        return name == "if_not_exists" ? new IfNotExists(reader.RequirePath(arguments[0], name), arguments[1])
+            : arguments.Any(static argument => argument is ListAppend) ? throw reader.Invalid($"The function is not allowed to be used this way in an expression; function: {name}")
+            : new ListAppend(Typed(arguments[0], name, IsList), Typed(arguments[1], name, IsList));
 
         static bool IsList(ItemKind kind) => kind == ItemKind.L;
     }

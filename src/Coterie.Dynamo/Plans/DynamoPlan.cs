@@ -64,6 +64,9 @@ public sealed record TransactGetPlan(ImmutableArray<ItemRead> Reads) : ReadsPlan
 /// <summary>Writes of single items. A condition tells what is there, so it needs the permission to read.</summary>
 public abstract record WritesPlan(ImmutableArray<ItemAction> Actions) : DynamoPlan
 {
+    /// <summary>For the metrics of item collections; null: the request does not ask for them.</summary>
+    internal Func<TableSchema, (long Rows, long Bytes)>? SizeOf { get; init; }
+
     public override IEnumerable<(Permissions, Resource)> Needs =>
         Actions.Where(static action => action.Kind != ActionKind.Check).Select(static action => (Permissions.Modify, action.Table.Resource))
             .Concat(Actions.Where(static action => action.Reveals).Select(static action => (Permissions.Select, action.Table.Resource)));

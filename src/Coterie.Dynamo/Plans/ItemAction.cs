@@ -62,9 +62,14 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
             return Kind == ActionKind.Check ? before : Item;
         }
 
+        if (before is null && Update.OnlyTakesAway)
+        {
+            return null;
+        }
+
         var after = Update.Apply(before ?? Key.Attributes);
         Table.CheckIndexKeys(after, before);
-        return before is null && Update.OnlyTakesAway ? null : after;
+        return after;
     }
 
     /// <summary>The <c>Attributes</c> of the answer; null: it has none.</summary>

@@ -14,7 +14,20 @@ namespace Coterie.Dynamo.Requests;
 internal readonly struct Fields(JsonElement json, string name)
 {
     /// <summary>Null: it is absent.</summary>
-    public Fields? this[string member] => Of(JsonValueKind.Object).TryGetProperty(member, out var value) && value.ValueKind != JsonValueKind.Null ? new Fields(value, member) : null;
+    public Fields? this[string member]
+    {
+        get
+        {
+            try
+            {
+                return Of(JsonValueKind.Object).TryGetProperty(member, out var value) && value.ValueKind != JsonValueKind.Null ? new Fields(value, member) : null;
+            }
+            catch (InvalidOperationException)
+            {
+                throw NotUnicode();
+            }
+        }
+    }
 
     public bool IsNull => json.ValueKind == JsonValueKind.Null;
 

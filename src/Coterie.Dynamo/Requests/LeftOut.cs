@@ -35,7 +35,9 @@ internal static class LeftOut
     /// <summary>Of CreateTable and UpdateTable.</summary>
     public static void CheckTable(Fields request)
     {
-        if (request["StreamSpecification"]?["StreamEnabled"]?.AsBoolean() == true)
+        // A class only sets prices, so it is not kept.
+        request.Choice("TableClass", "STANDARD", "STANDARD_INFREQUENT_ACCESS");
+        if (request["StreamSpecification"]?.Required("StreamEnabled").AsBoolean() == true)
         {
             throw DynamoException.NotSupported("StreamSpecification", NoStreams);
         }

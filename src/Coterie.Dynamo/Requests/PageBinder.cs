@@ -41,14 +41,25 @@ internal sealed class PageBinder
             throw DynamoException.Validation($"Filter Expression can only contain non-primary key attributes: Primary key attribute: {Quoted.Of(keyed.Attribute)}");
         }
 
+        if (binder._index is { Definition.IsGlobal: true } index && binder._filter?.Paths.FirstOrDefault(path => !index.Projects(path.Attribute)) is { } unseen)
+        {
+            throw ItemParser.Invalid($"Secondary index {index.Definition.Name} does not project one or more filter attributes: [{Quoted.Of(unseen.Attribute)}]");
+        }
+
         var isReversed = request["ScanIndexForward"]?.AsBoolean() == false;
         var start = binder.Start(isReversed);
+        var isOneItem = binder._index is null && binder.Key.Range is null;
+        if (start is not null && isOneItem)
+        {
+            throw DynamoException.Validation("The provided ExclusiveStartKey is invalid: a Query of a table without a range key has one page");
+        }
+
         if (start is not null && !(start.Partition.Span.SequenceEqual(partition.Span) && Contains(slice, start.Entry.Span)))
         {
             throw DynamoException.Validation("The provided starting key is outside query boundaries based on provided conditions");
         }
 
-        return binder.Plan(new ReadCommand
+        var plan = binder.Plan(new ReadCommand
         {
             Table = binder.Rows.StorageId,
             NowSeconds = scope.Now.ToUnixTimeSeconds(),
@@ -59,6 +70,9 @@ internal sealed class PageBinder
             ResumeAfter = start?.After,
             Limit = int.MaxValue,
         });
+
+        // A full page would name a key to go on from.
+        return isOneItem ? plan with { Limit = int.MaxValue } : plan;
     }
 
     public static PagePlan Scan(Fields request, DynamoScope scope)
@@ -126,7 +140,7 @@ internal sealed class PageBinder
         var isConsistent = ItemBinder.IsConsistent(_request);
         return isConsistent && _index is { Definition.IsGlobal: true }
             ? throw DynamoException.Validation("Consistent reads are not supported on global secondary indexes")
-            : new PagePlan(_table, _index, read, isConsistent) { Limit = (int)(_request["Limit"]?.AsNumber(1, int.MaxValue) ?? int.MaxValue), Filter = _filter, Show = Selection() };
+            : new PagePlan(_table, _index, read, isConsistent) { Limit = int.CreateSaturating(_request["Limit"]?.AsNumber(1, long.MaxValue) ?? int.MaxValue), Filter = _filter, Show = Selection() };
     }
 
     private Func<Item, Item>? Selection()

@@ -50,9 +50,10 @@ internal static class TransactionBinder
         return (ParsedAction.Of(kind, given), scope.Table(given));
     }
 
+    /// <summary>As in DynamoDB, only the first part that does not fit gets a reason.</summary>
     private static ImmutableArray<T> BindAll<TPart, T>(List<TPart> parts, Func<TPart, T> bind)
     {
-        var (bound, reasons) = (new T[parts.Count], new DynamoException?[parts.Count]);
+        var bound = new T[parts.Count];
         for (var i = 0; i < parts.Count; i++)
         {
             try
@@ -61,11 +62,13 @@ internal static class TransactionBinder
             }
             catch (DynamoException reason)
             {
+                var reasons = new DynamoException?[parts.Count];
                 reasons[i] = reason;
+                throw DynamoException.Cancelled(reasons);
             }
         }
 
-        return Array.TrueForAll(reasons, static reason => reason is null) ? [.. bound] : throw DynamoException.Cancelled(reasons);
+        return [.. bound];
     }
 
     private static void Check(List<(DynamoTable Table, ItemKey Key)> items, string operation)

@@ -24,11 +24,17 @@ internal static class UpdateTableBinder
         var now = table.Definition;
         var isProvisioned = TableParts.IsProvisioned(request) ?? now.Capacity is not null;
         var keepsCapacity = isProvisioned && now.Capacity is not null && !request.Has("ProvisionedThroughput");
+        var capacity = keepsCapacity ? now.Capacity : TableParts.CapacityOf(request, isProvisioned);
+        if (request.Has("ProvisionedThroughput") && capacity == now.Capacity)
+        {
+            throw DynamoException.Validation("The provisioned throughput for the table will not change. The requested value equals the current value.");
+        }
+
         var indexes = Indexes(request, table, isProvisioned);
         TableParts.CheckIndexes(indexes, table.Mode);
         return new AlterTablePlan(table, now with
         {
-            Capacity = keepsCapacity ? now.Capacity : TableParts.CapacityOf(request, isProvisioned),
+            Capacity = capacity,
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? now.IsProtected,
             Indexes = isProvisioned ? indexes : [.. indexes.Select(static index => index with { Capacity = null })],
         });
@@ -38,7 +44,13 @@ internal static class UpdateTableBinder
     {
         var indexes = table.Definition.Indexes;
         var updates = request["GlobalSecondaryIndexUpdates"]?.Elements(request.Has("ProvisionedThroughput") || request.Has("BillingMode") ? 0 : 1) ?? [];
-        if (updates.Count(static update => update.Has("Create") || update.Has("Delete")) > 1)
+        var createdOrDeleted = updates.Count(static update => update.Has("Create") || update.Has("Delete"));
+        if (createdOrDeleted > 0 && request.Has("StreamSpecification"))
+        {
+            throw ItemParser.Invalid("You cannot create or delete index while changing stream status");
+        }
+
+        if (createdOrDeleted > 1)
         {
             throw DynamoException.LimitExceeded("Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously per table");
         }
@@ -59,8 +71,9 @@ internal static class UpdateTableBinder
         ItemIndex Named(Fields given)
         {
             var name = DynamoScope.CheckName(given.Required("IndexName").AsString());
-            return indexes.FirstOrDefault(index => index.IsGlobal && index.Name == name)
+            var found = indexes.FirstOrDefault(index => index.Name == name)
                 ?? throw new DynamoException(DynamoException.NotFoundType, $"Requested resource not found: Index {name} for table {table.Name}");
+            return found.IsGlobal ? found : throw ItemParser.Invalid($"{name} is a local index, which cannot be changed or deleted");
         }
     }
 
