@@ -24,7 +24,7 @@ import time
 import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-COTERIE = ROOT / "coterie"
+COTERIE = pathlib.Path(os.environ.get("COTERIE_COMMAND") or ROOT / "coterie")
 START_SECONDS = 90
 STOP_SECONDS = 30
 
@@ -140,6 +140,7 @@ class Node:
         self.port = int(port)
         self.datacenter = configuration["Datacenter"]
         self.admin = "http://" + configuration["Admin"]["Address"]
+        self.dynamodb = "http://" + configuration["DynamoDb"]["Address"] if "DynamoDb" in configuration else None
 
     def _end(self):
         self._killed_pids.add(self.pid)
@@ -282,7 +283,8 @@ class Cluster:
 
 def at_address(configuration, address):
     """The parts of a node's configuration that have addresses, with this one and their own ports."""
-    return {part: configuration[part] | {"Address": f"{address}:{configuration[part]['Address'].rsplit(':', 1)[1]}"} for part in ("Cql", "Peer", "Admin")}
+    return {part: configuration[part] | {"Address": f"{address}:{configuration[part]['Address'].rsplit(':', 1)[1]}"}
+            for part in ("Cql", "Peer", "Admin", "DynamoDb") if part in configuration}
 
 
 def wait_until(condition, seconds, complaint):
@@ -301,7 +303,8 @@ def run_with_cluster(command):
     """For the tests in another language: a cluster whose dead nodes are started again, described in the environment."""
     with Cluster("--restart") as cluster:
         described = {"contact": cluster.contact, "port": cluster.port, "nodes": [
-            {"address": node.address, "port": node.port, "pidFile": str(node.directory / "coterie.pid"), "admin": node.admin} for node in cluster.nodes]}
+            {"address": node.address, "port": node.port, "pidFile": str(node.directory / "coterie.pid"), "admin": node.admin, "dynamodb": node.dynamodb}
+            for node in cluster.nodes]}
         return subprocess.call(command, env={**os.environ, "COTERIE_CLUSTER": json.dumps(described)})
 
 

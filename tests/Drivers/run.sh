@@ -9,6 +9,15 @@ source python.sh
 go_packages=/usr/share/gocode
 passed=0 failed=0 skipped=0
 
+prepare_aws() {
+    local missing=()
+    "$python" -c 'import boto3' 2>/dev/null || missing+=(python3-boto3)
+    "$python" -c 'import awscli' 2>/dev/null || missing+=(awscli)
+    if [[ ${#missing[@]} -gt 0 ]]; then
+        install "${missing[@]}" || return 1
+    fi
+}
+
 prepare_node() {
     local missing=()
     command -v node >/dev/null || missing+=(nodejs)
@@ -53,7 +62,7 @@ add() {
 run_python() {
     local output status summary
     output="$(mktemp)"
-    "$python" -m pytest python 2>&1 | tee "$output"
+    "$python" -m pytest "$1" 2>&1 | tee "$output"
     status=${PIPESTATUS[0]}
     summary="$(tail -n 1 "$output")"
     rm -f "$output"
@@ -93,13 +102,19 @@ run_go() {
 }
 
 if [[ "${1:-}" == --prepare ]]; then
-    prepare_python && prepare_node && prepare_go
+    prepare_python && prepare_aws && prepare_node && prepare_go
     exit
 fi
 
 if prepare_python; then
     say "-- Python"
-    run_python
+    run_python python
+    if prepare_aws; then
+        say "-- DynamoDB's API"
+        run_python dynamodb
+    else
+        add 1 0 0 0
+    fi
     if prepare_node; then
         say "-- Node.js"
         run_node
