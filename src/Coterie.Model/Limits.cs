@@ -200,6 +200,9 @@ public static class Limits
     /// <summary>Things on which one role has permissions.</summary>
     public const int GrantsMax = 10_000;
 
+    /// <summary>Access keys of one role.</summary>
+    public const int AccessKeysMax = 16;
+
     /// <summary>Requests of one role over its limits that a node lets wait; one more is refused at once.</summary>
     public const int RoleRequestsHeldMax = 10_000;
 

@@ -26,6 +26,9 @@ public sealed record Role(string Name, Guid Id)
     /// <summary>What was granted to it itself.</summary>
     public ImmutableSortedDictionary<Resource, Permissions> Grants { get; init; } = ImmutableSortedDictionary<Resource, Permissions>.Empty;
 
+    /// <summary>By their ids. They sign for it alone, and go when it does.</summary>
+    public ImmutableSortedDictionary<string, AccessKey> Keys { get; init; } = ImmutableSortedDictionary.Create<string, AccessKey>(StringComparer.Ordinal);
+
     public Role Grant(Resource resource, Permissions permissions) =>
         this with { Grants = Grants.SetItem(resource, Grants.GetValueOrDefault(resource) | permissions) };
 

@@ -15,6 +15,10 @@ internal static class RoleChangeCodec
         ChangeMembership = 4,
         ChangePermissions = 5,
         MadeBy = 6,
+
+        // Since level 8.
+        AddAccessKey = 7,
+        RevokeAccessKey = 8,
     }
 
     public static void Write(IBufferWriter<byte> writer, RoleChange change)
@@ -52,6 +56,17 @@ internal static class RoleChangeCodec
                 writer.WriteString(made.Role);
                 writer.WriteCounted(MetadataCodec.Encode(made.Change));
                 break;
+            case AddAccessKey add:
+                writer.WriteByte((byte)Kind.AddAccessKey);
+                writer.WriteString(add.Role);
+                writer.WriteGuid(add.RoleId);
+                RoleCodec.WriteKey(writer, add.Key);
+                break;
+            case RevokeAccessKey revoke:
+                writer.WriteByte((byte)Kind.RevokeAccessKey);
+                writer.WriteString(revoke.Role);
+                writer.WriteString(revoke.Id);
+                break;
             default:
                 throw new ArgumentException($"Unknown change of roles {change.GetType().Name}.", nameof(change));
         }
@@ -69,6 +84,8 @@ internal static class RoleChangeCodec
             Kind.ChangeMembership => ReadMembership(ref reader),
             Kind.ChangePermissions => ReadPermissions(ref reader),
             Kind.MadeBy => ReadMadeBy(ref reader),
+            Kind.AddAccessKey => new AddAccessKey(RoleCodec.ReadName(ref reader), reader.ReadGuid(), RoleCodec.ReadKey(ref reader)),
+            Kind.RevokeAccessKey => new RevokeAccessKey(RoleCodec.ReadName(ref reader), RoleCodec.ReadKeyId(ref reader)),
             _ => throw new MalformedDataException($"change of roles: kind {(byte)kind} is not known"),
         };
     }

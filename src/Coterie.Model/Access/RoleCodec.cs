@@ -12,9 +12,15 @@ internal static class RoleCodec
     private const int HashBytesMax = 1_024;
     private const int LeastRoleBytes = 45;
     private const int LeastGrantBytes = 11;
+    private const int LeastKeyBytes = 24;
+    private const int KeyIdBytesMax = 128;
+    private const int SealedBytesMax = 256;
 
     /// <summary>Of a role, in one byte with whether it is a superuser: its limits stand at its end.</summary>
     private const int HasLimits = 2;
+
+    /// <summary>In the same byte: its access keys stand behind its limits.</summary>
+    private const int HasKeys = 4;
 
     /// <summary>Of settings: limits stand at their end.</summary>
     private const int SetsLimits = 16;
@@ -28,7 +34,7 @@ internal static class RoleCodec
             writer.WriteGuid(role.Id);
             writer.WriteBoolean(role.CanLogin);
             var hasLimits = role.RequestLimits != RoleLimits.None;
-            writer.WriteByte((byte)((role.IsSuperuser ? 1 : 0) | (hasLimits ? HasLimits : 0)));
+            writer.WriteByte((byte)((role.IsSuperuser ? 1 : 0) | (hasLimits ? HasLimits : 0) | (role.Keys.IsEmpty ? 0 : HasKeys)));
             writer.WriteString(role.PasswordHash ?? "");
             writer.WriteInt64(role.PasswordSetAt.ToUnixTimeMilliseconds());
             writer.WriteInt32(role.MemberOf.Count);
@@ -48,22 +54,32 @@ internal static class RoleCodec
             {
                 WriteLimits(writer, role.RequestLimits);
             }
+
+            if (!role.Keys.IsEmpty)
+            {
+                writer.WriteInt32(role.Keys.Count);
+                foreach (var key in role.Keys.Values)
+                {
+                    WriteKey(writer, key);
+                }
+            }
         }
     }
 
-    public static ImmutableSortedDictionary<string, Role> ReadRoles(ref ByteReader reader)
+    public static ImmutableSortedDictionary<string, Role> ReadRoles(ref ByteReader reader, bool mayHaveKeys)
     {
         var roles = ImmutableSortedDictionary.CreateBuilder<string, Role>(StringComparer.Ordinal);
         var last = "";
         for (var left = reader.ReadCount(Limits.RolesMax, LeastRoleBytes, "roles"); left > 0; left--)
         {
-            var role = ReadRole(ref reader);
+            var role = ReadRole(ref reader, mayHaveKeys);
             Rises(string.CompareOrdinal(last, role.Name));
             last = role.Name;
             roles.Add(last, role);
         }
 
-        return roles.ToImmutable();
+        var ids = roles.Values.SelectMany(static role => role.Keys.Keys).ToList();
+        return ids.Distinct().Count() == ids.Count ? roles.ToImmutable() : throw new MalformedDataException("roles: two have the same access key");
     }
 
     public static void WriteSettings(IBufferWriter<byte> writer, RoleSettings settings)
@@ -113,6 +129,20 @@ internal static class RoleCodec
 
     public static string ReadName(ref ByteReader reader) => reader.ReadString(NameBytesMax, "name of a role");
 
+    public static void WriteKey(IBufferWriter<byte> writer, AccessKey key)
+    {
+        writer.WriteString(key.Id);
+        writer.WriteInt64(key.CreatedAt.ToUnixTimeMilliseconds());
+        writer.WriteInt64(key.SealedBy);
+        writer.WriteCounted(key.SealedSecret.AsSpan());
+    }
+
+    public static AccessKey ReadKey(ref ByteReader reader) =>
+        new(ReadKeyId(ref reader), reader.ReadTime(), reader.ReadInt64(), [.. reader.ReadCounted(SealedBytesMax, "sealed secret")]);
+
+    public static string ReadKeyId(ref ByteReader reader) =>
+        reader.ReadString(KeyIdBytesMax, "id of an access key") is { Length: > 0 } id ? id : throw new MalformedDataException("an access key without an id");
+
     private static void WriteLimits(IBufferWriter<byte> writer, RoleLimits limits)
     {
         writer.WriteInt32(limits.RequestsPerSecond);
@@ -137,13 +167,13 @@ internal static class RoleCodec
 
     private static string? ReadHash(ref ByteReader reader) => reader.ReadString(HashBytesMax, "hash of a password") is { Length: > 0 } hash ? hash : null;
 
-    private static Role ReadRole(ref ByteReader reader)
+    private static Role ReadRole(ref ByteReader reader, bool mayHaveKeys)
     {
         var role = new Role(ReadName(ref reader), reader.ReadGuid()) { CanLogin = reader.ReadBoolean("login") };
         var flags = reader.ReadByte();
         role = role with
         {
-            IsSuperuser = flags < 2 * HasLimits ? (flags & 1) != 0 : throw new MalformedDataException($"role: flags {flags} are not known"),
+            IsSuperuser = flags < 2 * (mayHaveKeys ? HasKeys : HasLimits) ? (flags & 1) != 0 : throw new MalformedDataException($"role: flags {flags} are not known"),
             PasswordHash = ReadHash(ref reader),
             PasswordSetAt = reader.ReadTime(),
         };
@@ -168,8 +198,24 @@ internal static class RoleCodec
         }
 
         role = role with { MemberOf = member.ToImmutable(), Grants = grants.ToImmutable() };
-        return (flags & HasLimits) == 0 ? role
+        role = (flags & HasLimits) == 0 ? role
             : ReadLimits(ref reader) is var limits && limits != RoleLimits.None ? role with { RequestLimits = limits }
             : throw new MalformedDataException("role: limits that are none");
+        return (flags & HasKeys) == 0 ? role : role with { Keys = ReadKeys(ref reader) };
+    }
+
+    private static ImmutableSortedDictionary<string, AccessKey> ReadKeys(ref ByteReader reader)
+    {
+        var keys = ImmutableSortedDictionary.CreateBuilder<string, AccessKey>(StringComparer.Ordinal);
+        var last = "";
+        for (var left = reader.ReadCount(Limits.AccessKeysMax, LeastKeyBytes, "access keys"); left > 0; left--)
+        {
+            var key = ReadKey(ref reader);
+            Rises(string.CompareOrdinal(last, key.Id));
+            last = key.Id;
+            keys.Add(last, key);
+        }
+
+        return keys.Count > 0 ? keys.ToImmutable() : throw new MalformedDataException("role: access keys that are none");
     }
 }

@@ -14,6 +14,8 @@ internal static class RoleTransition
         DropRole drop => Drop(metadata, drop),
         ChangeMembership member => Change(metadata, member),
         ChangePermissions permissions => Change(metadata, permissions),
+        AddAccessKey add => Add(metadata, add),
+        RevokeAccessKey revoke => Revoke(metadata, revoke),
         _ => Refused(metadata, $"Unknown change of roles {change.GetType().Name}"),
     };
 
@@ -148,6 +150,28 @@ internal static class RoleTransition
             ? TooManyGrants(metadata, change.To)
             : Done(metadata, change.IsRevoked ? role.Revoke(change.Resource, change.Permissions) : role.Grant(change.Resource, change.Permissions)) with { Message = message };
     }
+
+    /// <summary>All keys are sealed with one file, or there would be no node that can check them all.</summary>
+    private static ChangeOutcome Add(ClusterMetadata metadata, AddAccessKey add)
+    {
+        if (!metadata.Roles.TryGetValue(add.Role, out var role) || role.Id != add.RoleId)
+        {
+            return Unknown(metadata, add.Role);
+        }
+
+        var keys = metadata.Roles.Values.SelectMany(static one => one.Keys.Values).ToList();
+        return keys.Exists(key => key.Id == add.Key.Id) ? Refused(metadata, $"Access key {add.Key.Id} already exists")
+            : keys.Exists(key => key.SealedBy != add.Key.SealedBy)
+                ? Refused(metadata, "This node's DynamoDb:KeyFile is not the one that sealed the cluster's access keys: give it that file, or revoke them all if the file is lost")
+            : role.Keys.Count >= Limits.AccessKeysMax
+                ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"{role.Name} has {Limits.AccessKeysMax} access keys already, the most allowed: revoke one")
+            : Done(metadata, role with { Keys = role.Keys.Add(add.Key.Id, add.Key) });
+    }
+
+    private static ChangeOutcome Revoke(ClusterMetadata metadata, RevokeAccessKey revoke) =>
+        metadata.Roles.TryGetValue(revoke.Role, out var role) && role.Keys.ContainsKey(revoke.Id)
+            ? Done(metadata, role with { Keys = role.Keys.Remove(revoke.Id) })
+            : Refused(metadata, $"{revoke.Role} has no access key {revoke.Id}");
 
     private static ChangeOutcome TooManyGrants(ClusterMetadata metadata, string role) => new(
         metadata, false, ChangeRefusal.LimitReached, $"{role} has permissions on {Limits.GrantsMax} things already, the most allowed: grant them on a keyspace, or to roles that it is a member of");

@@ -303,7 +303,7 @@ public static class MetadataCodec
         };
         if (source[0] >= VersionWithRoles)
         {
-            metadata = metadata with { Roles = RoleCodec.ReadRoles(ref reader) };
+            metadata = metadata with { Roles = RoleCodec.ReadRoles(ref reader, mayHaveKeys: metadata.FormatLevel >= AccessKey.Since) };
         }
 
         if (source[0] >= VersionWithRing)
