@@ -24,6 +24,9 @@ public sealed class ServerCounters
     /// <summary>A wrong name or password, or a role that may not connect.</summary>
     public Counter LoginsRefused { get; } = new();
 
+    /// <summary>Requests of DynamoDB's API without a signature that holds.</summary>
+    public Counter SignaturesRefused { get; } = new();
+
     public Counter Requests { get; } = new();
 
     public Counter Errors { get; } = new();

@@ -21,7 +21,8 @@ internal sealed class AdminDesk(IReadOnlyDictionary<string, AdminRoute> routes, 
         : null;
 
     /// <summary>What begins something at this path, given the body; null: nothing does.</summary>
-    public Func<ReadOnlyMemory<byte>, ValueTask<AdminAnswer>>? Beginning(string path) => jobs.TryGetValue(path, out var job) ? job.Begin : null;
+    public Func<ReadOnlyMemory<byte>, ValueTask<AdminAnswer>>? Beginning(string path, AdminCaller? caller = null) =>
+        !jobs.TryGetValue(path, out var job) ? null : job.BeginAs is { } begin && caller is not null ? body => begin(body, caller) : job.Begin;
 }
 
 /// <summary>
@@ -34,4 +35,10 @@ internal sealed record AdminJob
 
     /// <summary>Given the id. Null: what is begun has ended when it is answered.</summary>
     public Func<string, AdminAnswer>? Follow { get; init; }
+
+    /// <summary>In the place of <see cref="Begin"/>, where it is known who asks. Null: that does not matter.</summary>
+    public Func<ReadOnlyMemory<byte>, AdminCaller, ValueTask<AdminAnswer>>? BeginAs { get; private init; }
+
+    /// <summary>One whose answer depends on who asks.</summary>
+    public static AdminJob ForCaller(Func<ReadOnlyMemory<byte>, AdminCaller, ValueTask<AdminAnswer>> begin) => new() { Begin = body => begin(body, AdminCaller.Unknown), BeginAs = begin };
 }

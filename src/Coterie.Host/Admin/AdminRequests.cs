@@ -33,10 +33,11 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
         var peer = default(Model.Ids.NodeId);
         string? there = null;
         _ = peers is not null && PeerDesk.TryRead(path, out peer, out there);
-        var (by, refusal) = await gate.AdmitAsync(context, AdminNeeds.Of(there ?? path));
-        if (by is not null && (refusal is not null || HttpMethods.IsPost(context.Request.Method)))
+        var need = AdminNeeds.Of(there ?? path);
+        var (by, refusal) = await gate.AdmitAsync(context, need);
+        var from = new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort);
+        if (by is not null && need != AdminNeed.LoginOrPresence && (refusal is not null || HttpMethods.IsPost(context.Request.Method)))
         {
-            var from = new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort);
             audit?.Note(new AuditEvent(refusal is null ? AuditKind.Changed : AuditKind.Refused, by.Name, from, $"{context.Request.Method} {path}"));
         }
 
@@ -61,7 +62,7 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
         }
         else
         {
-            await AnswerAsync(context, desk.Reading(path), desk.Beginning(path));
+            await AnswerAsync(context, desk.Reading(path), desk.Beginning(path, new AdminCaller(by, from)));
         }
     }
 

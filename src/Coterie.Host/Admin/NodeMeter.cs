@@ -75,6 +75,7 @@ internal sealed class NodeMeter : IDisposable
         Counter("cql_connections_dropped", "Clients disconnected because they did not read or did not start a session", () => counters.ConnectionsDropped.Value);
         Counter("cql_logins", "Successful logins", () => counters.Logins.Value);
         Counter("cql_logins_refused", "Wrong names or passwords, and roles that may not log in", () => counters.LoginsRefused.Value);
+        Counter("dynamodb_signatures_refused", "Requests of DynamoDB's API without a valid signature", () => counters.SignaturesRefused.Value);
         Counter("cql_requests", "Requests", () => counters.Requests.Value);
         Counter("cql_errors", "Requests answered with an error", () => counters.Errors.Value);
         Counter("cql_slow", "Reads and writes that took longer than Cql:SlowAfter", () => counters.Slow.Value);

@@ -3,6 +3,7 @@ using System.Net;
 using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Coordinator.Hints;
+using Coterie.Host.Access;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Telemetry;
@@ -37,6 +38,9 @@ public sealed record HostOptions
 
     /// <summary>Null: the node does not listen for DynamoDB's API.</summary>
     public DynamoOptions? Dynamo { get; init; }
+
+    /// <summary>Seals the secrets of access keys; null: the node neither creates nor checks any.</summary>
+    public KeyFile? KeyFile { get; init; }
 
     /// <summary>Where the console is served; null: nowhere.</summary>
     public IPEndPoint? ConsoleAddress { get; init; }

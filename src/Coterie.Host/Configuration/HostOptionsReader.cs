@@ -5,6 +5,7 @@ using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Coordinator.Hints;
 using Coterie.Dynamo.Tables;
+using Coterie.Host.Access;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Replica.Outliers;
@@ -93,6 +94,7 @@ public static class HostOptionsReader
         var tls = TlsSettings.Read(settings, cql, peer, isAlone: !joins && names.Length < 2);
         var insecure = settings.Boolean(InsecureKey, false);
         var dynamo = Dynamo(settings, insecure, needsLogin, tls);
+        var keyFile = ReadKeyFile(settings, isNeeded: dynamo is not null && needsLogin);
         var write = settings.Length("Timeouts:Write", TimeSpan.FromSeconds(2), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
         var read = settings.Length("Timeouts:Read", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
         var range = settings.Length("Timeouts:Range", TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
@@ -166,6 +168,7 @@ public static class HostOptionsReader
             RemoteAdminAddress = remoteAdmin,
             ConsoleAddress = console,
             Dynamo = dynamo,
+            KeyFile = keyFile,
             InitialNames = names,
             InitialNodes = initial,
             LookUp = lookUp,
@@ -210,12 +213,33 @@ public static class HostOptionsReader
     {
         var (address, mode) = (settings.Address("DynamoDb:Address"), settings.Choice("DynamoDb:Consistency", TableMode.Global));
         CheckReach(settings, "DynamoDb:Address", address, insecure ? null : MissingForClients(needsLogin, tls));
-        if (address is not null && needsLogin)
+        return address is null ? null : new DynamoOptions(address, tls.Clients == ClientTls.Required, mode);
+    }
+
+    private static KeyFile? ReadKeyFile(SettingReader settings, bool isNeeded)
+    {
+        try
         {
-            settings.Report("DynamoDb:Address", "cannot be used with Authentication:Enabled: signatures are not checked");
+            if (settings.Text(KeyFile.Setting, "") is { Length: > 0 } path)
+            {
+                return KeyFile.Read(path);
+            }
+
+            if (isNeeded)
+            {
+                settings.Report("DynamoDb:Address", $"needs {KeyFile.Setting} where Authentication:Enabled is true: {KeyFile.HowToMake}");
+            }
+        }
+        catch (FormatException e)
+        {
+            settings.Report(KeyFile.Setting, $"{e.Message}: {KeyFile.HowToMake}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            settings.Report(KeyFile.Setting, $"cannot be read: {e.Message}");
         }
 
-        return address is null ? null : new DynamoOptions(address, tls.Clients == ClientTls.Required, mode);
+        return null;
     }
 
     private static string MissingForClients(bool needsLogin, TlsOptions tls) =>

@@ -12,7 +12,8 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.Host.Dynamo;
 
 /// <summary>The HTTP of DynamoDB's API: takes a request's body within the limits, gives it to the node, and sends the answer with the headers that SDKs look for.</summary>
-internal sealed class DynamoRequests(CoterieNode node)
+/// <param name="gate">Null: nobody is asked who they are.</param>
+internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
 {
     private const string TargetPrefix = "DynamoDB_20120810.";
     private const string JsonType = "application/x-amz-json-1.0";
@@ -21,6 +22,8 @@ internal sealed class DynamoRequests(CoterieNode node)
     private readonly RequestBudget _budget = new(4L * DynamoLimits.RequestBytesMax);
     private readonly string _run = Guid.NewGuid().ToString("N")[..16];
     private long _count;
+
+    private DynamoFrontend Frontend => node.Dynamo ?? throw DynamoException.Unavailable("This node is starting or stopping");
 
     public async Task AnswerAsync(HttpContext context)
     {
@@ -45,11 +48,15 @@ internal sealed class DynamoRequests(CoterieNode node)
         var body = new RequestBody(_budget);
         try
         {
-            await body.ReadAsync(context.Request);
-            var target = context.Request.Headers["X-Amz-Target"].ToString();
+            // First: a node that starts knows no keys yet, and must not call a good one unknown.
+            _ = Frontend;
             var from = new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort);
+            var claim = gate?.CheckHeaders(context.Request, from);
+            await body.ReadAsync(context.Request);
+            var login = gate?.Admit(claim!, context.Request, from, body.Bytes.Span);
+            var target = context.Request.Headers["X-Amz-Target"].ToString();
             var operation = HttpMethods.IsPost(context.Request.Method) && target.StartsWith("DynamoDB", StringComparison.Ordinal) ? target.Replace(TargetPrefix, "", StringComparison.Ordinal) : "";
-            return await (node.Dynamo ?? throw DynamoException.Unavailable("This node is starting or stopping")).AnswerAsync(new DynamoRequest(operation, body.Bytes, null, from, context.Request.Host.Value ?? ""));
+            return await Frontend.AnswerAsync(new DynamoRequest(operation, body.Bytes, login, from, context.Request.Host.Value ?? ""));
         }
         catch (DynamoException refusal)
         {

@@ -5,6 +5,7 @@ using Coterie.Dynamo;
 using Coterie.Host.Access;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Access;
+using Coterie.Host.Admin.AccessKeys;
 using Coterie.Host.Admin.History;
 using Coterie.Host.Admin.Peers;
 using Coterie.Host.Admin.Snapshots;
@@ -49,6 +50,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly AdminServer _admin;
     private readonly List<HttpServer> _remote = [];
     private readonly HttpServer? _dynamo;
+    private readonly SignatureGate? _signatures;
     private readonly TimeSpan _drainTimeout;
     private readonly Scrubber? _scrubber;
     private readonly SyncMarkFile _mark;
@@ -109,6 +111,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var roles = new RoleSetting(_node, file, _hasher, audit, time);
         _firstRole = new FirstRole(options.FirstRoleFile, _node, roles, time, logging.CreateLogger<FirstRole>());
         var jobs = AdminRoutes.CreateJobs(_node, options, _engine, options.IsLab ? _peerCable : null, roles, time);
+        new AccessKeyRoutes(_node, file, options.KeyFile, audit, time).AddTo(jobs);
         var peers = new PeerDesk(() => _node.Metadata, () => _node.Messenger);
         if (files is not null)
         {
@@ -139,9 +142,14 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _drainTimeout = options.DrainTimeout;
         if (options.Dynamo is { } dynamo)
         {
+            if (options.NeedsLogin)
+            {
+                _signatures = new SignatureGate(() => _node.Metadata, options.KeyFile!, new SignatureLog(_node.Counters.Server, audit, time, logging.CreateLogger<SignatureGate>()), time);
+            }
+
             // The API refuses what is over its limit in its own words. Kestrel reads a little beyond that, so that the client gets to hear them.
             var secured = dynamo.IsSecured ? certificates : null;
-            _dynamo = new HttpServer(dynamo.Address, new DynamoRequests(_node).AnswerAsync, listen => secured?.Serve(listen), 4L * DynamoLimits.RequestBytesMax, descriptors.DynamoConnections, logging);
+            _dynamo = new HttpServer(dynamo.Address, new DynamoRequests(_node, _signatures).AnswerAsync, listen => secured?.Serve(listen), 4L * DynamoLimits.RequestBytesMax, descriptors.DynamoConnections, logging);
             _remote.Add(_dynamo);
         }
 
@@ -167,6 +175,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             answers?.Invoke();
             await running._node.StartAsync(stop);
             running._mark.Started(options.Sync);
+            running._signatures?.CheckKeyFile();
             if (running._scrubber is { } scrubber)
             {
                 running._node.Supervise(scrubber);

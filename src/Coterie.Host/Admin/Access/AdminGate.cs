@@ -38,7 +38,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
 
         if (!needsLogin || BasicCredentials.Read(context.Request) is not { } credentials)
         {
-            return isLocal && need is AdminNeed.Metrics or AdminNeed.Watching
+            return isLocal && need is AdminNeed.Metrics or AdminNeed.Watching or AdminNeed.LoginOrPresence
                 ? default
                 : Refused(StatusCodes.Status401Unauthorized, need == AdminNeed.Metrics ? "Metrics require the token, a user's certificate, or a role's name and password." : "This requires a role's name and password.");
         }

@@ -1,3 +1,5 @@
+using Coterie.Host.Admin.AccessKeys;
+
 namespace Coterie.Host.Admin.Access;
 
 /// <summary>What it takes to be answered at the admin address, where clients must log in.</summary>
@@ -23,6 +25,9 @@ internal enum AdminNeed
 
     /// <summary>To be on this machine, whoever it is: the answer asks for a secret of its own.</summary>
     Presence,
+
+    /// <summary>To log in, or to be on this machine. The answer itself decides who may, asks for a secret in the place of a login, and tells the auditor.</summary>
+    LoginOrPresence,
 }
 
 /// <summary>Which path needs what.</summary>
@@ -40,6 +45,7 @@ public static class AdminNeeds
         Self => AdminNeed.Login,
         "/api/trees" or "/api/trees/compare" or "/api/trees/row" => AdminNeed.Reading,
         "/role" => AdminNeed.Presence,
+        AccessKeyPaths.Create or AccessKeyPaths.List or AccessKeyPaths.Revoke => AdminNeed.LoginOrPresence,
 
         // Keys of partitions are data.
         "/api/partitions" => AdminNeed.Operating,

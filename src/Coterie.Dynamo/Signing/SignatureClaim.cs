@@ -1,0 +1,90 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Globalization;
+
+namespace Coterie.Dynamo.Signing;
+
+/// <summary>What the headers of a request say about its signature (version 4). It is known before the body has arrived, and proves nothing yet.</summary>
+/// <param name="Scope">Day, region and service, for which the signing key was derived: <c>20150830/us-east-1/dynamodb/aws4_request</c>.</param>
+/// <param name="Headers">The names of those that are signed, in lower case.</param>
+public sealed record SignatureClaim(string KeyId, string Scope, DateTimeOffset SignedAt, ImmutableArray<string> Headers, ImmutableArray<byte> Signature)
+{
+    internal const string Algorithm = "AWS4-HMAC-SHA256";
+
+    private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
+    private const int HeaderLengthMax = 2_048;
+    private const int SignatureBytes = 32;
+
+    /// <summary>How far the client's clock may be from the node's, and so how long a request can be repeated by whoever has seen it.</summary>
+    private static readonly TimeSpan SkewMax = TimeSpan.FromMinutes(15);
+    private static readonly string[] TimeFormats = [TimeFormat, "r", "ddd, dd MMM yyyy HH:mm:ss zzz"];
+
+    /// <param name="header">Gives a header's value by its name in lower case; null: there is none.</param>
+    /// <exception cref="DynamoException">There is no signature, or none of version 4.</exception>
+    public static SignatureClaim Read(Func<string, string?> header)
+    {
+        if (header("authorization") is not { Length: > 0 } text)
+        {
+            throw SignatureErrors.Missing();
+        }
+
+        if (text.Length > HeaderLengthMax || !text.StartsWith(Algorithm + " ", StringComparison.Ordinal))
+        {
+            throw SignatureErrors.Incomplete($"Authorization header must begin with {Algorithm}, and have at most {HeaderLengthMax} characters");
+        }
+
+        var parts = text[Algorithm.Length..].Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+        var (credential, names, hex) = (Part(parts, "Credential="), Part(parts, "SignedHeaders=").Split(';'), Part(parts, "Signature="));
+        if (credential.Split('/') is not [var keyId, _, _, _, "aws4_request"])
+        {
+            throw SignatureErrors.Incomplete("Credential must have exactly 5 slash-delimited elements: keyid/date/region/service/aws4_request");
+        }
+
+        // Whoever could change the target would turn a signed GetItem into a DeleteItem.
+        if (!names.Contains("host") || (header("x-amz-target") is not null && !names.Contains("x-amz-target")) || names.Distinct().Count() < names.Length)
+        {
+            throw SignatureErrors.Incomplete("'SignedHeaders' must name 'host' and 'x-amz-target', and no header twice");
+        }
+
+        if (!DateTimeOffset.TryParseExact(header("x-amz-date") ?? header("date"), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var signedAt))
+        {
+            throw SignatureErrors.Incomplete("Authorization header requires existence of either a 'X-Amz-Date' or a 'Date' header, such as 20150830T123600Z");
+        }
+
+        var signature = new byte[SignatureBytes];
+        return hex.Length == 2 * SignatureBytes && Convert.FromHexString(hex, signature, out _, out _) == OperationStatus.Done
+            ? new SignatureClaim(keyId, credential[(keyId.Length + 1)..], signedAt, [.. names], [.. signature])
+            : throw SignatureErrors.Mismatch();
+    }
+
+    /// <summary>Any region will do. SDKs know the words about time, and correct their clocks by them.</summary>
+    /// <exception cref="DynamoException">It was made for another time or service.</exception>
+    public void CheckScope(DateTimeOffset now)
+    {
+        if (now - SignedAt > SkewMax)
+        {
+            throw SignatureErrors.Invalid($"Signature expired: {TextOf(SignedAt)} is now earlier than {TextOf(now - SkewMax)} ({TextOf(now)} - {SkewMax.Minutes} min.)");
+        }
+
+        if (SignedAt - now > SkewMax)
+        {
+            throw SignatureErrors.Invalid($"Signature not yet current: {TextOf(SignedAt)} is still later than {TextOf(now + SkewMax)} ({TextOf(now)} + {SkewMax.Minutes} min.)");
+        }
+
+        if (!Scope.StartsWith(SignedAt.UtcDateTime.ToString("yyyyMMdd'/'", CultureInfo.InvariantCulture), StringComparison.Ordinal))
+        {
+            throw SignatureErrors.Invalid("Date in Credential scope does not match the date of the request");
+        }
+
+        if (!Scope.EndsWith("/dynamodb/aws4_request", StringComparison.Ordinal))
+        {
+            throw SignatureErrors.Invalid("Credential should be scoped to correct service: 'dynamodb'");
+        }
+    }
+
+    internal static string TextOf(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+
+    private static string Part(string[] parts, string start) => Array.FindAll(parts, part => part.StartsWith(start, StringComparison.Ordinal)) is [var only]
+        ? only[start.Length..]
+        : throw SignatureErrors.Incomplete($"Authorization header requires one '{start[..^1]}' parameter");
+}

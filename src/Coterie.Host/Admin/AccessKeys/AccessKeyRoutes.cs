@@ -1,0 +1,143 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Coterie.Cluster.Metadata;
+using Coterie.Host.Access;
+using Coterie.Host.Admin.Access;
+using Coterie.Model;
+using Coterie.Model.Access;
+using Coterie.Model.Metadata;
+using Coterie.Server;
+using Coterie.Server.Access;
+
+namespace Coterie.Host.Admin.AccessKeys;
+
+/// <summary>Creates, lists and revokes the access keys of a role, for whoever could set its password: the role itself, a role with ALTER on it, or who can read the node's data directory.</summary>
+/// <param name="keyFile">Null: this node has none, and creates no keys.</param>
+internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFile? keyFile, IAuditLog audit, TimeProvider time)
+{
+    // Ids and secrets are as long as Amazon's, and have nothing that a shell or a URL would change.
+    private const string IdLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+    private const string SecretLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+    private const string IdPrefix = "CK";
+    private const int IdLength = 20;
+    private const int SecretLength = 40;
+
+    public void AddTo(IDictionary<string, AdminJob> jobs)
+    {
+        jobs[AccessKeyPaths.Create] = Job(CreateAsync);
+        jobs[AccessKeyPaths.List] = Job((request, caller) => new(List(request, caller)));
+        jobs[AccessKeyPaths.Revoke] = Job(RevokeAsync);
+    }
+
+    private AdminJob Job(Func<AccessKeyRequest, AdminCaller, ValueTask<AdminAnswer>> run) => AdminJob.ForCaller((body, caller) =>
+        AdminBody.Parse(body, AccessKeyJson.Default.AccessKeyRequest) is not { } request ? new(Text(400, "not a request about access keys: expected a JSON object with a role or an id"))
+        : caller.By is null && !file.IsShown(request.Secret) ? new(Refuse(caller, "this requires a role's name and password, or the secret in this node's data directory"))
+        : !node.IsServing ? new(Text(503, "not ready: this node is not yet a member of its cluster"))
+        : run(request, caller));
+
+    private async ValueTask<AdminAnswer> CreateAsync(AccessKeyRequest request, AdminCaller caller)
+    {
+        var metadata = node.Metadata;
+        if (request.Role is not { } name)
+        {
+            return Text(400, "an access key needs a role");
+        }
+
+        if (RoleProblem(metadata, caller, name) is { } problem)
+        {
+            return problem;
+        }
+
+        if (keyFile is null)
+        {
+            return Text(409, $"this node has no {KeyFile.Setting} to seal the secret with: {KeyFile.HowToMake}");
+        }
+
+        var role = metadata.Roles[name];
+        if (!role.CanLogin)
+        {
+            return Text(409, $"{name} may not log in, so its key could sign nothing: ALTER ROLE … WITH LOGIN = true");
+        }
+
+        var (id, secret) = (IdPrefix + RandomNumberGenerator.GetString(IdLetters, IdLength - IdPrefix.Length), RandomNumberGenerator.GetString(SecretLetters, SecretLength));
+        return await ChangeAsync(
+            new AddAccessKey(name, role.Id, keyFile.Seal(id, secret, time.GetUtcNow())),
+            caller,
+            $"coterie access-key create {name}: {id}",
+            warning => Json(new CreatedAccessKey(id, secret, warning), AccessKeyJson.Default.CreatedAccessKey));
+    }
+
+    private AdminAnswer List(AccessKeyRequest request, AdminCaller caller)
+    {
+        var metadata = node.Metadata;
+        if (request.Role is { } name && RoleProblem(metadata, caller, name) is { } problem)
+        {
+            return problem;
+        }
+
+        var keys =
+            from role in metadata.Roles.Values
+            where (request.Role ?? role.Name) == role.Name && MayAlter(caller, role.Name)
+            from key in role.Keys.Values.OrderBy(static key => key.CreatedAt)
+            select new AccessKeyReport(key.Id, role.Name, key.CreatedAt, ProblemOf(role, key));
+        return Json(new AccessKeysReport([.. keys]), AccessKeyJson.Default.AccessKeysReport);
+    }
+
+    private async ValueTask<AdminAnswer> RevokeAsync(AccessKeyRequest request, AdminCaller caller)
+    {
+        var metadata = node.Metadata;
+        if (request.Id is not { } id || metadata.Roles.Values.FirstOrDefault(role => role.Keys.ContainsKey(id)) is not { } owner)
+        {
+            return Text(404, "there is no access key with this id; 'coterie access-key list' shows them");
+        }
+
+        return RoleProblem(metadata, caller, owner.Name) ?? await ChangeAsync(
+            new RevokeAccessKey(owner.Name, id), caller, $"coterie access-key revoke {id}", warning => Json(new RevokedAccessKey(owner.Name, warning), AccessKeyJson.Default.RevokedAccessKey));
+    }
+
+    /// <param name="done">Given the warning about nodes that have not heard of it.</param>
+    private async ValueTask<AdminAnswer> ChangeAsync(RoleChange change, AdminCaller caller, string noted, Func<string?, AdminAnswer> done)
+    {
+        try
+        {
+            var result = await node.MetadataChanger!.ChangeAsync(change, CancellationToken.None);
+            if (result.Outcome.Refusal != ChangeRefusal.None)
+            {
+                return Text(409, result.Outcome.Message);
+            }
+
+            audit.Note(new AuditEvent(AuditKind.Changed, caller.By?.Name, caller.From, noted));
+            return done(result.Warning);
+        }
+        catch (MetadataUnavailableException unavailable)
+        {
+            return Text(503, unavailable.Message);
+        }
+    }
+
+    private string? ProblemOf(Role role, AccessKey key) =>
+        !role.CanLogin ? "its role may not log in"
+        : keyFile is null ? $"this node has no {KeyFile.Setting}"
+        : keyFile.Open(key) is null ? $"sealed with another {KeyFile.Setting} than this node's"
+        : null;
+
+    /// <summary>Permission comes first, so that nobody learns here which roles there are.</summary>
+    private AdminAnswer? RoleProblem(ClusterMetadata metadata, AdminCaller caller, string role) =>
+        !MayAlter(caller, role) ? Refuse(caller, $"{caller.By!.Name} has no ALTER permission on {Resource.OfRole(Quoted.Of(role))} or any of its parents")
+        : !metadata.Roles.ContainsKey(role) ? Text(404, $"there is no role {Quoted.Of(role)}")
+        : null;
+
+    /// <summary>Who has come this far without a login has shown the secret.</summary>
+    private static bool MayAlter(AdminCaller caller, string role) => caller.By is not { } by || by.Name == role || by.Has(Permissions.Alter, Resource.OfRole(role));
+
+    private AdminAnswer Refuse(AdminCaller caller, string reason)
+    {
+        audit.Note(new AuditEvent(AuditKind.Refused, caller.By?.Name, caller.From, $"coterie access-key: {reason}"));
+        return Text(403, reason);
+    }
+
+    private static AdminAnswer Json<T>(T answer, JsonTypeInfo<T> type) => new(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, type));
+
+    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
+}
