@@ -36,6 +36,7 @@ var root = new RootCommand("Coterie: a leaderless database that speaks CQL")
     QuorumCommand.Create(),
     CqlCommand.Create(),
     RoleCommand.Create(),
+    AccessKeyCommand.Create(),
     CertCommand.Create(),
     MigrateCommand.Create(),
     BenchCommand.Create(),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -45,6 +46,8 @@ internal sealed class ServerOptions
     }
 
     public void AddAuthorityTo(Command command) => command.Add(Authority);
+
+    public bool HasUser(CommandResult result) => result.GetResult(User) is not null;
 
     /// <summary>Null: nothing is encrypted.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>

@@ -26,7 +26,7 @@ internal static class DevCommand
         var oneAddress = new Option<bool>("--one-address") { Description = "Put all nodes on one address, with ports 9042, 9043, ..." };
         var restart = new Option<bool>("--restart") { Description = "Restart a node when it dies" };
         var noConsole = new Option<bool>("--no-console") { Description = $"Do not start the console, which runs at the first node's address, port {ConsoleServer.Port}" };
-        var auth = new Option<bool>("--auth") { Description = "Require a login, in the console too; the password is printed at startup" };
+        var auth = new Option<bool>("--auth") { Description = "Require a login, in the console too; the password and an access key are printed at startup" };
         var withParent = new Option<bool>("--exit-with-parent") { Description = "Stop when standard input ends", Hidden = true };
         var command = new Command("dev", "Run a cluster of several processes on this machine")
         {
@@ -90,7 +90,7 @@ internal static class DevCommand
             return ExitCodes.Configuration;
         }
 
-        if ((settings.Auth ? "signatures are not checked" : DevPorts.DynamoProblem(DevPlan.WithDynamo(plan))) is { } obstacle)
+        if (DevPorts.DynamoProblem(DevPlan.WithDynamo(plan)) is { } obstacle)
         {
             Console.WriteLine($"starting without DynamoDB's API ({obstacle})");
         }
@@ -110,14 +110,16 @@ internal static class DevCommand
             }
 
             string? roleFile = null;
+            string? keyFile = null;
             if (settings.Auth)
             {
                 (credentials, roleFile) = DevDirectory.FirstRole(settings.Directory);
+                keyFile = DevDirectory.EnsureKeyFile(settings.Directory);
             }
 
             foreach (var node in plan)
             {
-                DevDirectory.WriteConfiguration(node, plan, "dev", roleFile);
+                DevDirectory.WriteConfiguration(node, plan, "dev", roleFile, keyFile);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

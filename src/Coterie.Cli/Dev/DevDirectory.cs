@@ -83,8 +83,21 @@ internal static class DevDirectory
         return File.ReadAllLines(file) is [var name, var password, ..] ? (new CqlCredentials(name, password), file) : throw new IOException($"{file} must have a name on its first line and a password on its second");
     }
 
+    /// <summary>The file that seals access keys, for all nodes; made at the first start that asks for it.</summary>
+    public static string EnsureKeyFile(string directory)
+    {
+        var file = Path.Combine(directory, "key-file");
+        if (!File.Exists(file))
+        {
+            KeyFile.Create(file);
+        }
+
+        return file;
+    }
+
     /// <param name="firstRole">The file with who may log in; null: nobody is asked.</param>
-    public static void WriteConfiguration(DevNode node, ImmutableArray<DevNode> all, string clusterName, string? firstRole = null)
+    /// <param name="keyFile">Null: there are no access keys.</param>
+    public static void WriteConfiguration(DevNode node, ImmutableArray<DevNode> all, string clusterName, string? firstRole = null, string? keyFile = null)
     {
         Directory.CreateDirectory(node.Directory);
         var configuration = new JsonObject
@@ -102,6 +115,11 @@ internal static class DevDirectory
         if (node.Dynamo is not null)
         {
             configuration["DynamoDb"] = new JsonObject { ["Address"] = node.Dynamo.ToString() };
+        }
+
+        if (keyFile is not null)
+        {
+            (configuration["DynamoDb"] ??= new JsonObject())["KeyFile"] = keyFile;
         }
 
         if (firstRole is not null)

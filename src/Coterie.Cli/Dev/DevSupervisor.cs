@@ -43,7 +43,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
 
         using var lab = new DevLab(this, plan, credentials);
         using var checking = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var ready = new ReadyCheck(plan, ProcessOf, Say, credentials).RunAsync(checking.Token);
+        var ready = UntilReadyAsync(checking.Token);
         var readySaid = false;
         var stopped = WaitForCancellationAsync(stop);
         while (!stop.IsCancellationRequested && !(_running.IsEmpty && _killed.IsEmpty && ByHand().Count == 0))
@@ -192,6 +192,15 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
 
         Interlocked.Exchange(ref _started, NewSignal()).SetResult();
         Say($"{node.Name} started: pid {process.Id}, {node.Datacenter}, CQL {node.Cql}, data {node.Directory}");
+    }
+
+    private async Task UntilReadyAsync(CancellationToken stop)
+    {
+        await new ReadyCheck(plan, ProcessOf, Say, credentials).RunAsync(stop);
+        if (credentials is not null && plan.FirstOrDefault(node => ProcessOf(node) is not null) is { Dynamo: not null } first)
+        {
+            Say(await DevAccessKey.DescribeAsync(first, credentials.User, stop));
+        }
     }
 
     private void SayReady()

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Net;
 using Coterie.Cli.Cql;
 using Coterie.Cli.Dev;
@@ -31,6 +32,9 @@ internal sealed class AdminContact
         _shown.AddLoginTo(command);
         _shown.AddAuthorityTo(command);
     }
+
+    /// <summary>Whether the command line names a node or a role.</summary>
+    public bool IsGiven(CommandResult result) => result.GetResult(Contact) is { Implicit: false } || _shown.HasUser(result);
 
     /// <param name="run">Asks it.</param>
     /// <param name="patience">For one answer; null: what is enough for a report.</param>

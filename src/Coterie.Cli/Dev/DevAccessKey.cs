@@ -1,0 +1,36 @@
+using Coterie.Cli.Roles;
+using Coterie.Host.Access;
+using Coterie.Host.Admin;
+
+namespace Coterie.Cli.Dev;
+
+/// <summary>The access key of a development cluster's first role. It is kept beside that role's password, so that every start prints the same one.</summary>
+internal static class DevAccessKey
+{
+    /// <param name="node">It runs, and knows the role.</param>
+    /// <returns>The line that tells of the key, or why there is none.</returns>
+    public static async Task<string> DescribeAsync(DevNode node, string role, CancellationToken stop)
+    {
+        var file = Path.Combine(Path.GetDirectoryName(node.Directory)!, "access-key");
+        try
+        {
+            using var client = new AdminClient(AccessKeyDesk.Patience);
+            var desk = AccessKeyDesk.Of(node.Directory, client, stop);
+            var variables = File.Exists(file) ? await File.ReadAllLinesAsync(file, stop) : [];
+            var known = (await desk.ListAsync(role)).Keys;
+            if (variables is not [var id, _] || !known.Any(key => key.Problem is null && id.EndsWith($"={key.Id}", StringComparison.Ordinal)))
+            {
+                variables = AccessKeyDesk.Variables(await desk.CreateAsync(role));
+                File.Delete(file);
+                await using var writer = new StreamWriter(PrivateFile.Create(file));
+                await writer.WriteAsync($"{string.Join('\n', variables)}\n");
+            }
+
+            return $"DynamoDB's clients sign as {role} with {string.Join(' ', variables)}";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"there is no access key for DynamoDB's clients: {e.Message}";
+        }
+    }
+}
