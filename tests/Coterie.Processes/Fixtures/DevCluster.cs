@@ -44,6 +44,9 @@ internal sealed class DevCluster : IAsyncDisposable
     /// <summary>Starts one in a given directory, which stays.</summary>
     public static Task<DevCluster> StartAsync(IPAddress first, string data, params string[] options) => StartAsync(first, data, null, [], options);
 
+    /// <summary>The same, with settings that its nodes take from the environment.</summary>
+    public static Task<DevCluster> StartAsync(IPAddress first, string data, Dictionary<string, string> environment, params string[] options) => StartAsync(first, data, null, environment, options);
+
     public IPEndPoint Cql(int node) => new(Addresses.Following(First, node - 1), Addresses.CqlPort);
 
     public IPEndPoint Admin(int node) => new(Addresses.Following(First, node - 1), Addresses.AdminPort);

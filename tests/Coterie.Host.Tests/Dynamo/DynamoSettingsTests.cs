@@ -1,0 +1,98 @@
+using System.Collections;
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Coterie.Dynamo.Tables;
+using Coterie.Host.Access;
+using Coterie.Host.Certificates;
+using Coterie.Host.Configuration;
+using Coterie.Host.Dynamo;
+
+namespace Coterie.Host.Tests.Dynamo;
+
+public sealed class DynamoSettingsTests : IDisposable
+{
+    private const string Local = "--DynamoDb:Address=127.0.0.1:8000";
+    private const string Remote = "--DynamoDb:Address=192.0.2.1:8000";
+    private const string Login = "--Authentication:Enabled=true";
+
+    private static readonly string[] Node =
+        ["--ClusterName=test", "--DataDirectory=/tmp/somewhere", "--Cql:Address=127.0.0.1:9042", "--Peer:Address=127.0.0.1:7000", "--Admin:Address=127.0.0.1:9180", "--InitialNodes:0=127.0.0.1:7000"];
+
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-settings-");
+
+    private string KeyPath => Path.Combine(_directory.FullName, "key-file");
+
+    private string WithKeyFile => $"--DynamoDb:KeyFile={KeyPath}";
+
+    public void Dispose() => _directory.Delete(recursive: true);
+
+    [Fact]
+    public void The_API_is_off_unless_it_has_an_address()
+    {
+        Assert.Null(Read().Dynamo);
+        Assert.Equal(new DynamoOptions(IPEndPoint.Parse("127.0.0.1:8000"), IsSecured: false, TableMode.Global), Read(Local).Dynamo);
+        Assert.Equal(TableMode.Eventual, Read(Local, "--DynamoDb:Consistency=eventual").Dynamo!.Mode);
+        Assert.Equal(TableMode.Agreed, Read(Local, "--DynamoDb:Consistency=agreed").Dynamo!.Mode);
+    }
+
+    [Theory]
+    [InlineData("DynamoDb:Consistency 'strong'", Local, "--DynamoDb:Consistency=strong")]
+    [InlineData("is already used by another address setting", "--DynamoDb:Address=127.0.0.1:9042")]
+    [InlineData("stands for every interface", "--DynamoDb:Address=0.0.0.0:8000")]
+    [InlineData("this requires Authentication:Enabled=true and Cql:Tls=Required", Remote)]
+    [InlineData("needs DynamoDb:KeyFile where Authentication:Enabled is true: make one with 'coterie access-key key-file FILE'", Local, Login)]
+    [InlineData("DynamoDb:KeyFile '/nowhere/key' cannot be read", Local, Login, "--DynamoDb:KeyFile=/nowhere/key")]
+    public void What_is_wrong_is_named(string problem, params string[] settings) => Assert.Contains(problem, Problem(settings), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData('a', 0)]
+    [InlineData('a', 63)]
+    [InlineData('a', 100_000)]
+    [InlineData('z', 64)]
+    public void A_malformed_key_file_is_refused_and_not_shown(char letter, int length)
+    {
+        File.WriteAllText(KeyPath, new string(letter, length));
+        var problem = Problem(WithKeyFile);
+        Assert.Contains("must hold 64 hexadecimal digits", problem, StringComparison.Ordinal);
+        Assert.DoesNotContain(new string(letter, 16), problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Beyond_loopback_it_takes_both_a_login_and_required_TLS()
+    {
+        KeyFile.Create(KeyPath);
+        var maker = new CertificateMaker(TimeProvider.System);
+        using var authority = maker.MakeAuthority("one", TimeSpan.FromDays(2));
+        using var node = maker.MakeNode(authority, ["127.0.0.1"], TimeSpan.FromDays(1));
+        using var key = node.GetECDsaPrivateKey()!;
+        string[] tls = [TlsFile("Certificate", node.ExportCertificatePem()), TlsFile("Key", key.ExportPkcs8PrivateKeyPem()), TlsFile("Authorities", authority.ExportCertificatePem())];
+
+        Assert.Contains("this requires Cql:Tls=Required,", Problem(Remote, Login, WithKeyFile), StringComparison.Ordinal);
+        Assert.Contains("this requires Cql:Tls=Required,", Problem([Remote, Login, WithKeyFile, .. tls, "--Cql:Tls=Optional"]), StringComparison.Ordinal);
+        Assert.Contains("this requires Authentication:Enabled=true,", Problem([Remote, .. tls, "--Cql:Tls=Required"]), StringComparison.Ordinal);
+        Assert.True(Read([Remote, Login, WithKeyFile, .. tls, "--Cql:Tls=Required"]).Dynamo!.IsSecured);
+        Assert.False(Read(Remote, HostOptionsReader.InsecureFlag).Dynamo!.IsSecured);
+    }
+
+    private string TlsFile(string name, string text)
+    {
+        var path = Path.Combine(_directory.FullName, name);
+        File.WriteAllText(path, text);
+        return $"--Tls:{name}={path}";
+    }
+
+    private static HostOptions Read(params string[] settings)
+    {
+        var problems = new List<string>();
+        var options = HostOptionsReader.Read(null, new Hashtable(), [.. Node, .. settings], problems, out _);
+        Assert.Empty(problems);
+        return options!;
+    }
+
+    private static string Problem(params string[] settings)
+    {
+        var problems = new List<string>();
+        Assert.Null(HostOptionsReader.Read(null, new Hashtable(), [.. Node, .. settings], problems, out _));
+        return Assert.Single(problems);
+    }
+}
