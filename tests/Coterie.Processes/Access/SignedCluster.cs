@@ -17,7 +17,7 @@ internal sealed class SignedCluster(DevCluster dev, CqlClientConnection cql, str
     /// <summary>Its audit log is the file <c>audit</c> among its data.</summary>
     public static async Task<SignedCluster> StartAsync(int nodes, string data)
     {
-        var dev = await DevCluster.StartAsync(Addresses.First(), data, new Dictionary<string, string> { ["COTERIE_Audit__File"] = Path.Combine(data, "audit") }, "--auth", "--nodes", $"{nodes}");
+        var dev = await DevCluster.StartAsync(Addresses.First(), data, new Dictionary<string, string> { ["COTERIE__Audit__File"] = Path.Combine(data, "audit") }, "--auth", "--nodes", $"{nodes}");
         try
         {
             var password = (await dev.Supervisor.LineAsync("clients log in as root")).Split(' ')[8].TrimEnd(':');
