@@ -49,6 +49,11 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
 
         // It takes the secret in the data directory.
         ("POST", "/role", AdminNeed.Presence, "nobody ann ben root"),
+
+        // They take a login or that secret, and then look at whose keys are meant.
+        ("POST", "/access-keys/create", AdminNeed.LoginOrPresence, "ann ben root"),
+        ("POST", "/access-keys/list", AdminNeed.LoginOrPresence, "ann ben root"),
+        ("POST", "/access-keys/revoke", AdminNeed.LoginOrPresence, "ann ben root"),
     ];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

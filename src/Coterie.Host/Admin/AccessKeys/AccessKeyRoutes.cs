@@ -31,10 +31,13 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
     }
 
     private AdminJob Job(Func<AccessKeyRequest, AdminCaller, ValueTask<AdminAnswer>> run) => AdminJob.ForCaller((body, caller) =>
-        AdminBody.Parse(body, AccessKeyJson.Default.AccessKeyRequest) is not { } request ? new(Text(400, "not a request about access keys: expected a JSON object with a role or an id"))
-        : caller.By is null && !file.IsShown(request.Secret) ? new(Refuse(caller, "this requires a role's name and password, or the secret in this node's data directory"))
-        : !node.IsServing ? new(Text(503, "not ready: this node is not yet a member of its cluster"))
-        : run(request, caller));
+    {
+        var request = AdminBody.Parse(body, AccessKeyJson.Default.AccessKeyRequest);
+        return caller.By is null && !file.IsShown(request?.Secret) ? new(Refuse(caller, "this requires a role's name and password, or the secret in this node's data directory"))
+            : request is null ? new(Text(400, "not a request about access keys: expected a JSON object with a role or an id"))
+            : !node.IsServing ? new(Text(503, "not ready: this node is not yet a member of its cluster"))
+            : run(request, caller);
+    });
 
     private async ValueTask<AdminAnswer> CreateAsync(AccessKeyRequest request, AdminCaller caller)
     {
