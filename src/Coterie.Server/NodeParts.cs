@@ -2,6 +2,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Server.Access;
+using Coterie.Server.Dynamo;
 using Coterie.Server.Tracing;
 using Coterie.Storage;
 using Microsoft.Extensions.Logging;
@@ -51,6 +52,9 @@ public sealed record NodeParts
 
     /// <summary>Null: only clients want to know what happened in their requests.</summary>
     public ITraceListener? Traces { get; init; }
+
+    /// <summary>Given the node's coordinators, gives those that DynamoDB's API uses.</summary>
+    public Func<ItemCoordinators, ItemCoordinators> ItemCoordinators { get; init; } = static own => own;
 
     public required NodeOptions Options { get; init; }
 }

@@ -1,6 +1,7 @@
 using Coterie.Model.Formats;
 using Coterie.Model.Rows;
 using Coterie.Server;
+using Coterie.Server.Dynamo;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;
@@ -48,6 +49,9 @@ public sealed record SimulatedClusterOptions
 
     /// <summary>What changes the bytes of a new connection to this node from another, to plant a mistake of what they say; null: nothing.</summary>
     public Func<SimulatedNode, IStreamTampering>? Tampering { get; init; }
+
+    /// <summary>Wraps the coordinators that a node's items use, to plant a mistake of indexes or transactions.</summary>
+    public Func<SimulatedNode, ItemCoordinators, ItemCoordinators> ItemCoordinators { get; init; } = static (_, own) => own;
 
     /// <summary>A node that starts is told that its machine went down while writes were not synced. False is a planted mistake.</summary>
     public bool NoticesLoss { get; init; } = true;

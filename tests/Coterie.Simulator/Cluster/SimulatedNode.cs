@@ -271,6 +271,7 @@ public sealed class SimulatedNode
         Logging = new SimulatedLogging(_simulation, _log, _probes, Machine.Name),
         MayHaveLostWrites = _options.NoticesLoss && _mark is { HasLost: true },
         Passwords = new SimulatedRole(),
+        ItemCoordinators = own => _options.ItemCoordinators(this, own),
         Options = options,
     };
 

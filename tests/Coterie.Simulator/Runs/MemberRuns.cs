@@ -66,6 +66,11 @@ public static class MemberRuns
     /// <summary>Deletions in leader-based tables are swept meanwhile.</summary>
     public static LeaderDeleteRun LeaderDeletes { get; } = Of(new LeaderDeleteRun());
 
+    /// <summary>Items with indexes and transactions, whose groups are divided and move.</summary>
+    public static ItemRun Items { get; } = WithLostDisks(Of(ItemRuns.Indexes));
+
+    public static ItemRun AgreedItems { get; } = Of(ItemRuns.AgreedIndexes);
+
     /// <summary>In two data centres: a range comes to one that had no copy of it, and is fetched once for all that are to keep it there.</summary>
     public static RowRun Rows { get; } = InTwoDatacenters(Of(new RowRun()));
 
@@ -115,7 +120,8 @@ public static class MemberRuns
     private static RowRun InTwoDatacenters(RowRun run) => run with { Cluster = run.Cluster with { Datacenters = 2 } };
 
     /// <summary>With three copies, of which a majority is left: of two, each is needed.</summary>
-    private static LeaderRun WithLostDisks(LeaderRun run) => run with { Faults = run.Faults with { LoseStore = 4, CopiesMin = 3 } };
+    private static T WithLostDisks<T>(T run)
+        where T : ClusterRun => (T)(run with { Faults = run.Faults with { LoseStore = 4, CopiesMin = 3 } });
 
     private static T Removing<T>(T run)
         where T : ClusterRun => (T)(run with { Faults = run.Faults with { Join = 6, Leave = 6, Keep = 1, Alter = 2, Remove = 8, Repair = 32 } });

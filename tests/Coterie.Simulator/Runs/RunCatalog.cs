@@ -1,3 +1,4 @@
+using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Runs;
@@ -50,6 +51,17 @@ public static class RunCatalog
         ["agreements-unsynced"] = AgreementRun.Unsynced,
         ["agreements-plain-reads"] = AgreementRun.PlainReads,
         ["agreements-plain-writes"] = new MixedWriteRun(),
+        ["items"] = ItemRuns.Items,
+        ["items-agreed"] = ItemRuns.AgreedItems,
+        ["item-transactions"] = ItemRuns.Transactions,
+        ["item-transactions-five-nodes"] = ItemRuns.FiveNodeTransactions,
+        ["item-transactions-agreed"] = ItemRuns.AgreedTransactions,
+        ["item-indexes"] = ItemRuns.Indexes,
+        ["item-indexes-agreed"] = ItemRuns.AgreedIndexes,
+        ["item-indexes-eventual"] = ItemRuns.EventualIndexes,
+        ["item-expiry"] = new ExpiryRun(),
+        ["item-expiry-agreed"] = new ExpiryRun { Mode = TableMode.Agreed },
+        ["item-expiry-eventual"] = new ExpiryRun { Mode = TableMode.Eventual },
         ["rows"] = new RowRun(),
         ["rows-five-nodes"] = new RowRun { Cluster = new() { Nodes = 5 } },
         ["collections"] = new CollectionRun(),
@@ -102,6 +114,8 @@ public static class RunCatalog
         ["members-leaders-divided"] = MemberRuns.DividedLeaders,
         ["members-leaders-short-logs"] = MemberRuns.LeadersShortLogs,
         ["members-leader-deletes"] = MemberRuns.LeaderDeletes,
+        ["members-items"] = MemberRuns.Items,
+        ["members-items-agreed"] = MemberRuns.AgreedItems,
         ["members-rows"] = MemberRuns.Rows,
         ["members-batches"] = MemberRuns.Batches,
         ["members-counters"] = MemberRuns.Counters,

@@ -1,0 +1,80 @@
+using System.Text.Json.Nodes;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Model.Schema;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Workloads;
+
+namespace Coterie.Simulator.Checkers;
+
+/// <summary>Looks at what a healed cluster has kept of items: their indexes through DynamoDB's API, and holds, records and entries as the rows that they are.</summary>
+/// <param name="limit">For one request.</param>
+internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients clients, TimeSpan limit)
+{
+    private static readonly TimeSpan LookedEvery = TimeSpan.FromSeconds(5);
+
+    private readonly ClientPool _cql = new(cluster.Simulation, cluster.CqlAddresses, cluster.Simulation.RandomStream("remains"), count: 1, network: 22);
+
+    private DynamoCatalog Catalog => new(cluster.Newest);
+
+    private DynamoTable Table => Catalog.Find(ItemRequests.Table)!;
+
+    /// <returns>What is still wrong after so long, or null.</returns>
+    public string? Await(Func<string?> wrong, TimeSpan within)
+    {
+        var end = cluster.Simulation.Now + within;
+        while (wrong() is { } what)
+        {
+            if (cluster.Simulation.Now >= end)
+            {
+                return $"{within} after healing, {what}";
+            }
+
+            cluster.Simulation.RunFor(LookedEvery);
+        }
+
+        return null;
+    }
+
+    public string? OpenRecord() => Catalog.TransactionsOf(Table.Keyspace.Name) is not { } records ? null
+        : Cells(records).Select(static stored => TransactionRecord.Of(stored.Item)!)
+            .Where(static record => record.State != TransactionState.Finished).Select(static record => $"a record is still open: {record}").FirstOrDefault();
+
+    public string? Hold() => Cells(Table).Where(static stored => stored.Hold is not null).Select(static stored => $"an item is still held: {stored.Hold}").FirstOrDefault();
+
+    public string? UnsettledIndex() => Table.Definition.Settled < Table.Definition.Generation ? "an index is still being filled" : null;
+
+    public string? UnequalIndex()
+    {
+        var items = Scan("'ConsistentRead':true");
+        foreach (var index in Table.Indexes.Select(static index => index.Definition))
+        {
+            var (wanted, listed) = (Texts(items.Where(item => item[index.Key.Hash.Name] is not null)), Texts(Scan($"'IndexName':'{index.Name}'")));
+            if (!wanted.SequenceEqual(listed))
+            {
+                return $"index {index.Name} differs from its table: it lacks {string.Join(", ", wanted.Except(listed))}; it has too many {string.Join(", ", listed.Except(wanted))}";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Its scans are the readers that have entries swept.</summary>
+    public string? DeadEntry() => (
+        from index in Table.Indexes
+        let dead = Rows(index.Entries, "basis").Count - Scan($"'IndexName':'{index.Definition.Name}'").Count
+        where dead != 0
+        select $"index {index.Definition.Name} has {dead} entries that are not swept").ToList().FirstOrDefault();
+
+    private static List<string> Texts(IEnumerable<JsonNode> items) => [.. items.Select(static item => $"{ItemRequests.PlaceOf(item)} [{ItemRequests.TrailOf(item)}]").Order(StringComparer.Ordinal)];
+
+    private List<JsonNode> Scan(string members) => [.. clients.Insist("Scan", $"{{{ItemRequests.Named},{members}}}", limit).Body["Items"]!.AsArray().Select(static item => item!)];
+
+    /// <summary>A cell lacks its key, which nothing here depends on.</summary>
+    private IEnumerable<StoredItem> Cells(DynamoTable table) =>
+        Rows(table.Schema, "item").Select(row => ItemCodec.Read(row[0], new Item(new() { [table.Key.Hash.Name] = ItemValue.Of("") })));
+
+    private IReadOnlyList<byte[]?[]> Rows(TableSchema table, string column) =>
+        _cql.Insist($"SELECT {column} FROM {table.Keyspace}.\"{table.Name}\"", RegisterWorkloadOptions.Quorum, limit)?.Rows ?? throw new SimulationViolationException(_cql.Wrong!);
+}

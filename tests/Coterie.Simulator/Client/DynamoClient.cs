@@ -1,0 +1,49 @@
+using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
+using Coterie.Server.Dynamo;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+
+namespace Coterie.Simulator.Client;
+
+/// <summary>Hands requests of DynamoDB's API to a node's process, without HTTP. A node that is killed never answers, and one that is paused may execute a request long after its client has given up.</summary>
+public sealed class DynamoClient(SimulatedProcess client, SeededRandom random)
+{
+    private static readonly TimeSpan LatencyMax = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan WatchedEvery = TimeSpan.FromMilliseconds(250);
+
+    public TimeProvider Time => client.Time;
+
+    /// <param name="json">With single quotes in the place of double ones.</param>
+    public async Task<DynamoReply> AskAsync(SimulatedNode node, string operation, string json, TimeSpan timeout)
+    {
+        await Task.Delay(random.Between(TimeSpan.Zero, LatencyMax), Time);
+        if (node is not { Node.Dynamo: { } frontend, Machine.Process: { } process })
+        {
+            return DynamoReply.NotSent();
+        }
+
+        var answered = new TaskCompletionSource<DynamoReply>();
+        var request = new DynamoRequest(operation, Encoding.UTF8.GetBytes(json.Replace('\'', '"')), null, new IPEndPoint(client.Address, 1), "");
+        process.Post(() => _ = AnswerAsync(frontend, request, answered));
+        client.Post(() => _ = WatchAsync(process, timeout, answered));
+        return await answered.Task;
+    }
+
+    private async Task AnswerAsync(DynamoFrontend frontend, DynamoRequest request, TaskCompletionSource<DynamoReply> answered)
+    {
+        var answer = await frontend.AnswerAsync(request);
+        client.Post(() => answered.TrySetResult(new DynamoReply(answer.Status, JsonNode.Parse(answer.Body.Span)!)));
+    }
+
+    private async Task WatchAsync(SimulatedProcess process, TimeSpan timeout, TaskCompletionSource<DynamoReply> answered)
+    {
+        for (var waited = TimeSpan.Zero; waited < timeout && process.IsAlive && !answered.Task.IsCompleted; waited += WatchedEvery)
+        {
+            await Task.Delay(WatchedEvery, Time);
+        }
+
+        answered.TrySetResult(DynamoReply.Silence());
+    }
+}

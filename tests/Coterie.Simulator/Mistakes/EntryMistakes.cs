@@ -1,0 +1,69 @@
+using Coterie.Coordinator;
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Model.Time;
+using Coterie.Server.Dynamo;
+using Coterie.Simulator.Cluster;
+
+namespace Coterie.Simulator.Mistakes;
+
+/// <summary>Mistakes about the entries of the indexes of items.</summary>
+public static class EntryMistakes
+{
+    /// <summary>An entry is written a moment after its item.</summary>
+    public static ItemCoordinators WrittenLate(SimulatedNode node, ItemCoordinators own) => new LateEntries(node, own).All;
+
+    /// <summary>A reader removes every entry that its item does not name, whether its write may still come or not.</summary>
+    public static ItemCoordinators RemovedEarly(SimulatedNode node, ItemCoordinators own) => new HastyReader(node, own).All;
+
+    private sealed class LateEntries(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    {
+        private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
+
+        public override ValueTask<WriteOutcome> WriteAsync(WriteRequest request)
+        {
+            if (request.Table.Options.Items is not ItemEntries)
+            {
+                return base.WriteAsync(request);
+            }
+
+            _ = WriteLaterAsync(request);
+            return new(new WriteOutcome(default(RequestOutcome) with { Result = RequestResult.Success }, null));
+        }
+
+        private async Task WriteLaterAsync(WriteRequest request)
+        {
+            await Task.Delay(Moment, Time);
+            await base.WriteAsync(request);
+        }
+    }
+
+    private sealed class HastyReader(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    {
+        public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
+        {
+            var read = await base.ReadAsync(request);
+            var found =
+                from table in Catalog.Tables
+                from index in table.Indexes
+                where index.Entries.StorageId == request.Table.StorageId
+                from partition in read.Partitions
+                from row in partition.Rows
+                select (Table: table, Entry: index.Read(new RowKey(index.Entries, partition.PartitionKey, row.EntryKey), row.Row));
+            await Task.WhenAll(found.Where(static one => one.Entry is not null).Select(one => SweepAsync(request, one.Table, one.Entry!)));
+            return read;
+        }
+
+        private async Task SweepAsync(ReadRequest request, DynamoTable table, IndexEntry entry)
+        {
+            var item = await base.ReadAsync(request with { Table = table.Schema, Command = ItemRow.ReadOf([entry.Key], request.Command.NowSeconds), AnyReplica = false });
+            if (item.Outcome.IsSuccess && !entry.IsInForce(ItemRow.In(item.Partitions, entry.Key).Stored))
+            {
+                var removal = ItemMutation.OfEntry(entry.Row, isRemoved: true, new WriteTimestamp(Time.Microseconds()), Now);
+                await WriteAsync(new WriteRequest(request.Keyspace, request.Table, entry.Row.Token, removal, request.Requirement, request.Timeout, WantVote: false));
+            }
+        }
+    }
+}

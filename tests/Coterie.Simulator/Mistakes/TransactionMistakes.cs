@@ -1,0 +1,73 @@
+using Coterie.Coordinator;
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Model.Reads;
+using Coterie.Server.Dynamo;
+using Coterie.Simulator.Cluster;
+
+namespace Coterie.Simulator.Mistakes;
+
+/// <summary>Mistakes about the holds and the records of transactions, in leader-based tables without indexes.</summary>
+public static class TransactionMistakes
+{
+    /// <summary>A transaction takes its items for still held, without reading them again.</summary>
+    public static ItemCoordinators NoSecondLook(SimulatedNode node, ItemCoordinators own) => new RememberedHolds(node, own).All;
+
+    /// <summary>A consistent read returns the old item at once.</summary>
+    public static ItemCoordinators IgnoredHolds(SimulatedNode node, ItemCoordinators own) => new HiddenHolds(node, own).All;
+
+    /// <summary>A record without a token is removed when it commits, before its items are written.</summary>
+    public static ItemCoordinators RecordRemovedEarly(SimulatedNode node, ItemCoordinators own) =>
+        new RemovedRecords(node, own, static record => record is { State: TransactionState.Committed, Request.IsEmpty: true }).All;
+
+    /// <summary>A record is removed when its items are written, although it has a token.</summary>
+    public static ItemCoordinators ForgottenTokens(SimulatedNode node, ItemCoordinators own) => new RemovedRecords(node, own, static record => record.State == TransactionState.Finished).All;
+
+    /// <summary>The next request for rows that this node has just held is given them as they were written, and ends there if it writes nothing.</summary>
+    private sealed class RememberedHolds(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    {
+        private readonly Dictionary<string, PartitionRows> _held = [];
+
+        public override async ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request)
+        {
+            var name = $"{request.Read.Table} {request.Read.Token} {string.Join(' ', request.Read.Slices.Select(static slice => Convert.ToHexString(slice.Start.Span)))}";
+            if (_held.Remove(name, out var held) && request.Decide([held]) is null)
+            {
+                return new ConditionalOutcome(default(RequestOutcome) with { Result = RequestResult.Success }, IsApplied: false, [held]);
+            }
+
+            ReadOnlyMemory<byte>? decided = null;
+            var outcome = await base.WriteAsync(request with { Decide = rows => decided = request.Decide(rows) });
+            if (outcome.IsApplied && RowsOf(decided!.Value) is var written && ItemsOf(Catalog.Find(request.Table.StorageId)!, written).Exists(static row => row.Stored.Hold is not null))
+            {
+                _held[name] = written;
+            }
+
+            return outcome;
+        }
+    }
+
+    private sealed class HiddenHolds(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    {
+        public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
+        {
+            var read = await base.ReadAsync(request);
+            return Catalog.Find(request.Table.StorageId) is { } table && read.Partitions is [var rows] && ItemsOf(table, rows) is [{ Stored.Hold: not null } row]
+                ? read with { Partitions = [RowsOf(MutationOf(table, row, new StoredItem(row.Stored.Item)))] }
+                : read;
+        }
+    }
+
+    private sealed class RemovedRecords(SimulatedNode node, ItemCoordinators own, Func<TransactionRecord, bool> isRemoved) : WrappedCoordinators(node, own)
+    {
+        public override ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) =>
+            base.WriteAsync(ItemSchema.IsInternal(request.Table) ? request with { Decide = rows => Changed(Catalog.Find(request.Table.StorageId)!, request.Decide(rows)) } : request);
+
+        private ReadOnlyMemory<byte>? Changed(DynamoTable records, ReadOnlyMemory<byte>? decided) =>
+            decided is { } mutation && ItemsOf(records, RowsOf(mutation)) is [var row] && TransactionRecord.Of(row.Stored.Item) is { } record && isRemoved(record)
+                ? MutationOf(records, row, StoredItem.Nothing)
+                : decided;
+    }
+}

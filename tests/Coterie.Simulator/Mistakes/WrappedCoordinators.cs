@@ -1,0 +1,55 @@
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Model.Mutations;
+using Coterie.Model.Reads;
+using Coterie.Model.Time;
+using Coterie.Server.Dynamo;
+using Coterie.Simulator.Cluster;
+
+namespace Coterie.Simulator.Mistakes;
+
+/// <summary>Passes all that items ask for on to a node's coordinators. A mistake overrides what it gets wrong.</summary>
+public abstract class WrappedCoordinators(SimulatedNode node, ItemCoordinators inner) : IReadCoordinator, IWriteCoordinator, IConditionalWriteCoordinator
+{
+    private DynamoCatalog? _catalog;
+
+    public ItemCoordinators All => new(this, this, this);
+
+    protected DynamoCatalog Catalog => _catalog is { } known && ReferenceEquals(known.Metadata, node.LastMetadata) ? known : _catalog = new DynamoCatalog(node.LastMetadata);
+
+    protected TimeProvider Time => node.Machine.Process!.Time;
+
+    protected FormationTime Now => new(Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    public virtual ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => inner.Reads.ReadAsync(request);
+
+    public virtual ValueTask<WriteOutcome> WriteAsync(WriteRequest request) => inner.Writes.WriteAsync(request);
+
+    public virtual ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) => inner.ConditionalWrites.WriteAsync(request);
+
+    /// <summary>What a mutation writes, as a read would find it.</summary>
+    protected static PartitionRows RowsOf(ReadOnlyMemory<byte> mutation)
+    {
+        var reader = new MutationReader(mutation.Span);
+        List<RowEntry> rows = [];
+        while (reader.MoveNext())
+        {
+            rows.Add(new RowEntry(reader.EntryKey.ToArray(), reader.Row.ToArray()));
+        }
+
+        return new PartitionRows { Token = reader.Token, PartitionKey = reader.PartitionKey.ToArray(), Rows = rows };
+    }
+
+    protected static List<ItemRow> ItemsOf(DynamoTable table, PartitionRows rows) =>
+        [.. rows.Rows.Select(row => ItemRow.Of(table, new RowKey(table.Schema, rows.PartitionKey, row.EntryKey), row.Row))];
+
+    /// <summary>Of a leader-based table without indexes.</summary>
+    protected ReadOnlyMemory<byte> MutationOf(DynamoTable table, ItemRow row, StoredItem next)
+    {
+        var mutation = new ItemMutation(table, new WriteTimestamp(0), Now);
+        mutation.Add(row, next);
+        return mutation.Finish();
+    }
+}

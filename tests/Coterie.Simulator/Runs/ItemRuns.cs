@@ -1,0 +1,37 @@
+using Coterie.Dynamo.Tables;
+
+namespace Coterie.Simulator.Runs;
+
+/// <summary>The runs of DynamoDB's items, transactions and indexes.</summary>
+public static class ItemRuns
+{
+    public static ItemRun Items { get; } = ClocksApart(new ItemRun(), TimeSpan.FromHours(1));
+
+    public static ItemRun AgreedItems { get; } = In(TableMode.Agreed, Items);
+
+    /// <summary>Clocks differ by more than a transaction is given, so that nodes give up each other's while they are under way.</summary>
+    public static ItemRun Transactions { get; } = ClocksApart(new ItemRun { Workload = new() { TransactionShare = 0.5 } }, TimeSpan.FromSeconds(4));
+
+    /// <summary>A transaction's record and its items are in different groups.</summary>
+    public static ItemRun FiveNodeTransactions { get; } = Transactions with { Cluster = Transactions.Cluster with { Nodes = 5 } };
+
+    public static ItemRun AgreedTransactions { get; } = In(TableMode.Agreed, Transactions);
+
+    public static ItemRun Indexes { get; } = new()
+    {
+        Cluster = new() { Configure = Hurried.Members },
+        Workload = new() { HasIndexes = true, TransactionShare = 0.2, Round = TimeSpan.FromSeconds(1.5) },
+    };
+
+    public static ItemRun AgreedIndexes { get; } = In(TableMode.Agreed, Indexes);
+
+    public static ItemRun EventualIndexes { get; } = In(TableMode.Eventual, Indexes with { Workload = Indexes.Workload with { TransactionShare = 0 } });
+
+    private static ItemRun In(TableMode mode, ItemRun run) => run with { Workload = run.Workload with { Mode = mode } };
+
+    private static ItemRun ClocksApart(ItemRun run, TimeSpan apart) => run with
+    {
+        Cluster = new() { ClockOffsetMax = apart, Configure = static options => options with { Transport = options.Transport with { ClockSkewMax = null } } },
+        Faults = new() { ClockStepMax = apart },
+    };
+}

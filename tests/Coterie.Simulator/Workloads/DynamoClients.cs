@@ -1,0 +1,114 @@
+using Coterie.Dynamo;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+
+namespace Coterie.Simulator.Workloads;
+
+/// <summary>Some clients of DynamoDB's API, each of which does one thing after another through any node that is a member at the time, until all are told to stop.</summary>
+internal sealed class DynamoClients
+{
+    public const string Cancelled = "TransactionCanceledException";
+    public const string InProgress = "TransactionInProgressException";
+
+    private const byte Network = 21;
+
+    /// <summary>Shorter than a transaction may take, so that a repetition can meet its first attempt.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    private static readonly string[] Expected = [Cancelled, InProgress, DynamoException.ConditionFailedType, DynamoException.ConflictType, DynamoException.ThrottlingType, DynamoReply.NotConnected];
+
+    private readonly SimulatedCluster _cluster;
+    private readonly SeededRandom _random;
+    private readonly RunningClients _clients;
+
+    public DynamoClients(SimulatedCluster cluster, SeededRandom random, int count)
+    {
+        (_cluster, _random, _clients) = (cluster, random, new RunningClients(cluster.Simulation, cluster.CqlAddresses));
+        for (var client = 1; client <= count; client++)
+        {
+            _clients.Add($"c{Network}-{client}", (100 * Network) + client, Network, new SimulatedClock());
+        }
+    }
+
+    public int Succeeded { get; private set; }
+
+    public int Failed { get; private set; }
+
+    public bool AreStopping => _clients.AreStopping;
+
+    public SimulatedNode AnyNode() => _cluster.Nodes[_random.Next(_cluster.Nodes.Count)];
+
+    /// <param name="thinkTime">Pause between two acts, at most.</param>
+    public void Start(Func<DynamoClient, Task> act, TimeSpan thinkTime) => _clients.Start(async (process, _) =>
+    {
+        var client = new DynamoClient(process, _random);
+        try
+        {
+            while (!_clients.AreStopping)
+            {
+                await act(client);
+                await PauseAsync(client, thinkTime);
+            }
+        }
+        catch (Exception e)
+        {
+            Fail($"a client failed: {e}");
+        }
+
+        _clients.End();
+    });
+
+    public void Stop(TimeSpan limit) => _clients.Stop(limit);
+
+    /// <summary>Ends the run.</summary>
+    public void Fail(string what) => _cluster.Simulation.Fail(what);
+
+    public Task PauseAsync(DynamoClient client, TimeSpan most) => Task.Delay(_random.Between(TimeSpan.FromMilliseconds(1), most), client.Time);
+
+    /// <summary>An error that no fault explains ends the run.</summary>
+    /// <param name="node">Null: any.</param>
+    /// <param name="allowed">Another error that the request may get.</param>
+    public async Task<DynamoReply> AskAsync(DynamoClient client, string operation, string json, SimulatedNode? node = null, string? allowed = null)
+    {
+        var reply = await client.AskAsync(node ?? AnyNode(), operation, json, Timeout);
+        (Succeeded, Failed) = reply.IsOk ? (Succeeded + 1, Failed) : (Succeeded, Failed + 1);
+        if (!reply.IsOk)
+        {
+            _cluster.Probes.Hit($"{operation}: {reply.Error ?? "no answer"}");
+        }
+
+        if (!reply.IsOk && !reply.IsUnknown && reply.Error != allowed && !Expected.Contains(reply.Error))
+        {
+            Fail($"refused: {reply}: {operation} {json}");
+        }
+
+        return reply;
+    }
+
+    /// <summary>From outside the simulation.</summary>
+    public T Run<T>(Func<DynamoClient, Task<T>> work) => _cluster.Simulation.Run(_clients[0], () => work(new DynamoClient(_clients[0], _random)), TimeSpan.FromMinutes(10));
+
+    /// <summary>Of a healed cluster, from outside the simulation.</summary>
+    /// <exception cref="SimulationViolationException">It has not succeeded within the limit.</exception>
+    public DynamoReply Insist(string operation, string json, TimeSpan limit, string? allowed = null)
+    {
+        var end = _cluster.Simulation.Now + limit;
+        while (true)
+        {
+            var reply = Run(client => AskAsync(client, operation, json, allowed: allowed));
+            if (reply.IsOk || (allowed is not null && reply.Error == allowed))
+            {
+                return reply;
+            }
+
+            if (_cluster.Simulation.Now > end)
+            {
+                throw new SimulationViolationException($"not answered {limit} after everything was healed: {reply}: {operation} {json}");
+            }
+
+            _cluster.Simulation.RunFor(Pause);
+        }
+    }
+}

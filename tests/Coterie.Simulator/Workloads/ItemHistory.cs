@@ -1,0 +1,56 @@
+using System.Text.Json.Nodes;
+using Coterie.Simulator.Checkers;
+
+namespace Coterie.Simulator.Workloads;
+
+/// <summary>What the clients of <see cref="ItemWorkload"/> did and saw, round by round.</summary>
+internal sealed class ItemHistory
+{
+    private readonly SortedDictionary<int, List<ItemOperation>> _rounds = [];
+    private readonly Dictionary<(int Round, int Key), int> _lastSeen = [];
+
+    /// <summary>Items in answers that may be old.</summary>
+    private readonly List<(int Round, int Key, string Trail)> _glimpses = [];
+
+    private string? _wrong;
+
+    public IReadOnlyList<int> Rounds => [.. _rounds.Keys];
+
+    /// <summary>The id that the item's trail most likely ends with.</summary>
+    public int LastOf(int round, int key) => _lastSeen.GetValueOrDefault((round, key));
+
+    public void Add(int round, ItemOperation operation)
+    {
+        (_rounds.TryGetValue(round, out var known) ? known : _rounds[round] = []).Add(operation);
+        foreach (var step in operation.Steps.Where(step => operation.Ended is not null && (step.Effect != ItemEffect.None || step.Seen is not null)))
+        {
+            _lastSeen[(round, step.Key)] = ItemStep.LastOf(step.Apply(step.Seen ?? "", operation.Id));
+        }
+    }
+
+    /// <summary>The trail of an item in an answer.</summary>
+    public string TrailOf(JsonNode? item)
+    {
+        _wrong ??= item is null || ItemRequests.IsWhole(item) ? null : $"an item that mixes writes: {item.ToJsonString()}";
+        return ItemRequests.TrailOf(item);
+    }
+
+    public void Glimpse(JsonNode item)
+    {
+        var (round, key) = ItemRequests.PlaceOf(item);
+        _glimpses.Add((round, key, TrailOf(item)));
+    }
+
+    /// <param name="isOrdered">False: it is only checked that what was seen was written.</param>
+    /// <returns>What is wrong, or null.</returns>
+    public string? Check(bool isOrdered) => _wrong ?? Unwritten() ?? _rounds.Where(_ => isOrdered)
+        .Select(static round => ItemChecker.Check(round.Value, ItemRequests.Keys) is { } wrong ? $"round {round.Key}: {wrong}" : null).FirstOrDefault(static wrong => wrong is not null);
+
+    private string? Unwritten()
+    {
+        var written = (from round in _rounds from operation in round.Value from step in operation.Steps where step.Effect != ItemEffect.None select (round.Key, step.Key, operation.Id)).ToHashSet();
+        return (from seen in _glimpses
+                where !ItemStep.IdsOf(seen.Trail).All(id => written.Contains((seen.Round, seen.Key, id)))
+                select $"round {seen.Round}: a value that nobody wrote, or whose write was refused: item {seen.Key} [{seen.Trail}]").FirstOrDefault();
+    }
+}
