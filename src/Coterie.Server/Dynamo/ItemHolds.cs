@@ -121,7 +121,10 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
         // Only now: without the record, what is still held would count as aborted.
         var kept = record is { State: TransactionState.Committed, Request.IsEmpty: false } ? record with { State = TransactionState.Finished, Due = rows.NowSeconds + TokenSeconds, Items = [] } : null;
         await writer.ChangeAsync(records, TransactionRecord.KeyOf(records, record.Name), row =>
-            Of(row, record.Attempt) is { } found && (found.State == TransactionState.Finished) == (record.State == TransactionState.Finished) ? new StoredItem(kept?.ToItem()) : null);
+            Of(row, record.Attempt) is not { } found ? null
+            : found.State != TransactionState.Finished ? new StoredItem(kept?.ToItem())
+            : found.Due < rows.NowSeconds ? StoredItem.Nothing
+            : null);
     }
 
     private Task ReleaseAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, Guid attempt, bool hasCommitted) => writer.ChangeAsync(table, keys, found =>
