@@ -29,7 +29,7 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
     }
 
     /// <summary>Null: the item is not in the index.</summary>
-    internal RowKey? EntryOf(Item? item, long basis)
+    public RowKey? EntryOf(Item? item, long basis)
     {
         if (item is null || definition.Key.All.Any(part => item[part.Name] is not { } value || DynamoTable.KeyProblem(definition.Key, part, value) is not null))
         {
@@ -42,8 +42,12 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
         return new RowKey(entries, columns[0], RowKey.EntryOf(entries, columns.AsSpan(1)));
     }
 
-    /// <summary>The entry that is in force for the item; null: none.</summary>
-    internal RowKey? EntryOf(StoredItem stored) => MarkOf(stored) is { } mark ? EntryOf(stored.Item, mark.Basis) : null;
+    /// <summary>The entries that a row needs. A local index is read consistently, so it also has one for the item that a transaction is about to write.</summary>
+    internal RowKey[] EntriesOf(StoredItem stored, long basis) =>
+        [.. new[] { EntryOf(stored.Item, basis), definition.IsGlobal ? null : EntryOf(stored.Hold?.Item, basis) }.OfType<RowKey>().Distinct()];
+
+    /// <summary>The entries that are in force for a row.</summary>
+    internal RowKey[] EntriesOf(StoredItem stored) => MarkOf(stored) is { } mark ? EntriesOf(stored, mark.Basis) : [];
 
     internal EntryMark? MarkOf(StoredItem stored) => stored.Entries.FirstOrDefault(mark => mark.Index == Id) is var mark && mark.Index == Id ? mark : null;
 
@@ -60,7 +64,7 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
 /// <param name="Mark">The item has it if the entry is in force.</param>
 public sealed record IndexEntry(DynamoIndex Index, RowKey Row, ItemKey Key, EntryMark Mark, WriteTimestamp Written)
 {
-    public bool IsInForce(StoredItem stored) => Row.Equals(Index.EntryOf(stored));
+    public bool IsInForce(StoredItem stored) => Index.EntriesOf(stored).Contains(Row);
 
     /// <summary>The write that it was made for can no longer bring it into force, or has been overwritten. This never changes back.</summary>
     public bool IsDead(ItemRow row) => row.Version >= Mark.Basis && !IsInForce(row.Stored);

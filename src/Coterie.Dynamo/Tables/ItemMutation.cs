@@ -75,7 +75,7 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
     {
         var (key, bytes) = (before.Key, new ArrayBufferWriter<byte>());
         var row = new RowWriter(bytes);
-        next = next with { Entries = EntriesOf(before, next.Item) };
+        next = next with { Entries = EntriesOf(before, next) };
         if (next.IsNothing)
         {
             row.RowDeletion(new Deletion(timestamp, formed));
@@ -105,27 +105,25 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
     /// A write that happens only if the row is unchanged keeps the entries that still fit, and its new ones are decided by the very next write to the row. A blind write keeps none, since a rival may
     /// have removed them, and its new ones are decided by its own timestamp.
     /// </summary>
-    private ImmutableArray<EntryMark> EntriesOf(ItemRow before, Item? next)
+    private ImmutableArray<EntryMark> EntriesOf(ItemRow before, StoredItem next)
     {
         var isBlind = table.Mode == TableMode.Eventual;
         var basis = isBlind ? timestamp.Microseconds : before.Version + 1;
         ImmutableArray<EntryMark> marks = [];
         foreach (var index in table.Indexes)
         {
-            if (index.MarkOf(before.Stored) is { } mark && index.EntryOf(before.Stored) is { } old)
+            var old = index.EntriesOf(before.Stored);
+            if (!isBlind && index.MarkOf(before.Stored) is { } mark && index.EntriesOf(next, mark.Basis) is [_, ..] kept && kept.All(old.Contains))
             {
-                if (!isBlind && old.Equals(index.EntryOf(next, mark.Basis)))
-                {
-                    marks = marks.Add(mark);
-                    continue;
-                }
-
-                Dropped.Add(old);
+                Dropped.AddRange(old.Except(kept));
+                marks = marks.Add(mark);
+                continue;
             }
 
-            if (index.EntryOf(next, basis) is { } entry)
+            Dropped.AddRange(old);
+            if (index.EntriesOf(next, basis) is [_, ..] entries)
             {
-                Added.Add(entry);
+                Added.AddRange(entries);
                 marks = marks.Add(new EntryMark(index.Id, basis));
             }
         }

@@ -10,30 +10,9 @@ internal sealed class ItemReader(ItemRows rows, ItemHolds holds, EntrySweeper sw
     /// <summary>Each entry of an index costs a read of its item.</summary>
     private const int EntriesAtOnce = 128;
 
-    /// <summary>How often a consistent page of an index is read if items keep moving in it.</summary>
-    private const int AttemptsMax = 4;
-
     public async Task<Item?> GetAsync(ItemRead read) => await ItemOfAsync(read.Table, await rows.ReadAsync(read.Table, read.Key, read.IsConsistent), read.IsConsistent);
 
-    public async Task<Page> FillAsync(PagePlan plan)
-    {
-        if (plan.Index is not { } index)
-        {
-            return await FillFromTableAsync(plan);
-        }
-
-        // An item that moved between the read of the entries and its own may have its new entry among those that were read too early.
-        HashSet<RowKey> dead = [];
-        for (var attempt = 1; ; attempt++)
-        {
-            var known = dead.Count;
-            var page = await FillFromIndexAsync(plan, index, dead);
-            if (!plan.IsConsistent || dead.Count == known || attempt == AttemptsMax)
-            {
-                return page;
-            }
-        }
-    }
+    public Task<Page> FillAsync(PagePlan plan) => plan.Index is { } index ? FillFromIndexAsync(plan, index) : FillFromTableAsync(plan);
 
     private async Task<Page> FillFromTableAsync(PagePlan plan)
     {
@@ -52,29 +31,47 @@ internal sealed class ItemReader(ItemRows rows, ItemHolds holds, EntrySweeper sw
         return page;
     }
 
-    /// <param name="dead">Gets the entries that their items have left.</param>
-    private async Task<Page> FillFromIndexAsync(PagePlan plan, DynamoIndex index, HashSet<RowKey> dead)
+    /// <summary>An item that moves ahead of the reader is met again, and is still in the page once.</summary>
+    private async Task<Page> FillFromIndexAsync(PagePlan plan, DynamoIndex index)
     {
         var (page, cursor) = (new Page(plan), new RowCursor(rows, plan.Table, index.Entries, plan.Read, plan.IsConsistent));
+        HashSet<ItemKey> added = [];
         while (!page.IsFull && !cursor.IsAtEnd)
         {
-            var entries = (await cursor.NextAsync(Math.Min(page.Wanted, EntriesAtOnce))).Select(found => index.Read(found.Key, found.Row)).OfType<IndexEntry>().ToList();
-            var items = await Task.WhenAll(entries.Select(entry => rows.ReadAsync(plan.Table, entry.Key, plan.IsConsistent).AsTask()));
-            foreach (var (entry, row) in entries.Zip(items).TakeWhile(_ => !page.IsFull))
+            var after = cursor.After;
+            var found = await cursor.NextAsync(Math.Min(page.Wanted, EntriesAtOnce));
+            var entries = found.Select(one => index.Read(one.Key, one.Row)).OfType<IndexEntry>().ToList();
+            var named = await Task.WhenAll(entries.Select(static entry => entry.Key).Distinct().Select(key => rows.ReadAsync(plan.Table, key, plan.IsConsistent).AsTask()));
+            var byKey = named.ToDictionary(static row => row.Key);
+            foreach (var entry in entries.Where(entry => !entry.IsInForce(byKey[entry.Key].Stored)))
             {
-                if (!entry.IsInForce(row.Stored))
-                {
-                    sweeper.Offer(plan.Table, entry, row);
-                    dead.UnionWith(entry.IsDead(row) ? [entry.Row] : []);
-                }
-                else if (await ItemOfAsync(plan.Table, row, plan.IsConsistent) is { } item && entry.IsInForce(row.Stored with { Item = item }))
-                {
-                    page.Add(item);
-                }
+                sweeper.Offer(plan.Table, entry, byKey[entry.Key]);
+            }
+
+            var items = plan.IsConsistent
+                ? new EntryWindow(index, plan.Read, after, cursor.IsAtEnd || found.Count == 0 ? null : found[^1].Key).Arrange(await ResolveAsync(plan.Table, named))
+                : entries.Where(entry => entry.IsInForce(byKey[entry.Key].Stored with { Hold = null })).Select(entry => (entry.Key, Item: byKey[entry.Key].Stored.Item!));
+            foreach (var (_, item) in items.TakeWhile(_ => !page.IsFull).Where(one => added.Add(one.Key)))
+            {
+                page.Add(item);
             }
         }
 
         return page;
+    }
+
+    private async Task<List<(ItemKey Key, Item Item)>> ResolveAsync(DynamoTable table, ItemRow[] named)
+    {
+        List<(ItemKey, Item)> items = [];
+        foreach (var row in named)
+        {
+            if (await ItemOfAsync(table, row, isConsistent: true) is { } item)
+            {
+                items.Add((row.Key, item));
+            }
+        }
+
+        return items;
     }
 
     /// <summary>A read that may be old ignores a transaction that is under way.</summary>

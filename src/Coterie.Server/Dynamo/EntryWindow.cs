@@ -1,0 +1,28 @@
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Model.Reads;
+
+namespace Coterie.Server.Dynamo;
+
+/// <summary>The part of a local index that one read of its entries has covered. Items that have moved within it since that read are put where they belong now.</summary>
+/// <param name="after">Where it begins; null: where <paramref name="read"/> does.</param>
+/// <param name="last">Its last entry; null: it ends where <paramref name="read"/> does.</param>
+internal sealed class EntryWindow(DynamoIndex index, ReadCommand read, ResumePoint? after, RowKey? last)
+{
+    /// <param name="items">In the order of their partitions.</param>
+    public IEnumerable<(ItemKey Key, Item Item)> Arrange(IEnumerable<(ItemKey Key, Item Item)> items) => items.Where(one => Has(one.Item))
+        .GroupBy(static one => one.Key.Row, RowKey.ByPartition)
+        .SelectMany(partition => partition.OrderBy(one => FirstOf(one.Item)!.Entry, Comparer<ReadOnlyMemory<byte>>.Create(Compare)));
+
+    private bool Has(Item item) => FirstOf(item) is { } first
+        && read.Slices.Any(slice => first.Entry.Span.SequenceCompareTo(slice.Start.Span) >= 0 && first.Entry.Span.SequenceCompareTo(slice.End.Span) < 0)
+        && (after is not { } start || !start.PartitionKey.Span.SequenceEqual(first.Partition.Span) || Compare(LastOf(item)!.Entry, start.EntryKey) > 0)
+        && (last is null || !last.IsInPartitionOf(first) || Compare(first.Entry, last.Entry) <= 0);
+
+    /// <summary>Of the entries that the item may have, which differ in their basis.</summary>
+    private RowKey? FirstOf(Item item) => index.EntryOf(item, read.Reversed ? long.MaxValue : long.MinValue);
+
+    private RowKey? LastOf(Item item) => index.EntryOf(item, read.Reversed ? long.MinValue : long.MaxValue);
+
+    private int Compare(ReadOnlyMemory<byte> left, ReadOnlyMemory<byte> right) => read.Reversed ? right.Span.SequenceCompareTo(left.Span) : left.Span.SequenceCompareTo(right.Span);
+}
