@@ -21,7 +21,7 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
     /// <param name="row">The entry's item, which does not name it.</param>
     public void Offer(DynamoTable table, IndexEntry entry, ItemRow row)
     {
-        if (entry.IsDead(row) || time.Microseconds() - entry.Written.Microseconds > Grace.TotalMicroseconds)
+        if (entry.IsDead(row) || IsOld(entry.Written.Microseconds))
         {
             _waiting.Writer.TryWrite((table, entry));
         }
@@ -34,7 +34,7 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
             var (table, entry) = await _waiting.Reader.ReadAsync(Stopping);
             try
             {
-                if (entry.IsDead(table.Mode == TableMode.Eventual ? await rows.ReadAsync(table, entry.Key, isConsistent: true) : await FenceAsync(table, entry)))
+                if (entry.IsDead(table.Mode == TableMode.Eventual ? await FenceEventualAsync(table, entry) : await FenceAsync(table, entry)))
                 {
                     await rows.RemoveEntriesAsync(table, [entry.Row]);
                 }
@@ -52,4 +52,28 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
         await writer.ChangeAsync(table, [entry.Key], found => [found[0].Version < entry.Mark.Basis ? found[0].Stored : null]);
         return (await rows.LookAsync(table, [entry.Key]))[0];
     }
+
+    /// <summary>
+    /// If no replica has had the entry's put, or any later one, writes the item as it is just above that put, which loses from then on. Every replica must answer, since one alone may have
+    /// acknowledged a put.
+    /// </summary>
+    private async Task<ItemRow> FenceEventualAsync(DynamoTable table, IndexEntry entry)
+    {
+        var row = await rows.ReadAsync(table, entry.Key, isConsistent: true);
+        if (entry.IsDead(row) || !IsOld(entry.Mark.Basis))
+        {
+            return row;
+        }
+
+        row = await rows.ReadEverywhereAsync(table, entry.Key);
+        if (entry.IsDead(row) || entry.IsInForce(row.Stored))
+        {
+            return row;
+        }
+
+        await writer.AmendEventualAsync(table, row with { Version = entry.Mark.Basis }, row.Stored);
+        return await rows.ReadAsync(table, entry.Key, isConsistent: true);
+    }
+
+    private bool IsOld(long microseconds) => time.Microseconds() - microseconds > Grace.TotalMicroseconds;
 }

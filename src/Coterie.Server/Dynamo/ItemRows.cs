@@ -40,6 +40,15 @@ internal sealed class ItemRows(ExecutionServices services)
         return read;
     }
 
+    /// <summary>Of a leaderless table: what all replicas have, together.</summary>
+    public async Task<ItemRow> ReadEverywhereAsync(DynamoTable table, ItemKey key)
+    {
+        var read = await services.Reads.ReadAsync(
+            new ReadRequest(table.Keyspace, table.Schema, ItemRow.ReadOf([key], NowSeconds), Required(table, ConsistencyLevel.All), services.Timeouts.Read, WantVote: false));
+        Check(read.Outcome);
+        return ItemRow.In(read.Partitions, key);
+    }
+
     /// <summary>Rows of one partition as a compare-and-set sees them: linearizable, and with the timestamps of deletions.</summary>
     public async Task<ItemRow[]> LookAsync(DynamoTable table, IReadOnlyList<ItemKey> keys)
     {
