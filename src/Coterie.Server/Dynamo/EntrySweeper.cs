@@ -31,7 +31,7 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
     {
         while (true)
         {
-            var (table, entry) = await _waiting.Reader.ReadAsync(Stopping);
+            var (table, entry) = await _waiting.NextAsync(Stopping);
             try
             {
                 if (entry.IsDead(table.Mode == TableMode.Eventual ? await FenceEventualAsync(table, entry) : await FenceAsync(table, entry)))

@@ -44,14 +44,7 @@ internal abstract class TableLoop(LoopParts parts, TimeSpan period) : Background
                     await TryVisitAsync(table);
                 }
 
-                if (tables.Count == 0)
-                {
-                    await changed.Reader.ReadAsync(Stopping);
-                }
-                else
-                {
-                    await Task.Delay(parts.Time.UntilNext(period), parts.Time, Stopping);
-                }
+                await (tables.Count == 0 ? changed.NextAsync(Stopping) : Task.Delay(parts.Time.UntilNext(period), parts.Time, Stopping));
             }
         }
         finally
