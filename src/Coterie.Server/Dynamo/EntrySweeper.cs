@@ -72,7 +72,9 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
         }
 
         await writer.AmendEventualAsync(table, row with { Version = entry.Mark.Basis }, row.Stored);
-        return await rows.ReadAsync(table, entry.Key, isConsistent: true);
+
+        // Not read again: a read does not tell when a row was deleted.
+        return row with { Version = entry.Mark.Basis + 1 };
     }
 
     private bool IsOld(long microseconds) => time.Microseconds() - microseconds > Grace.TotalMicroseconds;

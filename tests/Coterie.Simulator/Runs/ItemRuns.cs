@@ -25,13 +25,14 @@ public static class ItemRuns
 
     public static ItemRun AgreedIndexes { get; } = In(TableMode.Agreed, Indexes);
 
-    public static ItemRun EventualIndexes { get; } = In(TableMode.Eventual, Indexes with { Workload = Indexes.Workload with { TransactionShare = 0 } });
+    /// <summary>Nodes whose clocks are behind stamp their puts just above what they have read, and so alike.</summary>
+    public static ItemRun EventualIndexes { get; } = ClocksApart(In(TableMode.Eventual, Indexes with { Workload = Indexes.Workload with { TransactionShare = 0 } }), TimeSpan.FromSeconds(4));
 
     private static ItemRun In(TableMode mode, ItemRun run) => run with { Workload = run.Workload with { Mode = mode } };
 
     private static ItemRun ClocksApart(ItemRun run, TimeSpan apart) => run with
     {
-        Cluster = new() { ClockOffsetMax = apart, Configure = static options => options with { Transport = options.Transport with { ClockSkewMax = null } } },
+        Cluster = run.Cluster with { ClockOffsetMax = apart, Configure = options => run.Cluster.Configure(options) with { Transport = options.Transport with { ClockSkewMax = null } } },
         Faults = new() { ClockStepMax = apart },
     };
 }
