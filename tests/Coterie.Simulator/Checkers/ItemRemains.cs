@@ -12,6 +12,9 @@ namespace Coterie.Simulator.Checkers;
 /// <param name="limit">For one request.</param>
 internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients clients, TimeSpan limit)
 {
+    /// <summary>Odd, so that pages end within partitions.</summary>
+    private const int PageItems = 7;
+
     private static readonly TimeSpan LookedEvery = TimeSpan.FromSeconds(5);
 
     private readonly ClientPool _cql = new(cluster.Simulation, cluster.CqlAddresses, cluster.Simulation.RandomStream("remains"), count: 1, network: 22);
@@ -50,7 +53,8 @@ internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients client
         var items = Scan("'ConsistentRead':true");
         foreach (var index in Table.Indexes.Select(static index => index.Definition))
         {
-            var (wanted, listed) = (Texts(items.Where(item => item[index.Key.Hash.Name] is not null)), Texts(Scan($"'IndexName':'{index.Name}'")));
+            var wanted = Texts(items.Where(item => item[index.Key.Hash.Name] is not null));
+            var listed = Texts(Scan($"'IndexName':'{index.Name}','Limit':{PageItems},'ConsistentRead':{ItemRequests.Flag(!index.IsGlobal)}"));
             if (!wanted.SequenceEqual(listed))
             {
                 return $"index {index.Name} differs from its table: it lacks {string.Join(", ", wanted.Except(listed))}; it has too many {string.Join(", ", listed.Except(wanted))}";
@@ -69,7 +73,18 @@ internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients client
 
     private static List<string> Texts(IEnumerable<JsonNode> items) => [.. items.Select(static item => $"{ItemRequests.PlaceOf(item)} [{ItemRequests.TrailOf(item)}]").Order(StringComparer.Ordinal)];
 
-    private List<JsonNode> Scan(string members) => [.. clients.Insist("Scan", $"{{{ItemRequests.Named},{members}}}", limit).Body["Items"]!.AsArray().Select(static item => item!)];
+    private List<JsonNode> Scan(string members)
+    {
+        List<JsonNode> items = [];
+        for (var start = ""; start is not null;)
+        {
+            var page = clients.Insist("Scan", $"{{{ItemRequests.Named},{members}{start}}}", limit).Body;
+            items.AddRange(page["Items"]!.AsArray().Select(static item => item!));
+            start = page["LastEvaluatedKey"] is { } last ? $",'ExclusiveStartKey':{last.ToJsonString()}" : null;
+        }
+
+        return items;
+    }
 
     /// <summary>A cell lacks its key, which nothing here depends on.</summary>
     private IEnumerable<StoredItem> Cells(DynamoTable table) =>

@@ -44,8 +44,9 @@ internal static class ItemRequests
 
     public static string Key(int round, int key) => $"{Named},'Key':{{{KeyAttributes(round, key)}}}";
 
-    public static string Query(string index, string attribute, int value, bool isConsistent) =>
-        $"{{{Named},'IndexName':'{index}','ConsistentRead':{Flag(isConsistent)},'KeyConditionExpression':'{attribute} = :v','ExpressionAttributeValues':{{':v':{Number(value)}}}}}";
+    public static string Query(string index, string attribute, int value, bool isConsistent, bool isForward) =>
+        $"{{{Named},'IndexName':'{index}','ConsistentRead':{Flag(isConsistent)},'ScanIndexForward':{Flag(isForward)},"
+        + $"'KeyConditionExpression':'{attribute} = :v','ExpressionAttributeValues':{{':v':{Number(value)}}}}}";
 
     public static string Flag(bool value) => value ? "true" : "false";
 

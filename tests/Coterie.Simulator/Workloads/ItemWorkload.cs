@@ -194,8 +194,9 @@ internal sealed class ItemWorkload
             7 => (ItemRequests.Added, "r", "s", _random.Next(ItemRequests.Ranks)),
             _ => (ItemRequests.Local, "p", "r", ItemRequests.PartitionOf(round, key)),
         };
-        var (invoked, isConsistent) = (Now, index == ItemRequests.Local && _random.Chance(0.7));
-        var reply = await Clients.AskAsync(client, "Query", ItemRequests.Query(index, hash, value, isConsistent), allowed: index == ItemRequests.Added ? DynamoException.ValidationType : null);
+        var (invoked, isConsistent) = (Now, index == ItemRequests.Local && _random.Chance(_options.ConsistentQueryShare));
+        var isForward = _random.Chance(0.5);
+        var reply = await Clients.AskAsync(client, "Query", ItemRequests.Query(index, hash, value, isConsistent, isForward), allowed: index == ItemRequests.Added ? DynamoException.ValidationType : null);
         if (!reply.IsOk)
         {
             return;
@@ -205,7 +206,7 @@ internal sealed class ItemWorkload
         var ranks = items.ConvertAll(item => ItemRequests.NumberOf(item, range));
         items.ForEach(History.Glimpse);
         _cluster.Probes.Hit($"query of {index}");
-        if (items.Exists(item => item[hash] is null || ItemRequests.NumberOf(item, hash) != value) || !ranks.SequenceEqual(ranks.Order())
+        if (items.Exists(item => item[hash] is null || ItemRequests.NumberOf(item, hash) != value) || !ranks.SequenceEqual(isForward ? ranks.Order() : ranks.OrderDescending())
             || (isConsistent && items.DistinctBy(ItemRequests.PlaceOf).Count() < items.Count))
         {
             Clients.Fail($"a wrong answer of index {index} for {hash} = {value}: {reply}");

@@ -21,6 +21,9 @@ public sealed record ItemWorkloadOptions
     /// <summary>A local one; in a global table also a global one, and another that is added on the way.</summary>
     public bool HasIndexes { get; init; }
 
+    /// <summary>Of the queries of the local index.</summary>
+    public double ConsistentQueryShare { get; init; } = 0.7;
+
     /// <summary>False is a planted mistake: any replica answers the reads that are checked as consistent.</summary>
     public bool ReadsConsistently { get; init; } = true;
 }

@@ -1,0 +1,53 @@
+using Coterie.Server.Dynamo;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
+
+namespace Coterie.Simulator.Tests.Items;
+
+/// <summary>Proves that the simulation of DynamoDB's API can fail: each mistake must be found, by the check that it should be found by.</summary>
+public sealed class ItemMistakeTests
+{
+    private const string NoOrder = "no order of the operations";
+    private const string Differs = "differs from its table";
+
+    /// <summary>Clients that hardly pause, for a few seconds: they meet each other between any two steps.</summary>
+    private static readonly ItemRun Crowded = ItemRuns.FiveNodeTransactions with
+    {
+        Span = TimeSpan.FromSeconds(6),
+        Faults = ItemRuns.FiveNodeTransactions.Faults with { StallChance = 0.01, SlowLink = 8 },
+        Workload = ItemRuns.FiveNodeTransactions.Workload with { ThinkTime = TimeSpan.FromMilliseconds(20) },
+    };
+
+    [Fact]
+    public void A_consistent_read_that_any_replica_answers_is_found() =>
+        (ItemRuns.Items with { Workload = ItemRuns.Items.Workload with { ReadsConsistently = false } }).MustBeFound(ItemRuns.Items, 10, NoOrder);
+
+    [Fact]
+    public void A_transaction_that_does_not_look_at_its_holds_again_is_found() => With(Crowded, TransactionMistakes.NoSecondLook).MustBeFound(Crowded, 20, NoOrder);
+
+    [Fact]
+    public void A_read_that_ignores_a_hold_is_found() => With(Crowded, TransactionMistakes.IgnoredHolds).MustBeFound(Crowded, 20, NoOrder);
+
+    [Fact]
+    public void A_record_that_is_removed_before_its_items_are_written_is_found() => With(Crowded, TransactionMistakes.RecordRemovedEarly).MustBeFound(Crowded, 20, NoOrder);
+
+    [Fact]
+    public void A_token_that_is_forgotten_is_found() => With(Crowded, TransactionMistakes.ForgottenTokens).MustBeFound(Crowded, 10, "was forgotten", "counted twice", NoOrder);
+
+    [Fact]
+    public void An_entry_that_is_written_after_its_item_is_found() => With(LateReaders, EntryMistakes.WrittenLate).MustBeFound(LateReaders, 20, Differs);
+
+    [Fact]
+    public void An_entry_that_is_removed_while_its_write_is_on_its_way_is_found() => With(LateReaders, EntryMistakes.RemovedEarly).MustBeFound(LateReaders, 20, Differs);
+
+    /// <summary>No consistent Query, which would find a missing entry at once: the comparison at the end must.</summary>
+    private static ItemRun LateReaders => ItemRuns.Indexes with
+    {
+        Span = TimeSpan.FromSeconds(15),
+        Workload = ItemRuns.Indexes.Workload with { ConsistentQueryShare = 0, Round = TimeSpan.FromMilliseconds(250), ThinkTime = TimeSpan.FromMilliseconds(40) },
+    };
+
+    private static ItemRun With(ItemRun run, Func<SimulatedNode, ItemCoordinators, ItemCoordinators> mistake) => run with { Cluster = run.Cluster with { ItemCoordinators = mistake } };
+}

@@ -1,0 +1,44 @@
+using Coterie.Dynamo.Tables;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
+
+namespace Coterie.Simulator.Tests.Items;
+
+/// <summary>DynamoDB's items, transactions, indexes and expiry under all faults.</summary>
+public sealed class ItemTests
+{
+    private const string Repeated = "transaction succeeded when it was repeated";
+    private const string Swept = "dead entries were left to sweep";
+
+    [Fact]
+    public void Items_are_linearizable() => ItemRuns.Items.MustHold(nameof(Items_are_linearizable), 2, "PutItem: ConditionalCheckFailedException", "UpdateItem: no answer");
+
+    [Fact]
+    public void Agreed_items_are_linearizable() => ItemRuns.AgreedItems.MustHold(nameof(Agreed_items_are_linearizable), 2, "PutItem: ConditionalCheckFailedException");
+
+    [Fact]
+    public void Transactions_are_serializable_and_a_token_counts_once() =>
+        ItemRuns.FiveNodeTransactions.MustHold(nameof(Transactions_are_serializable_and_a_token_counts_once), 3, Repeated, "UpdateItem: TransactionConflictException");
+
+    [Fact]
+    public void Agreed_transactions_are_serializable() => ItemRuns.AgreedTransactions.MustHold(nameof(Agreed_transactions_are_serializable), 2, Repeated);
+
+    [Fact]
+    public void Indexes_end_up_equal_to_their_table() => ItemRuns.Indexes.MustHold(nameof(Indexes_end_up_equal_to_their_table), 3, "index added", "query of by_gr", Swept);
+
+    [Fact]
+    public void An_index_ends_up_equal_to_its_agreed_table() => ItemRuns.AgreedIndexes.MustHold(nameof(An_index_ends_up_equal_to_its_agreed_table), 2, Swept);
+
+    [Fact]
+    public void An_index_ends_up_equal_to_its_eventual_table() => ItemRuns.EventualIndexes.MustHold(nameof(An_index_ends_up_equal_to_its_eventual_table), 2, Swept);
+
+    [Fact]
+    public void Items_keep_their_promises_while_members_come_and_go() => MemberRuns.Items.MustHold(nameof(Items_keep_their_promises_while_members_come_and_go), 1);
+
+    [Theory]
+    [InlineData(TableMode.Global)]
+    [InlineData(TableMode.Agreed)]
+    [InlineData(TableMode.Eventual)]
+    public void Items_expire_unless_their_time_is_moved_on(TableMode mode) =>
+        new ExpiryRun { Mode = mode }.MustHold(nameof(Items_expire_unless_their_time_is_moved_on), 1, "item expired", "time moved on");
+}
