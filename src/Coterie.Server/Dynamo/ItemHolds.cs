@@ -55,6 +55,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
                 row = await rows.ReadAsync(table, row.Key, isConsistent: true);
                 if (row.Stored.Hold?.Attempt == hold.Attempt)
                 {
+                    await TryFreeAsync(table, row.Key, hold);
                     break;
                 }
             }
@@ -125,6 +126,18 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
             : found.State != TransactionState.Finished ? new StoredItem(kept?.ToItem())
             : found.Due < rows.NowSeconds ? StoredItem.Nothing
             : null);
+    }
+
+    /// <summary>A hold that was written after its transaction had been given up has no record by which it would be found. Only who meets it can remove it.</summary>
+    private async Task TryFreeAsync(DynamoTable table, ItemKey key, ItemHold hold)
+    {
+        try
+        {
+            await ReleaseAsync(table, [key], hold.Attempt, hasCommitted: false);
+        }
+        catch (DynamoException e) when (e.IsTransient)
+        {
+        }
     }
 
     private Task ReleaseAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, Guid attempt, bool hasCommitted) => writer.ChangeAsync(table, keys, found =>
