@@ -49,6 +49,9 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
     /// <summary>The entries that are in force for a row.</summary>
     internal RowKey[] EntriesOf(StoredItem stored) => MarkOf(stored) is { } mark ? EntriesOf(stored, mark.Basis) : [];
 
+    /// <summary>The least version of an item that settles whether an entry is its own. Two puts of an eventual table may have one timestamp, and the winner may come second.</summary>
+    internal long DecidedFrom(long basis) => table.Mode == TableMode.Eventual ? basis + 1 : basis;
+
     internal EntryMark? MarkOf(StoredItem stored) => stored.Entries.FirstOrDefault(mark => mark.Index == Id) is var mark && mark.Index == Id ? mark : null;
 
     /// <summary>Whether it is in the index's key or in the table's.</summary>
@@ -67,5 +70,5 @@ public sealed record IndexEntry(DynamoIndex Index, RowKey Row, ItemKey Key, Entr
     public bool IsInForce(StoredItem stored) => Index.EntriesOf(stored).Contains(Row);
 
     /// <summary>The write that it was made for can no longer bring it into force, or has been overwritten. This never changes back.</summary>
-    public bool IsDead(ItemRow row) => row.Version >= Mark.Basis && !IsInForce(row.Stored);
+    public bool IsDead(ItemRow row) => row.Version >= Index.DecidedFrom(Mark.Basis) && !IsInForce(row.Stored);
 }

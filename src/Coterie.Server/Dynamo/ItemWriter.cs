@@ -13,6 +13,9 @@ internal sealed class ItemWriter
     /// <summary>Two puts that were overtaken by the same write go on to different stamps: by up to so many microseconds more.</summary>
     private const int Spread = 1000;
 
+    /// <summary>A put is at least so far above the version that it replaces: just above it is where that version expires or is amended.</summary>
+    private const int AboveAmendment = 2;
+
     private readonly ExecutionServices _services;
     private readonly ItemTables _tables;
     private readonly ItemRows _rows;
@@ -72,11 +75,11 @@ internal sealed class ItemWriter
     private async Task PutEventualAsync(DynamoTable table, ItemKey key, StoredItem next)
     {
         var before = table.Indexes.IsEmpty ? ItemRow.Unread(key) : await _rows.ReadAsync(table, key, isConsistent: false);
-        var stamp = _services.Clock.TryNext(out var now) ? Math.Max(now.Microseconds, before.Version + 1) : throw DynamoException.Throttled("The clock is waiting for the disk");
+        var stamp = _services.Clock.TryNext(out var now) ? Math.Max(now.Microseconds, before.Version + AboveAmendment) : throw DynamoException.Throttled("The clock is waiting for the disk");
         var (written, newer) = await WriteBlindAsync(table, before, next, new WriteTimestamp(stamp), isStampedByClock: true);
         if (newer is { } overtaking)
         {
-            var above = new WriteTimestamp(overtaking.Microseconds + 1 + (stamp % Spread));
+            var above = new WriteTimestamp(overtaking.Microseconds + AboveAmendment + (stamp % Spread));
             _services.Clock.Observe(above);
             await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
         }
