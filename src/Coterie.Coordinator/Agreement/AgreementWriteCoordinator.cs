@@ -211,7 +211,8 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
 
             if (rows is null)
             {
-                var read = await _owner._reads.ReadAsync(new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.Agreement, Left, WantVote: false));
+                // With a vote the answer is not brief: the decision sees when rows were deleted, as it does in the promises.
+                var read = await _owner._reads.ReadAsync(new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.Agreement, Left, WantVote: true));
                 if (!read.Outcome.IsSuccess)
                 {
                     return null;
