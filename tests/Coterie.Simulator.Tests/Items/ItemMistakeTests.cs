@@ -12,12 +12,13 @@ public sealed class ItemMistakeTests
     private const string NoOrder = "no order of the operations";
     private const string Differs = "differs from its table";
 
-    /// <summary>Clients that hardly pause, for a few seconds: they meet each other between any two steps.</summary>
-    private static readonly ItemRun Crowded = ItemRuns.FiveNodeTransactions with
+    private static readonly ItemRun Crowded = ItemRuns.Crowded;
+
+    /// <summary>No consistent Query, which would find a missing entry at once: the comparison at the end must.</summary>
+    private static readonly ItemRun LateReaders = ItemRuns.Indexes with
     {
-        Span = TimeSpan.FromSeconds(6),
-        Faults = ItemRuns.FiveNodeTransactions.Faults with { StallChance = 0.01, SlowLink = 8 },
-        Workload = ItemRuns.FiveNodeTransactions.Workload with { ThinkTime = TimeSpan.FromMilliseconds(20) },
+        Span = TimeSpan.FromSeconds(15),
+        Workload = ItemRuns.Indexes.Workload with { ConsistentQueryShare = 0, Round = TimeSpan.FromMilliseconds(250), ThinkTime = TimeSpan.FromMilliseconds(40) },
     };
 
     [Fact]
@@ -41,13 +42,6 @@ public sealed class ItemMistakeTests
 
     [Fact]
     public void An_entry_that_is_removed_while_its_write_is_on_its_way_is_found() => With(LateReaders, EntryMistakes.RemovedEarly).MustBeFound(LateReaders, 20, Differs);
-
-    /// <summary>No consistent Query, which would find a missing entry at once: the comparison at the end must.</summary>
-    private static ItemRun LateReaders => ItemRuns.Indexes with
-    {
-        Span = TimeSpan.FromSeconds(15),
-        Workload = ItemRuns.Indexes.Workload with { ConsistentQueryShare = 0, Round = TimeSpan.FromMilliseconds(250), ThinkTime = TimeSpan.FromMilliseconds(40) },
-    };
 
     private static ItemRun With(ItemRun run, Func<SimulatedNode, ItemCoordinators, ItemCoordinators> mistake) => run with { Cluster = run.Cluster with { ItemCoordinators = mistake } };
 }

@@ -1,4 +1,7 @@
 using Coterie.Dynamo.Tables;
+using Coterie.Server.Dynamo;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 
@@ -23,6 +26,18 @@ public sealed class ItemTests
     [Fact]
     public void Agreed_transactions_are_serializable() => ItemRuns.AgreedTransactions.MustHold(nameof(Agreed_transactions_are_serializable), 2, Repeated);
 
+    /// <summary>A node whose clock is ahead finds pending records overdue, and by the time that it sets out to end them they are finished.</summary>
+    [Fact]
+    public void A_transaction_that_is_ended_twice_keeps_its_token() => WithDelays(static (node, own) => new LateAnswers(node, own).All)
+        .MustHold(nameof(A_transaction_that_is_ended_twice_keeps_its_token), 2);
+
+    [Fact]
+    public void A_hold_that_comes_after_its_transaction_has_ended_is_removed() => WithDelays(static (node, own) => new LateHolds(node, own).All)
+        .MustHold(nameof(A_hold_that_comes_after_its_transaction_has_ended_is_removed), 1, "hold outlived its record");
+
+    [Fact]
+    public void A_consistent_query_has_each_moving_item_once() => ItemRuns.CrowdedIndexes.MustHold(nameof(A_consistent_query_has_each_moving_item_once), 1, "query of by_pr");
+
     [Fact]
     public void Indexes_end_up_equal_to_their_table() => ItemRuns.Indexes.MustHold(nameof(Indexes_end_up_equal_to_their_table), 3, "index added", "query of by_gr", Swept);
 
@@ -41,4 +56,12 @@ public sealed class ItemTests
     [InlineData(TableMode.Eventual)]
     public void Items_expire_unless_their_time_is_moved_on(TableMode mode) =>
         new ExpiryRun { Mode = mode }.MustHold(nameof(Items_expire_unless_their_time_is_moved_on), 1, "item expired", "time moved on");
+
+    private static ItemRun WithDelays(Func<SimulatedNode, ItemCoordinators, ItemCoordinators> delays) => ItemRuns.Transactions with
+    {
+        Span = TimeSpan.FromSeconds(12),
+        Faults = FaultOptions.None,
+        Cluster = ItemRuns.Transactions.Cluster with { ClockOffsetMax = TimeSpan.FromSeconds(30), ItemCoordinators = delays },
+        Workload = ItemRuns.Transactions.Workload with { TransactionShare = 0.8, Round = TimeSpan.FromMilliseconds(30), ThinkTime = TimeSpan.FromMilliseconds(40) },
+    };
 }

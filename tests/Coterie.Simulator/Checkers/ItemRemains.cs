@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
@@ -43,6 +44,11 @@ internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients client
     public string? OpenRecord() => Catalog.TransactionsOf(Table.Keyspace.Name) is not { } records ? null
         : Cells(records).Select(static stored => TransactionRecord.Of(stored.Item)!)
             .Where(static record => record.State != TransactionState.Finished).Select(static record => $"a record is still open: {record}").FirstOrDefault();
+
+    /// <summary>No run is as long as a token is kept.</summary>
+    public string? ForgottenToken(IEnumerable<string> tokens) => tokens
+        .Except(Catalog.TransactionsOf(Table.Keyspace.Name) is { } records ? Rows(records.Schema, "name").Select(static row => Encoding.UTF8.GetString(row[0]!)) : [])
+        .Select(static token => $"the token of transaction {token} was forgotten: it has no record").FirstOrDefault();
 
     public string? Hold() => Cells(Table).Where(static stored => stored.Hold is not null).Select(static stored => $"an item is still held: {stored.Hold}").FirstOrDefault();
 

@@ -34,7 +34,8 @@ public sealed record ItemRun : ClusterRun
         workload.RepeatTransactions(HealLimit);
         workload.ReadBack(HealLimit);
         (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);
-        report.Wrong = workload.History.Check(isOrdered: Workload.Mode != TableMode.Eventual) ?? open ?? remains.Hold() ?? (Workload.HasIndexes ? CheckIndexes(cluster, remains) : null);
+        report.Wrong = workload.History.Check(isOrdered: Workload.Mode != TableMode.Eventual) ?? open ?? remains.ForgottenToken(workload.Tokens) ?? remains.Hold()
+            ?? (Workload.HasIndexes ? CheckIndexes(cluster, remains) : null);
     }
 
     private static string? CheckIndexes(SimulatedCluster cluster, ItemRemains remains)

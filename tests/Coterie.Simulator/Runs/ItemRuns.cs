@@ -1,4 +1,5 @@
 using Coterie.Dynamo.Tables;
+using Coterie.Simulator.Faults;
 
 namespace Coterie.Simulator.Runs;
 
@@ -27,6 +28,19 @@ public static class ItemRuns
 
     /// <summary>Nodes whose clocks are behind stamp their puts just above what they have read, and so alike.</summary>
     public static ItemRun EventualIndexes { get; } = ClocksApart(In(TableMode.Eventual, Indexes with { Workload = Indexes.Workload with { TransactionShare = 0 } }), TimeSpan.FromSeconds(4));
+
+    /// <summary>Clients that hardly pause, for a few seconds, and some slow links: they meet each other between any two steps.</summary>
+    public static ItemRun Crowded { get; } = new()
+    {
+        Span = TimeSpan.FromSeconds(6),
+        Cluster = new() { Nodes = 5 },
+        Faults = FaultOptions.None with { SlowLink = 2, Repair = 1, SlowLinkMax = TimeSpan.FromMilliseconds(60), PauseMax = TimeSpan.FromMilliseconds(400) },
+        Workload = new() { Clients = 6, TransactionShare = 0.15, Round = TimeSpan.FromMilliseconds(500), ThinkTime = TimeSpan.FromMilliseconds(5) },
+    };
+
+    public static ItemRun CrowdedIndexes { get; } = Crowded with { Workload = Crowded.Workload with { HasIndexes = true } };
+
+    public static ItemRun CrowdedAgreedIndexes { get; } = In(TableMode.Agreed, CrowdedIndexes);
 
     private static ItemRun In(TableMode mode, ItemRun run) => run with { Workload = run.Workload with { Mode = mode } };
 

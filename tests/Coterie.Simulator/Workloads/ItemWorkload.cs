@@ -38,6 +38,9 @@ internal sealed class ItemWorkload
 
     public ItemHistory History { get; } = new();
 
+    /// <summary>Of the transactions that have succeeded.</summary>
+    public IEnumerable<string> Tokens => _committed.Select(static one => $"{one.Id}");
+
     private TimeSpan Now => _cluster.Simulation.Now;
 
     private bool IsEventual => _options.Mode == TableMode.Eventual;
