@@ -24,5 +24,8 @@ public sealed record CqlAnswer(CqlOutcome Outcome, string Text, IReadOnlyList<by
     /// <summary>Where the next page begins; null if this was the last.</summary>
     public byte[]? PagingState { get; init; }
 
+    /// <summary>Of a write that timed out; else null.</summary>
+    public string? WriteType { get; init; }
+
     public static CqlAnswer Broken(string why) => new(CqlOutcome.Broken, why, []);
 }

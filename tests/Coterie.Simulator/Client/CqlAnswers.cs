@@ -44,12 +44,12 @@ internal static class CqlAnswers
             AuthenticateOpcode => new CqlAnswer(CqlOutcome.Ok, Authenticate, []),
             ReadyOpcode or AuthSuccessOpcode => new CqlAnswer(CqlOutcome.Ok, "ready", []),
             ResultOpcode => cursor.Int() == RowsKind ? Rows(ref cursor) : new CqlAnswer(CqlOutcome.Ok, "result", []),
-            ErrorOpcode => Error(cursor.Int(), cursor.Text()),
+            ErrorOpcode => Error(cursor.Int(), cursor.Text(), ref cursor),
             _ => new CqlAnswer(CqlOutcome.Refused, $"opcode {opcode}", []),
         };
     }
 
-    private static CqlAnswer Error(int code, string text)
+    private static CqlAnswer Error(int code, string text, ref BodyCursor cursor)
     {
         var outcome = code switch
         {
@@ -57,7 +57,16 @@ internal static class CqlAnswers
             0x0000 or 0x1001 or 0x1002 or 0x1100 or 0x1200 or 0x1300 or 0x1500 => CqlOutcome.Unknown,
             _ => CqlOutcome.Refused,
         };
-        return new CqlAnswer(outcome, $"{code:X4} {text}", []);
+        return new CqlAnswer(outcome, $"{code:X4} {text}", []) { WriteType = code == 0x1100 ? WriteTypeOf(ref cursor) : null };
+    }
+
+    /// <summary>It follows the level, and how many replicas answered and had to.</summary>
+    private static string WriteTypeOf(ref BodyCursor cursor)
+    {
+        cursor.Short();
+        cursor.Int();
+        cursor.Int();
+        return cursor.Text();
     }
 
     private static CqlAnswer Rows(ref BodyCursor cursor)

@@ -63,6 +63,8 @@ public static class MemberRuns
     /// <summary>Logs are so short that who comes into a group finds nothing in them: it fetches the rows.</summary>
     public static LeaderRun LeadersShortLogs { get; } = Of(LeaderRun.FiveNodes.WithLogs(4096));
 
+    public static LeaderBatchRun LeaderBatches { get; } = Of(LeaderBatchRun.FiveNodes);
+
     /// <summary>Deletions in leader-based tables are swept meanwhile.</summary>
     public static LeaderDeleteRun LeaderDeletes { get; } = Of(new LeaderDeleteRun());
 

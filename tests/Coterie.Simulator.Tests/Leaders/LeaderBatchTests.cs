@@ -1,0 +1,29 @@
+using Coterie.Simulator.Faults;
+using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
+
+namespace Coterie.Simulator.Tests.Leaders;
+
+/// <summary>Logged batches over several partitions of leader-based keyspaces.</summary>
+public sealed class LeaderBatchTests
+{
+    [Fact]
+    public void Under_faults_a_batch_is_in_all_its_partitions_or_in_none_and_in_one_order() =>
+        new LeaderBatchRun().MustHold(nameof(Under_faults_a_batch_is_in_all_its_partitions_or_in_none_and_in_one_order), 8, "batch timed out after its commit");
+
+    [Fact]
+    public void The_same_holds_where_partitions_have_different_leaders() =>
+        LeaderBatchRun.FiveNodes.MustHold(nameof(The_same_holds_where_partitions_have_different_leaders), 6, "batch timed out after its commit");
+
+    [Fact]
+    public void Without_faults_no_batch_fails() =>
+        (LeaderBatchRun.FiveNodes with { Faults = FaultOptions.None }).MustSucceed(nameof(Without_faults_no_batch_fails), 2, requestsMin: 200);
+
+    [Fact]
+    public void A_leader_that_gives_a_held_partition_to_another_batch_is_found()
+    {
+        var asItShouldBe = LeaderBatchRun.FiveNodes with { Faults = FaultOptions.None };
+        (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => HoldMistakes.NothingIsCompared() } }).MustBeFound(asItShouldBe, 10, "is gone", "missed", "is torn", "twice", "no one order");
+    }
+}

@@ -1,0 +1,54 @@
+namespace Coterie.Simulator.Checkers;
+
+/// <summary>Batches that each append one value to several lists. In the end each is in all its lists or in none, and the lists agree on one order of them.</summary>
+public sealed class OrderedBatchHistory
+{
+    private readonly SortedDictionary<string, Batch> _batches = new(StringComparer.Ordinal);
+
+    public Batch Begin(string value, IReadOnlyList<int> lists)
+    {
+        var batch = new Batch(lists);
+        _batches.Add(value, batch);
+        return batch;
+    }
+
+    /// <param name="last">What each list has in the end. No value is in one twice; values of other writes are passed over.</param>
+    /// <returns>What is wrong, or null.</returns>
+    public string? Check(IReadOnlyList<IReadOnlyList<string>> last)
+    {
+        foreach (var (value, batch) in _batches)
+        {
+            var lacking = batch.Lists.Where(list => !last[list].Contains(value)).ToList();
+            if (lacking.Count > 0 && (lacking.Count < batch.Lists.Count || batch.IsPromised))
+            {
+                return $"batch {value} {(lacking.Count < batch.Lists.Count ? "is torn" : "was promised")}: of lists {string.Join(", ", batch.Lists)} it is not in {string.Join(", ", lacking)}";
+            }
+        }
+
+        return Circle([.. last.Select(list => new Queue<string>(list.Where(_batches.ContainsKey)))]);
+    }
+
+    /// <summary>Takes off, again and again, a batch that is first in all its lists.</summary>
+    private string? Circle(Queue<string>[] lists)
+    {
+        while (Firsts().FirstOrDefault(value => _batches[value].Lists.All(list => lists[list].TryPeek(out var first) && first == value)) is { } next)
+        {
+            foreach (var list in _batches[next].Lists)
+            {
+                lists[list].Dequeue();
+            }
+        }
+
+        return Firsts().Any() ? $"batches have no one order: each of {string.Join(", ", Firsts().Distinct())} is behind another in some list" : null;
+
+        IEnumerable<string> Firsts() => lists.Where(static list => list.Count > 0).Select(static list => list.Peek());
+    }
+
+    public sealed class Batch(IReadOnlyList<int> lists)
+    {
+        public IReadOnlyList<int> Lists { get; } = lists;
+
+        /// <summary>The client was told that it is applied, or will be.</summary>
+        public bool IsPromised { get; set; }
+    }
+}
