@@ -140,8 +140,20 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
         }
     }
 
-    private Task ReleaseAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, Guid attempt, bool hasCommitted) => writer.ChangeAsync(table, keys, found =>
-        Array.ConvertAll(found, row => row.Stored.Hold is { } hold && hold.Attempt == attempt ? new StoredItem(hasCommitted && hold.Writes ? hold.Item : row.Stored.Item) : null));
+    /// <summary>Holds and later puts can make the items too large for one compare-and-set. Then they are released in halves.</summary>
+    private async Task ReleaseAsync(DynamoTable table, ItemKey[] keys, Guid attempt, bool hasCommitted)
+    {
+        try
+        {
+            await writer.ChangeAsync(table, keys, found =>
+                Array.ConvertAll(found, row => row.Stored.Hold is { } hold && hold.Attempt == attempt ? new StoredItem(hasCommitted && hold.Writes ? hold.Item : row.Stored.Item) : null));
+        }
+        catch (DynamoException e) when (e.Type == DynamoException.ValidationType && keys.Length > 1)
+        {
+            await ReleaseAsync(table, keys[..(keys.Length / 2)], attempt, hasCommitted);
+            await ReleaseAsync(table, keys[(keys.Length / 2)..], attempt, hasCommitted);
+        }
+    }
 
     private async Task<TransactionRecord?> FindAsync(DynamoTable records, string name, Guid attempt) =>
         Of(await rows.ReadAsync(records, TransactionRecord.KeyOf(records, name), isConsistent: true), attempt);

@@ -4,6 +4,7 @@ using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
+using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
@@ -72,7 +73,13 @@ internal sealed class ItemRows(ExecutionServices services)
             Requirement = quorum,
             BeforeWrite = beforeWrite,
         };
-        Check((await services.ConditionalWrites.WriteAsync(request)).Outcome);
+        var outcome = (await services.ConditionalWrites.WriteAsync(request)).Outcome;
+        if (outcome.Result == RequestResult.Failure && keys.Count > 1 && await AreTooLargeAsync(table, read))
+        {
+            throw DynamoException.Validation("The items of one partition are too large for one transaction");
+        }
+
+        Check(outcome);
 
         ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> found) => decide([.. keys.Select(key => ItemRow.In(found, key))]) is { IsEmpty: false } mutation ? mutation : (ReadOnlyMemory<byte>?)null;
     }
@@ -110,6 +117,11 @@ internal sealed class ItemRows(ExecutionServices services)
         {
         }
     }
+
+    /// <summary>A compare-and-set of more than a replica reads at once fails before it writes, and would fail again.</summary>
+    private async Task<bool> AreTooLargeAsync(DynamoTable table, ReadCommand read) =>
+        await ReadAsync(table, table.Schema, read, isConsistent: true) is var found && (found.StoppedAfter is not null || !found.Exhausted
+            || found.Partitions.Sum(static partition => partition.Rows.Sum(static row => (long)row.Row.Length)) >= Limits.PageBytesMax);
 
     private async Task WriteEntryAsync(DynamoTable table, RowKey entry, bool isRemoved) =>
         await WriteAsync(table, entry, ItemMutation.OfEntry(entry, isRemoved, new WriteTimestamp(services.Time.Microseconds()), Now));

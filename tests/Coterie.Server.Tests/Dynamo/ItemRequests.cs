@@ -1,0 +1,20 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Coterie.Server.Dynamo;
+using Coterie.Server.Tests.Fixtures;
+
+namespace Coterie.Server.Tests.Dynamo;
+
+/// <summary>Requests of DynamoDB's API to a cluster's first node, without HTTP.</summary>
+internal static class ItemRequests
+{
+    /// <summary>Its keys are the text <c>p</c> and the number <c>c</c>.</summary>
+    public static Task<JsonNode> CreateTableAsync(this TestCluster cluster, string name, string kind) => cluster.AskAsync("CreateTable", $$"""
+        {"TableName": "{{name}}", "BillingMode": "PAY_PER_REQUEST", "Tags": [{"Key": "coterie:consistency", "Value": "{{kind}}"}],
+         "KeySchema": [{"AttributeName": "p", "KeyType": "HASH"}, {"AttributeName": "c", "KeyType": "RANGE"}],
+         "AttributeDefinitions": [{"AttributeName": "p", "AttributeType": "S"}, {"AttributeName": "c", "AttributeType": "N"}]}
+        """);
+
+    public static async Task<JsonNode> AskAsync(this TestCluster cluster, string operation, string json) =>
+        JsonNode.Parse((await cluster.Nodes[0].Dynamo!.AnswerAsync(new DynamoRequest(operation, Encoding.UTF8.GetBytes(json), null, TestCluster.CqlAddress(0), "localhost"))).Body.Span)!;
+}
