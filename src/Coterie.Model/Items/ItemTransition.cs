@@ -21,12 +21,14 @@ internal static class ItemTransition
     /// <summary>Why the change is not to be made; null: nothing here stands in its way.</summary>
     public static string? Problem(ClusterMetadata metadata, MetadataChange change) => change switch
     {
-        CreateTable { Table: { Options.Items: ItemTable { Name: not ItemSchema.Transactions } } table } when ItemSchema.Keyspaces.Any(
-            keyspace => keyspace != table.Keyspace && metadata.Table(keyspace, table.Name)?.Options.Items is ItemTable) => $"Table '{table.Name}' already exists",
         DropTable drop => Protection(metadata.Table(drop.Keyspace, drop.Name)),
         DropKeyspace drop => metadata.Keyspaces.GetValueOrDefault(drop.Name)?.Tables.Values.Select(Protection).FirstOrDefault(static problem => problem is not null),
         _ => null,
     };
+
+    /// <summary>A name that a table of items has in both keyspaces. DynamoDB's clients know no keyspaces, so one would hide the other.</summary>
+    public static string? SharedName(ClusterMetadata metadata) => metadata.Keyspaces.GetValueOrDefault(ItemSchema.Keyspace)?.Shown
+        .FirstOrDefault(table => table.Options.Items is ItemTable && metadata.Table(ItemSchema.LeaderlessKeyspace, table.Name)?.Options.Items is ItemTable)?.Name;
 
     /// <param name="metadata">As the change has left it.</param>
     public static ClusterMetadata Follow(ClusterMetadata metadata, MetadataChange change)

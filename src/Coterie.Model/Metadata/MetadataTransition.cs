@@ -59,7 +59,7 @@ public static class MetadataTransition
 
     private static ChangeOutcome Apply(MetadataChange change, ClusterMetadata next) => change switch
     {
-        _ when ItemTransition.Problem(next, change) is { } problem => Refused(next, change is CreateTable ? ChangeRefusal.TableExists : ChangeRefusal.Invalid, problem),
+        _ when ItemTransition.Problem(next, change) is { } problem => Refused(next, ChangeRefusal.Invalid, problem),
         FormCluster form => Form(next, form),
         RaiseFormatLevel raise => Raise(next, raise),
         ChangeAddresses moved => Change(next, moved),
@@ -89,6 +89,7 @@ public static class MetadataTransition
     {
         var followed = ItemTransition.Follow(changed, change);
         return followed.NextStorageId < changed.NextStorageId ? NoStorageIds(before)
+            : ItemTransition.SharedName(followed) is { } name ? Refused(before, ChangeRefusal.TableExists, $"Table '{name}' already exists in DynamoDB's API")
             : followed.Keyspaces.Values.Sum(static keyspace => keyspace.Tables.Count) > Limits.TablesMax
             ? Refused(before, ChangeRefusal.LimitReached, $"The cluster would have more than {Limits.TablesMax} tables and indexes of items, the most there can be")
             : Done(followed);
