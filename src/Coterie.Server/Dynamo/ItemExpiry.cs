@@ -43,7 +43,7 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         {
             Stopping.ThrowIfCancellationRequested();
             var expired = (await cursor.NextItemsAsync(RowsAtOnce)).Where(row => IsExpired(table, row, now));
-            await Task.WhenAll(expired.Select(row => isOfRecords ? Parts.Items.Holds.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!) : RemoveAsync(table, row, now)));
+            await WriteAllAsync(expired, row => isOfRecords ? Parts.Items.Holds.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!) : RemoveAsync(table, row, now));
         }
     }
 

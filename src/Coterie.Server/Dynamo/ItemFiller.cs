@@ -47,7 +47,7 @@ internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : Table
         var cursor = progress.Cursor ??= new RowCursor(Parts.Items.Rows, table, table.Schema, all, isConsistent: true);
         while (true)
         {
-            await Task.WhenAll(progress.Outdated.Select(row => UpdateAsync(table, row)));
+            await WriteAllAsync(progress.Outdated, row => UpdateAsync(table, row));
             progress.Outdated = [];
             if (cursor.IsAtEnd)
             {
@@ -60,12 +60,12 @@ internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : Table
         }
     }
 
-    /// <summary>Any write of an item gives it what it lacks.</summary>
+    /// <summary>Any write of an item gives it what it lacks. One that has it by now is left alone, so a page that is tried again gets further.</summary>
     private async Task UpdateAsync(DynamoTable table, ItemRow seen)
     {
         if (table.Mode != TableMode.Eventual)
         {
-            await Parts.Items.Writer.ChangeAsync(table, [seen.Key], found => [found[0].Stored.IsNothing ? null : found[0].Stored]);
+            await Parts.Items.Writer.ChangeAsync(table, [seen.Key], found => [found[0].IsUpToDate(Parts.Items.Tables.Current(table)) ? null : found[0].Stored]);
         }
         else if (await Parts.Items.Rows.ReadAsync(table, seen.Key, isConsistent: true) is { Stored.IsNothing: false } row)
         {
