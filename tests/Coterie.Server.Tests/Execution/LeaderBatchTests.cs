@@ -76,6 +76,21 @@ public sealed class LeaderBatchTests
     }
 
     [Fact]
+    public async Task A_hold_is_no_static_row_to_a_condition_or_a_count()
+    {
+        await using var cluster = await StartAsync(nodes: 1);
+        await using var client = await cluster.ConnectAsync();
+        await HoldAsync(cluster.Nodes[0], "t", 1);
+        await HoldAsync(cluster.Nodes[0], "t", 2);
+
+        await client.QueryAsync("INSERT INTO g.t (p, s) VALUES (1, 7) IF NOT EXISTS");
+        await client.QueryAsync("UPDATE g.t SET s = 8 WHERE p = 2 IF EXISTS");
+
+        var rows = (await client.QueryAsync("SELECT cast(count(*) AS int) AS n, max(s) AS s FROM g.t")).Rows();
+        Assert.Equal((1, 7), (rows.Int(0, "n"), rows.Int(0, "s")));
+    }
+
+    [Fact]
     public async Task The_table_of_records_is_not_shown_and_goes_with_the_last_other_table()
     {
         await using var cluster = await StartAsync(nodes: 1);
