@@ -7,7 +7,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>Looks in the nodes' stores for what logged batches of leader-based keyspaces keep while they are under way: records and holds.</summary>
+/// <summary>Looks at every replica for what logged batches of leader-based keyspaces keep while they are under way: records and holds. Rows that a node has handed over are removed later, and count for nothing.</summary>
 public static class BatchRemains
 {
     /// <returns>One of them, or null.</returns>
@@ -20,7 +20,8 @@ public static class BatchRemains
             while (cursor.MoveNext())
             {
                 if (tables.TryGetValue(DataKey.TableOf(cursor.Key), out var table) && ItemSchema.IsInternal(table) is var isRecord
-                    && Has(cursor.Value, isRecord ? ItemSchema.ItemColumn.Value : PartitionHold.Column.Value))
+                    && Has(cursor.Value, isRecord ? ItemSchema.ItemColumn.Value : PartitionHold.Column.Value)
+                    && node.Node!.Maps!.For(table.Keyspace)!.Lookup(DataKey.TokenOf(cursor.Key)).Contains(node.Node.Id))
                 {
                     return $"{node.Machine.Name} still has a {(isRecord ? "record" : "hold")} in {table.Name} at {Convert.ToHexString(cursor.Key)}";
                 }
