@@ -77,6 +77,9 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
         /// <summary>Of this request, all after the same one: any of them may have been decided, or may still be.</summary>
         private readonly List<Decree> _tried = [];
 
+        /// <summary>The rows on which each decree was decided.</summary>
+        private readonly List<(Decree Decree, IReadOnlyList<PartitionRows> Rows)> _grounds = [];
+
         public Attempts(AgreementWriteCoordinator owner, in ConditionalRequest request, long began)
         {
             (_owner, _request, _began) = (owner, request, began);
@@ -115,7 +118,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                     case PromiseOutcome.InDoubt when _tried.Exists(one => one.Id == tally.InDoubt!.Id):
                         if (await proposer.AcceptAsync(_voters, ballot, null, tally.InDoubt!, Left))
                         {
-                            return await CommitAsync(tally.InDoubt!);
+                            return await CommitEarlierAsync(tally.InDoubt!);
                         }
 
                         break;
@@ -160,7 +163,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 return await TryRefuseAsync();
             }
 
-            var decree = await FormAsync(mutation, newest, tally);
+            var decree = await FormAsync(mutation, rows!, newest, tally);
             return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), decree, Left)
                 ? TryCommitAccepted(decree) ?? await CommitAsync(decree)
                 : null;
@@ -189,7 +192,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 if (fates.IndexOf(true) is >= 0 and var decided)
                 {
                     // Somebody else has brought it to its end.
-                    return await CommitAsync(_tried[decided]);
+                    return await CommitEarlierAsync(_tried[decided]);
                 }
 
                 if (fates.Contains(null))
@@ -233,15 +236,16 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
             }
 
-            var decree = await FormAsync(mutation, newest, tally);
+            var decree = await FormAsync(mutation, rows, newest, tally);
             return await _owner._proposer.AcceptAsync(_voters, ballot, null, decree, Left) ? await CommitAsync(decree) : null;
         }
 
-        private async ValueTask<Decree> FormAsync(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
+        private async ValueTask<Decree> FormAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, WriteTimestamp newest, PromiseTally tally)
         {
             await (_request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
             var decree = _owner._proposer.Form(tally.Newest?.Stamp ?? 0, Stamped(mutation, Math.Max(newest.Microseconds, tally.Written)), _request.Agreement.Scope == RequirementScope.LocalDatacenter);
             _tried.Add(decree);
+            _grounds.Add((decree, rows));
             return decree;
         }
 
@@ -259,6 +263,13 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             DataKey.WritePartition(_request.Table.StorageId, _request.Read.Token, _request.Read.PartitionKey!.Value.Span, partition);
             _owner._proposer.SettleAccepted(_voters, new AcceptedDecree(decree.Id, partition.WrittenMemory));
             return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
+        }
+
+        /// <summary>The caller goes by its last decision, which may have been on other rows, even on those that this decree has written. So it decides once more on the decree's own.</summary>
+        private Task<ConditionalOutcome> CommitEarlierAsync(Decree decree)
+        {
+            _request.Decide(_grounds.First(one => one.Decree.Id == decree.Id).Rows);
+            return CommitAsync(decree);
         }
 
         /// <summary>It is decided: what is left is a write as any other.</summary>
