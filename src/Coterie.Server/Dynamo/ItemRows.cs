@@ -96,7 +96,8 @@ internal sealed class ItemRows(ExecutionServices services)
         var written = await services.Writes.WriteAsync(request);
         if (table.Mode == TableMode.Eventual && written.Outcome.Result is RequestResult.Unavailable or RequestResult.Timeout)
         {
-            written = await services.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
+            var again = await services.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
+            written = written.Outcome.Result == RequestResult.Timeout ? again.WithoutPromise : again;
         }
 
         Check(written.Outcome);

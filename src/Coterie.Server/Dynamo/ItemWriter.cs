@@ -81,7 +81,15 @@ internal sealed class ItemWriter
         {
             var above = new WriteTimestamp(overtaking.Microseconds + AboveAmendment + (stamp % Spread));
             _services.Clock.Observe(above);
-            await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
+            try
+            {
+                await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
+            }
+            catch (DynamoException e) when (e.Type == DynamoException.ThrottlingType)
+            {
+                // That error would promise that nothing was written.
+                throw DynamoException.Internal("The cluster is overloaded. The write may have been applied");
+            }
         }
     }
 
