@@ -45,7 +45,8 @@ internal sealed class ExpiryWorkload
         var kept = items.ToDictionary(static item => ItemRequests.NumberOf(item!, "p"), static item => item!["moved"] is not null);
         _cluster.Probes.Hit("item expired", _lastKey - kept.Count);
         return _moved.Where(key => !kept.GetValueOrDefault(key)).Select(static key => $"item {key} was removed although its time was moved on").FirstOrDefault()
-            ?? kept.Where(one => !one.Value || !_perhapsMoved.Contains(one.Key)).Select(static one => $"item {one.Key} has expired and is still there").FirstOrDefault();
+            ?? kept.Where(one => !one.Value || !_perhapsMoved.Contains(one.Key))
+                .Select(static one => one.Value ? $"the time of item {one.Key} was moved by a write that was refused" : $"item {one.Key} has expired and is still there").FirstOrDefault();
     }
 
     private static string KeyOf(int key) => $"'p':{ItemRequests.Number(key)},'s':{ItemRequests.Number(0)}";
