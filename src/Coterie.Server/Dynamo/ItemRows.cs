@@ -96,11 +96,11 @@ internal sealed class ItemRows(ExecutionServices services)
         var written = await services.Writes.WriteAsync(request);
         if (table.Mode == TableMode.Eventual && written.Outcome.Result is RequestResult.Unavailable or RequestResult.Timeout)
         {
-            var again = await services.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
-            written = written.Outcome.Result == RequestResult.Timeout ? again.WithoutPromise : again;
+            written = await services.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
         }
 
-        Check(written.Outcome);
+        // Throttling promises that nothing was written, and without a leader some replicas may have it.
+        Check((table.Mode == TableMode.Eventual && written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise : written).Outcome);
         return written.NewerStamp;
     }
 

@@ -81,15 +81,7 @@ internal sealed class ItemWriter
         {
             var above = new WriteTimestamp(overtaking.Microseconds + AboveAmendment + (stamp % Spread));
             _services.Clock.Observe(above);
-            try
-            {
-                await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
-            }
-            catch (DynamoException e) when (e.Type == DynamoException.ThrottlingType)
-            {
-                // That error would promise that nothing was written.
-                throw DynamoException.Internal("The cluster is overloaded. The write may have been applied");
-            }
+            await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
         }
     }
 
