@@ -8,16 +8,17 @@ namespace Coterie.Processes.Admin;
 public sealed class ListeningSocketsTests
 {
     private const string Listening = "0A";
+    private const int DynamoPort = 8000;
 
     [Fact]
-    public async Task Each_node_listens_on_its_three_loopback_addresses_and_the_supervisor_without_a_console_on_nothing()
+    public async Task Each_node_listens_on_its_four_loopback_addresses_and_the_supervisor_without_a_console_on_nothing()
     {
         await using var cluster = await DevCluster.StartAsync();
         for (var node = 1; node <= 3; node++)
         {
             var address = Addresses.Following(cluster.First, node - 1);
             Assert.Equal(
-                [$"{address}:{Addresses.PeerPort}", $"{address}:{Addresses.CqlPort}", $"{address}:{Addresses.AdminPort}"],
+                [$"{address}:{Addresses.PeerPort}", $"{address}:{DynamoPort}", $"{address}:{Addresses.CqlPort}", $"{address}:{Addresses.AdminPort}"],
                 Listeners(cluster.ProcessId(node)));
         }
 
