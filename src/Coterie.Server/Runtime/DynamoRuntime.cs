@@ -1,16 +1,21 @@
 using Coterie.Model;
+using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Server.Dynamo;
 using Coterie.Server.Execution;
 
 namespace Coterie.Server.Runtime;
 
-/// <summary>DynamoDB's API on this node: what answers its requests, and the loops that look after its tables. The loops run on every node, whether it listens for that API or not.</summary>
+/// <summary>DynamoDB's API on this node: what answers its requests, and the loops that look after its tables. The loops start with the first such table, on every node, whether it listens for that API or not.</summary>
 internal sealed class DynamoRuntime : IAsyncDisposable
 {
     private readonly NodeContext _node;
     private readonly ClusterRuntime _cluster;
     private readonly BackgroundLoop[] _loops;
+    private readonly Lock _gate = new();
+
+    /// <summary>Null: the loops have not been needed yet.</summary>
+    private Task? _started;
 
     public DynamoRuntime(NodeContext node, ClusterRuntime cluster, ExecutionServices services)
     {
@@ -21,7 +26,8 @@ internal sealed class DynamoRuntime : IAsyncDisposable
         Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf);
         Batches = new LeaderBatches(services, items);
         _loops = [items.Sweeper, new ItemFiller(parts, services.Timeouts.LongestWrite), new ItemExpiry(parts, node.Parts.ExpiryTime ?? node.Time)];
-        Array.ForEach(_loops, node.Start);
+        cluster.Metadata.Changed += StartIfNeeded;
+        StartIfNeeded(cluster.Metadata.Current, cluster.Metadata.Current);
     }
 
     public DynamoFrontend Frontend { get; }
@@ -31,10 +37,35 @@ internal sealed class DynamoRuntime : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _cluster.Metadata.Changed -= StartIfNeeded;
+        lock (_gate)
+        {
+            _started ??= Task.CompletedTask;
+        }
+
+        await _started;
         foreach (var loop in _loops)
         {
             await loop.DisposeAsync();
         }
+    }
+
+    private void StartIfNeeded(ClusterMetadata before, ClusterMetadata after)
+    {
+        lock (_gate)
+        {
+            if (_started is null && after.Keyspaces.Values.Any(static keyspace => keyspace.Tables.Values.Any(static table => table.Options.Items is not null)))
+            {
+                _started = StartAsync();
+            }
+        }
+    }
+
+    private async Task StartAsync()
+    {
+        // Not inside the change of the metadata, whose handlers must be short.
+        await Task.Yield();
+        Array.ForEach(_loops, _node.Start);
     }
 
     /// <summary>From this node's last count of entries, deleted ones too, and its share of the ring. Bytes are counted for the store as a whole, so a table gets them in proportion.</summary>
