@@ -40,6 +40,8 @@ public sealed class TrialTests(ConsoleInBrowser console)
         await using var other = await console.OpenAsync(new Uri(page.Page.Url).Query, ConsoleInBrowser.PhoneWidth, ColorScheme.Dark);
         await Expect(other.Page.Locator("#model")).ToHaveValueAsync("cluster");
         await Looks.AreRightAsync(other);
+        await Expect(other.Page.Locator("#trial-figures")).ToBeVisibleAsync();
+        await Looks.NothingScrollsSidewaysAsync(other);
         await other.PictureAsync("trial-phone-dark");
 
         var trial = await page.Page.APIRequest.GetAsync(page.Address + "api/quorum/trial");
