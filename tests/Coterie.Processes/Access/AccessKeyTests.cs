@@ -66,11 +66,11 @@ public sealed class AccessKeyTests : IDisposable
 
         await StopAsync(cluster);
         var sealing = (await File.ReadAllTextAsync(_directory["key-file"])).Trim();
-        var withId = FilesWith(Encoding.UTF8.GetBytes(app.KeyId));
+        var withId = FilesWith(MiddleOf(app.KeyId));
         Assert.Contains("audit", withId);
         Assert.Contains(withId, static file => file.StartsWith("node2/store/", StringComparison.Ordinal));
-        Assert.DoesNotContain(withId, static file => file.StartsWith("backups", StringComparison.Ordinal));
-        Assert.Empty(FilesWith(Encoding.UTF8.GetBytes(app.Secret)));
+        Assert.Contains(withId, static file => file.StartsWith("backups/", StringComparison.Ordinal));
+        Assert.Empty(FilesWith(MiddleOf(app.Secret)));
         Assert.Empty(FilesWith(Convert.FromHexString(sealing)));
         Assert.Equal(["key-file"], FilesWith(Encoding.UTF8.GetBytes(sealing)));
     }
@@ -101,6 +101,9 @@ public sealed class AccessKeyTests : IDisposable
         Assert.Equal(0, (await other.KeysAsync("revoke", id)).ExitCode);
         Assert.Equal(Done, await other.ClientOf(await other.KeysAsync("create", "root")).OutcomeAsync("ListTables"));
     }
+
+    /// <summary>The store compresses its files, and may replace the beginning or the end of a random text, but leaves its middle as it is.</summary>
+    private static byte[] MiddleOf(string text) => Encoding.UTF8.GetBytes(text[7..^4]);
 
     private static void AssertRefused(string reason, CommandResult result)
     {
