@@ -33,7 +33,7 @@ internal static partial class CoordinatorLog
     [LoggerMessage(3014, LogLevel.Error, "Looking for logged batches that were left unfinished failed; trying again")]
     public static partial void BatchesFailed(ILogger logger, Exception exception);
 
-    [LoggerMessage(3017, LogLevel.Error, "Consensus maintenance for conditional writes failed; trying again")]
+    [LoggerMessage(3018, LogLevel.Error, "Consensus maintenance for conditional writes failed; trying again")]
     public static partial void AgreementsFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(3013, LogLevel.Information, "Finished logged batch {Batch} of {Mutations} partitions, which was left unfinished")]

@@ -30,6 +30,9 @@ public sealed record CoordinatorOptions
     /// </summary>
     public TimeSpan CounterIdsKept { get; init; } = TimeSpan.FromMinutes(20);
 
+    /// <summary>Whether conditional writes that have rivals wait for their turn. False: they race, as below format level 8. The simulator uses that to try the agreement harder.</summary>
+    public bool RivalsWaitInLine { get; init; } = true;
+
     /// <summary>
     /// Whether whoever awaits an answer goes on elsewhere than on the thread that brought the last reply, which is a connection's reader or
     /// the writer loop.

@@ -29,6 +29,9 @@ public static class Limits
     /// <summary>Writes of one coordinator that some replica has not replied to yet, whether the client is answered or not.</summary>
     public const int CoordinatedWritesHeldMax = 8 * CoordinatedWritesMax;
 
+    /// <summary>Conditional writes that wait for their turn at one node; more go on without one.</summary>
+    public const int LinePlacesMax = 2048;
+
     /// <summary>What may wait at one replica to be counted; more is refused.</summary>
     public const int CountsHeldMax = CoordinatedWritesMax;
 

@@ -183,6 +183,10 @@ public enum Verb : byte
     /// <summary>Of which partitions a replica remembers something, for another that has lost its store: from where on.</summary>
     PartitionNames = 86,
 
+    /// <summary>Join, and leave, the line of conditional writes that compete for the same rows (<c>Coterie.Coordinator.Rivals</c>). The first is answered when it is the sender's turn. From format level 8 on.</summary>
+    LineJoin = 90,
+    LineLeave = 91,
+
     /// <summary>Add to counters: to one of their replicas, which writes its new sums to all. From format level 5 on.</summary>
     [Message(IsPlaced = true)]
     Count = 100,

@@ -4,6 +4,7 @@ using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Leaders;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Rivals;
 using Coterie.Coordinator.Writes;
 using Coterie.Model;
 using Coterie.Model.Consistency;
@@ -26,16 +27,18 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
     private readonly PartitionTurns _turns = new();
     private readonly IReadCoordinator _reads;
     private readonly IWriteCoordinator _writes;
+    private readonly RivalLines _lines;
     private readonly ReplicaMaps _maps;
     private readonly TimeProvider _time;
     private readonly CoordinatorCounters _counters;
 
     internal AgreementWriteCoordinator(
-        PartitionProposer proposer, IReadCoordinator reads, IWriteCoordinator writes, ReplicaMaps maps, TimeProvider time, CoordinatorCounters counters)
+        PartitionProposer proposer, IReadCoordinator reads, IWriteCoordinator writes, RivalLines lines, ReplicaMaps maps, TimeProvider time, CoordinatorCounters counters)
     {
         _proposer = proposer;
         _reads = reads;
         _writes = writes;
+        _lines = lines;
         _maps = maps;
         _time = time;
         _counters = counters;
@@ -45,9 +48,10 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
     {
         var began = _time.GetTimestamp();
         using var turn = await _turns.EnterAsync(request.Table.StorageId, request.Read.Token);
+        using var place = _lines.PlaceFor(request.Read, rows: []);
         try
         {
-            return await new Attempts(this, request, began).RunAsync();
+            return await new Attempts(this, request, place, began).RunAsync();
         }
         catch (MalformedDataException)
         {
@@ -69,43 +73,54 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
     {
         private readonly AgreementWriteCoordinator _owner;
         private readonly ConditionalRequest _request;
+        private readonly RivalLines.Place _place;
         private readonly long _began;
         private readonly byte[] _read;
         private ReplicaSet _replicas;
         private Voters _voters;
 
-        /// <summary>Of this request, all after the same one: any of them may have been decided, or may still be.</summary>
-        private readonly List<Decree> _tried = [];
+        /// <summary>This request's decrees, all after the same one, with the rows that each rests on. Any of them may have been decided, or may still be.</summary>
+        private readonly List<(Decree Decree, IReadOnlyList<PartitionRows> Rows)> _tried = [];
 
-        /// <summary>The rows on which each decree was decided.</summary>
-        private readonly List<(Decree Decree, IReadOnlyList<PartitionRows> Rows)> _grounds = [];
-
-        public Attempts(AgreementWriteCoordinator owner, in ConditionalRequest request, long began)
+        public Attempts(AgreementWriteCoordinator owner, in ConditionalRequest request, RivalLines.Place place, long began)
         {
-            (_owner, _request, _began) = (owner, request, began);
+            (_owner, _request, _place, _began) = (owner, request, place, began);
             (_replicas, _voters) = owner.Find(request);
             _read = Voters.Encode(request.Read);
         }
 
         private TimeSpan Left => _request.Timeout - _owner._time.GetElapsedTime(_began);
 
+        /// <summary>Nobody leaves out the promises while the partition is on its way to others: who is new cannot tell what was accepted without them.</summary>
+        private bool MayGoAtOnce =>
+            _tried.Count == 0 && _owner._maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true && _owner._proposer.CountAlive(_voters) == _voters.Count;
+
         public async Task<ConditionalOutcome> RunAsync()
         {
             var proposer = _owner._proposer;
-            // Nobody leaves out the promises while the partition is on its way to others: who is new cannot tell what was accepted without them.
-            var isMoving = _owner._maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) ?? false;
-            if (!isMoving && proposer.CountAlive(_voters) == _voters.Count && await TryAtOnceAsync() is { } ended)
+            if (MayGoAtOnce && await TryAtOnceAsync() is { } ended)
             {
                 return ended;
             }
 
             for (var attempt = 0; Left > TimeSpan.Zero; attempt++)
             {
+                var takesTurn = _place.MustWait;
+                if (takesTurn)
+                {
+                    await _place.WaitAsync(_voters.Nodes, Left);
+                }
+
                 // The range may have moved since.
                 (_replicas, _voters) = _owner.Find(_request);
                 if (proposer.CountAlive(_voters) < _voters.Majority)
                 {
                     return _owner.Ended(_replicas, _tried.Count == 0 ? RequestResult.Unavailable : RequestResult.Timeout);
+                }
+
+                if (takesTurn && MayGoAtOnce && await TryAtOnceAsync() is { } inTurn)
+                {
+                    return inTurn;
                 }
 
                 var ballot = proposer.NextBallot();
@@ -115,7 +130,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                     case PromiseOutcome.Behind:
                         await proposer.SettleAsync(_voters, tally.Newest!, Left);
                         break;
-                    case PromiseOutcome.InDoubt when _tried.Exists(one => one.Id == tally.InDoubt!.Id):
+                    case PromiseOutcome.InDoubt when _tried.Exists(one => one.Decree.Id == tally.InDoubt!.Id):
                         if (await proposer.AcceptAsync(_voters, ballot, null, tally.InDoubt!, Left))
                         {
                             return await CommitEarlierAsync(tally.InDoubt!);
@@ -123,10 +138,15 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
 
                         break;
                     case PromiseOutcome.InDoubt:
+                        _place.MeetRival();
                         await proposer.FinishAsync(_voters, ballot, tally.InDoubt!, Left);
                         break;
                     case PromiseOutcome.Clear when await DecideAsync(ballot, tally) is { } decided:
                         return decided;
+                    case PromiseOutcome.Refused when tally.HighestRound > ballot.Round:
+                        _place.MeetRival();
+                        await proposer.PauseAsync(attempt);
+                        break;
                     default:
                         await proposer.PauseAsync(attempt);
                         break;
@@ -163,8 +183,13 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 return await TryRefuseAsync();
             }
 
+            if (_place.MustWait)
+            {
+                return null;
+            }
+
             var decree = await FormAsync(mutation, rows!, newest, tally);
-            return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), decree, Left)
+            return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), decree, Left, _place.MeetRival)
                 ? TryCommitAccepted(decree) ?? await CommitAsync(decree)
                 : null;
         }
@@ -186,13 +211,13 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
         private async Task<ConditionalOutcome?> DecideAsync(Ballot ballot, PromiseTally tally)
         {
             var after = tally.Newest?.Stamp ?? 0;
-            if (_tried.Count > 0 && _tried[0].After != after)
+            if (_tried.Count > 0 && _tried[0].Decree.After != after)
             {
-                var fates = _tried.ConvertAll(tried => tally.Granted.Select(one => one.Reply.State.HasDecided(tried.Id, tried.After)).FirstOrDefault(static known => known is not null));
+                var fates = _tried.ConvertAll(tried => tally.Granted.Select(one => one.Reply.State.HasDecided(tried.Decree.Id, tried.Decree.After)).FirstOrDefault(static known => known is not null));
                 if (fates.IndexOf(true) is >= 0 and var decided)
                 {
                     // Somebody else has brought it to its end.
-                    return await CommitEarlierAsync(_tried[decided]);
+                    return await CommitEarlierAsync(_tried[decided].Decree);
                 }
 
                 if (fates.Contains(null))
@@ -228,7 +253,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             if (_request.Decide(rows) is not { } mutation)
             {
                 // What was tried after the same decree could still be decided, by whoever finds it.
-                return _tried.Count == 0 || await _owner._proposer.EndAsync(_voters, ballot, _tried[0], Left) ? _owner.Ended(_replicas, RequestResult.Success) with { Rows = rows } : null;
+                return _tried.Count == 0 || await _owner._proposer.EndAsync(_voters, ballot, _tried[0].Decree, Left) ? _owner.Ended(_replicas, RequestResult.Success) with { Rows = rows } : null;
             }
 
             if (mutation.IsEmpty)
@@ -237,15 +262,14 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             }
 
             var decree = await FormAsync(mutation, rows, newest, tally);
-            return await _owner._proposer.AcceptAsync(_voters, ballot, null, decree, Left) ? await CommitAsync(decree) : null;
+            return await _owner._proposer.AcceptAsync(_voters, ballot, null, decree, Left, _place.MeetRival) ? await CommitAsync(decree) : null;
         }
 
         private async ValueTask<Decree> FormAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, WriteTimestamp newest, PromiseTally tally)
         {
             await (_request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
             var decree = _owner._proposer.Form(tally.Newest?.Stamp ?? 0, Stamped(mutation, Math.Max(newest.Microseconds, tally.Written)), _request.Agreement.Scope == RequirementScope.LocalDatacenter);
-            _tried.Add(decree);
-            _grounds.Add((decree, rows));
+            _tried.Add((decree, rows));
             return decree;
         }
 
@@ -268,7 +292,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
         /// <summary>The caller goes by its last decision, which may have been on other rows, even on those that this decree has written. So it decides once more on the decree's own.</summary>
         private Task<ConditionalOutcome> CommitEarlierAsync(Decree decree)
         {
-            _request.Decide(_grounds.First(one => one.Decree.Id == decree.Id).Rows);
+            _request.Decide(_tried.First(one => one.Decree.Id == decree.Id).Rows);
             return CommitAsync(decree);
         }
 

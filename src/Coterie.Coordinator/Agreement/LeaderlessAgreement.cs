@@ -4,6 +4,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Rivals;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Ids;
 
@@ -24,11 +25,12 @@ public sealed class LeaderlessAgreement
         Random random,
         CoordinatorCounters counters,
         IReadCoordinator reads,
-        IWriteCoordinator writes)
+        IWriteCoordinator writes,
+        RivalLines lines)
     {
         Proposer = new PartitionProposer(messenger, liveness, time, self, ids, random);
         Reads = new AgreementReadCoordinator(Proposer, reads, maps, new TableIndex(metadata), time);
-        Writes = new AgreementWriteCoordinator(Proposer, reads, writes, maps, time, counters);
+        Writes = new AgreementWriteCoordinator(Proposer, reads, writes, lines, maps, time, counters);
     }
 
     internal PartitionProposer Proposer { get; }

@@ -118,13 +118,19 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
 
     /// <summary>True: the decree is decided. False: it may be, or may become so.</summary>
     /// <param name="expected">Null: the ballot has promises.</param>
-    public Task<bool> AcceptAsync(Voters voters, Ballot ballot, ExpectedRows? expected, Decree decree, TimeSpan timeout)
+    /// <param name="refused">Called if a replica says no, which is not the same as saying nothing.</param>
+    public Task<bool> AcceptAsync(Voters voters, Ballot ballot, ExpectedRows? expected, Decree decree, TimeSpan timeout, Action? refused = null)
     {
         var isFast = FastBallots.IsFast(ballot);
         var round = new VoteRound(voters.Count, isFast ? voters.Count : voters.Majority, (status, body) =>
         {
             var reply = PrepareRound.Read(status, body);
             Atomic.Raise(ref _highestRound, reply?.HighestRound ?? 0);
+            if (reply is { IsGranted: false })
+            {
+                refused?.Invoke();
+            }
+
             return reply is { IsGranted: true };
         });
         var patience = isFast && timeout > FastPatience ? FastPatience : timeout;

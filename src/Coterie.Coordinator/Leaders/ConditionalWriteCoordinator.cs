@@ -1,7 +1,8 @@
-using Coterie.Coordinator.Writes;
 using System.Buffers;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Rivals;
+using Coterie.Coordinator.Writes;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
@@ -18,16 +19,18 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
 {
     private readonly LeaderRequests _requests;
     private readonly OwnWrites _own;
+    private readonly RivalLines _lines;
     private readonly ReplicaMaps _maps;
     private readonly CoordinatorCounters _counters;
     private readonly TimeProvider _time;
     private readonly MovedRanges _moved;
 
-    internal ConditionalWriteCoordinator(LeaderRequests requests, OwnWrites own, ReplicaMaps maps, CoordinatorCounters counters, TimeProvider time, MovedRanges moved)
+    internal ConditionalWriteCoordinator(LeaderRequests requests, OwnWrites own, RivalLines lines, ReplicaMaps maps, CoordinatorCounters counters, TimeProvider time, MovedRanges moved)
     {
         _moved = moved;
         _requests = requests;
         _own = own;
+        _lines = lines;
         _maps = maps;
         _counters = counters;
         _time = time;
@@ -61,6 +64,8 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
         var began = _time.GetTimestamp();
         var form = _maps.Metadata.DigestForm;
         var seen = request.ExpectsNothing ? Seen.Nothing(form) : null;
+        var wasOvertaken = false;
+        using var place = _lines.PlaceFor(request.Read, request.Read.Slices);
         while (true)
         {
             if (seen is null)
@@ -84,6 +89,18 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 continue;
             }
 
+            // A request whose condition a rival has spoilt has ended above. Only those that want to write again and again need a line.
+            if (wasOvertaken)
+            {
+                place.MeetRival();
+            }
+
+            if (place.MustWait && await place.WaitAsync(members.Nodes, request.Timeout - _time.GetElapsedTime(began)))
+            {
+                seen = null;
+                continue;
+            }
+
             await (request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
             var answer = await CompareAsync(members, request.Read, seen.Hash, form, mutation, request.Timeout - _time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
@@ -97,7 +114,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 return Ended(members, RequestResult.Success) with { IsApplied = true };
             }
 
-            seen = Seen.In(answer.Reply.Rows, form);
+            (seen, wasOvertaken) = (Seen.In(answer.Reply.Rows, form), !seen.IsGuessed);
         }
     }
 

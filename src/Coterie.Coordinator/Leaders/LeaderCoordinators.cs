@@ -3,6 +3,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Agreement;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Rivals;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Ids;
 
@@ -26,6 +27,7 @@ public sealed class LeaderCoordinators
         ReadCoordinator reads,
         IWriteCoordinator writes,
         LeaderlessAgreement agreement,
+        RivalLines lines,
         Func<ValueTask> catchUp)
     {
         var requests = new LeaderRequests(messenger, liveness, leaders, maps.MembersOf, time, self, ids, options);
@@ -35,7 +37,7 @@ public sealed class LeaderCoordinators
         var moved = new MovedRanges(time, catchUp);
         Reads = new ReadsByKeyspace(reads, agreement.Reads, new LeaderReadCoordinator(requests, survey, own, reads, maps, time));
         Writes = new WritesByKeyspace(writes, new LeaderWriteCoordinator(requests, own, members, maps, counters, time, moved));
-        ConditionalWrites = new ConditionalWritesByKeyspace(agreement.Writes, new ConditionalWriteCoordinator(requests, own, maps, counters, time, moved));
+        ConditionalWrites = new ConditionalWritesByKeyspace(agreement.Writes, new ConditionalWriteCoordinator(requests, own, lines, maps, counters, time, moved));
     }
 
     /// <summary>Waits for members of groups.</summary>

@@ -4,6 +4,7 @@ using Coterie.Coordinator.Counters;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Leaders;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Rivals;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Time;
 using Coterie.Server.Execution;
@@ -37,7 +38,8 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         _reads = new ReadCoordinator(
             messenger, metadata, maps, liveness, node.Time, self, counters, options.Coordinator, node.CreateLogger<ReadCoordinator>(), cluster.CatchUpAsync);
         _writes = new WriteCoordinator(messenger, maps, liveness, hints, node.Time, self, counters, options.Coordinator, cluster.CatchUpAsync);
-        var agreement = new LeaderlessAgreement(messenger, metadata, maps, liveness, node.Time, self, node.Parts.Ids, node.NextRandom(), counters, _reads, _writes);
+        var lines = new RivalLines(messenger, maps, liveness, node.Time, options.Coordinator);
+        var agreement = new LeaderlessAgreement(messenger, metadata, maps, liveness, node.Time, self, node.Parts.Ids, node.NextRandom(), counters, _reads, _writes, lines);
         _agreements = new AgreementKeeper(messenger, metadata, maps, liveness, node.Time, self, agreement, node.CreateLogger<AgreementKeeper>());
         replica.Doubts.Awaited += _agreements.Hurry;
         _handover = new AgreementHandover(
@@ -45,7 +47,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         var counting = new CounterCoordinator(messenger, maps, liveness, node.Time, self, options.Coordinator, _writes, cluster.CatchUpAsync);
         replica.Counts.Set(new CountHandler(
             new CountingParts(messenger, metadata, _writes, clock, node.Time, self, replica.Counting.Of, maps, options.Coordinator, node.CreateLogger<CountHandler>())));
-        var coordinators = new LeaderCoordinators(messenger, maps, liveness, replica.Groups, node.Time, self, node.Parts.Ids, counters, options.Leaders, _reads, counting, agreement, cluster.CatchUpAsync);
+        var coordinators = new LeaderCoordinators(messenger, maps, liveness, replica.Groups, node.Time, self, node.Parts.Ids, counters, options.Leaders, _reads, counting, agreement, lines, cluster.CatchUpAsync);
         Truncations = new Truncations(metadata, cluster.CatchUpAsync);
         Members = coordinators.Members;
         (Reads, Writes, ConditionalWrites) = (coordinators.Reads, coordinators.Writes, coordinators.ConditionalWrites);

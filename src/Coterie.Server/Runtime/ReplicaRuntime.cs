@@ -1,4 +1,5 @@
 using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Rivals;
 using Coterie.Replica;
 using Coterie.Replica.Agreement;
 using Coterie.Replica.Deletes;
@@ -43,6 +44,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         deletes.Exchanges.OldestDoubt = Doubts.OldestOf;
         Counting = new CountingIdentity(node.State, deletes.Index);
         cluster.Messenger.Register(Counts, Verb.Count);
+        cluster.Messenger.Register(new LineKeeper(node.Time), Verb.LineJoin, Verb.LineLeave);
         var writes = new IndexWrites(node.Engine, _tables);
         Indexes = new IndexKeeper(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexKeeper>());
         DroppedColumns = new DroppedColumns(node.Engine, node.Writer, _tables, node.Time, node.CreateLogger<DroppedColumns>());

@@ -3,6 +3,7 @@ using System.Net;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Leaders;
+using Coterie.Coordinator.Rivals;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
@@ -214,7 +215,8 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
         var read = new ReadCommand { Table = TestCluster.TableId, NowSeconds = 1, PartitionKey = "k"u8.ToArray(), Token = new Token(0), Slices = [], Limit = 1 };
         var mutation = System.Text.Encoding.UTF8.GetBytes(written ?? "");
         var own = new OwnWrites(new MemberCatchUp(new GroupSurvey(this), requests, this, _cluster.Time), _cluster.Time, TestReplicas.Node(0));
-        return await new ConditionalWriteCoordinator(requests, own, _cluster.Maps, _cluster.Counters, _cluster.Time, new MovedRanges(_cluster.Time, static () => ValueTask.CompletedTask)).WriteAsync(new ConditionalRequest(
+        var lines = new RivalLines(this, _cluster.Maps, this, _cluster.Time, new CoordinatorOptions { RivalsWaitInLine = false });
+        return await new ConditionalWriteCoordinator(requests, own, lines, _cluster.Maps, _cluster.Counters, _cluster.Time, new MovedRanges(_cluster.Time, static () => ValueTask.CompletedTask)).WriteAsync(new ConditionalRequest(
             _cluster.Keyspace, _cluster.Table, read, rows => condition(ValueIn(rows)) ? (ReadOnlyMemory<byte>?)mutation : null, expectsNothing, TimeSpan.FromSeconds(2)));
     }
 }

@@ -12,8 +12,8 @@ public sealed class AgreementMistakeTests
     /// <summary>A read went back, a write came after another than it was to replace, or what was acknowledged is not there.</summary>
     private static readonly string[] Broken = ["which had taken effect before", "was to be written where", "is gone", "tells another timestamp", "stamped", "a value that nobody wrote", "that nobody wrote"];
 
-    /// <summary>Few registers and many who want them, and nodes that come and go.</summary>
-    private static readonly AgreementRun Contended = new()
+    /// <summary>Few registers and many who race for them, and nodes that come and go.</summary>
+    private static readonly AgreementRun Contended = new AgreementRun().Racing() with
     {
         Faults = new() { Kill = 8, KillAll = 4, Cut = 6, Pause = 2, NoSpace = 0, FailSync = 0, Damage = 0, PauseMax = TimeSpan.FromSeconds(1) },
         Workload = new AgreementRun().Workload with { Keys = 2, Clients = 8 },
@@ -49,7 +49,7 @@ public sealed class AgreementMistakeTests
     [Fact]
     public void A_replica_that_counts_although_it_lost_its_disk_is_found()
     {
-        var run = AgreementRun.LostDisks with { Workload = Contended.Workload, Faults = AgreementRun.LostDisks.Faults with { Kill = 8, Cut = 6, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0 } };
+        var run = AgreementRun.LostDisks.Racing() with { Workload = Contended.Workload, Faults = AgreementRun.LostDisks.Faults with { Kill = 8, Cut = 6, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0 } };
         (run with { Cluster = run.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } }).MustBeFound(run, 40, Broken);
     }
 

@@ -20,6 +20,9 @@ public sealed class AgreementTests
             nameof(Under_faults_and_with_clocks_an_hour_apart_partitions_are_linearizable), 15, "crash lost unsynced batches", "fault: killed", "fault: vanished", "fault: paused", "fault: cut", "fault: stepped");
 
     [Fact]
+    public void Rivals_that_race_agree() => new AgreementRun().Racing().MustHold(nameof(Rivals_that_race_agree), 5);
+
+    [Fact]
     public void Replicas_that_lost_their_disks_break_no_promise() =>
         AgreementRun.LostDisks.MustHold(nameof(Replicas_that_lost_their_disks_break_no_promise), 6, "fault: emptied");
 

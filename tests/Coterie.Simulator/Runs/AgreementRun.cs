@@ -23,7 +23,7 @@ public sealed record AgreementRun : ClusterRun
     /// <summary>Three of five nodes keep each partition, so most coordinators are no replicas.</summary>
     public static AgreementRun FiveNodes { get; } = Of(nodes: 5);
 
-    /// <summary>Four replicas, of which three must accept what is proposed without promises; one register that many want, and messages that are often late.</summary>
+    /// <summary>Four replicas, of which three must accept what is proposed without promises; one register that many race for, and messages that are often late.</summary>
     public static AgreementRun FourReplicas { get; } = Crowded();
 
     /// <summary>The replicas of one data centre agree; those of the other only keep what was decided, and are often cut off.</summary>
@@ -62,6 +62,11 @@ public sealed record AgreementRun : ClusterRun
         report.Wrong = workload.Check(RegisterRule.Full);
     }
 
+    /// <summary>The same with rivals that do not wait in line, as below format level 8: ballots then cross all the time.</summary>
+    public AgreementRun Racing() => With(WithoutLines);
+
+    public static NodeOptions WithoutLines(NodeOptions options) => options with { Coordinator = options.Coordinator with { RivalsWaitInLine = false } };
+
     private static AgreementRun Of(int nodes)
     {
         var run = new AgreementRun();
@@ -70,7 +75,7 @@ public sealed record AgreementRun : ClusterRun
 
     private static AgreementRun Crowded()
     {
-        var run = Of(nodes: 4);
+        var run = Of(nodes: 4).Racing();
         return run with { Replication = new Replication(4), Faults = FaultOptions.None with { StallChance = 0.2, SlowLink = 4, Pause = 2, Repair = 3 }, Workload = run.Workload with { Keys = 1 } };
     }
 

@@ -1,0 +1,22 @@
+using Coterie.Dynamo.Tables;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
+
+namespace Coterie.Simulator.Tests.Items;
+
+/// <summary>Many clients add to one item through all nodes.</summary>
+public sealed class HotItemTests
+{
+    private static readonly HotItemRun Agreed = new() { Mode = TableMode.Agreed };
+
+    [Theory]
+    [InlineData(TableMode.Global)]
+    [InlineData(TableMode.Agreed)]
+    public void No_rival_runs_out_of_time_on_slow_machines(TableMode mode) =>
+        new HotItemRun { Mode = mode, DelayMax = TimeSpan.FromMilliseconds(25) }.MustSucceed(nameof(No_rival_runs_out_of_time_on_slow_machines), 3, 250);
+
+    /// <summary>A loser pauses while the winner goes on, until the replicas have forgotten what became of its write.</summary>
+    [Fact]
+    public void Rivals_that_race_instead_of_waiting_in_line_are_found() =>
+        (Agreed with { Cluster = new() { Configure = AgreementRun.WithoutLines } }).MustBeFound(Agreed, 5, "requests failed");
+}
