@@ -20,9 +20,6 @@ namespace Coterie.Coordinator.Counters;
 /// </remarks>
 internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables)
 {
-    /// <summary>A stamp above a deletion from a clock that is ahead is no stamp of this node's clock; another may have been taken before a restart, and was not this one.</summary>
-    private const int Spread = 1000;
-
     private readonly SingleReply _read = new(parts.Messenger, parts.Options.RunContinuationsAsynchronously);
     private readonly CounterIncrements _increments = new();
     private readonly List<PendingCount> _taken = [];
@@ -141,6 +138,6 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         return (ReplyStatus.Ok, written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise.Outcome : written.Outcome);
     }
 
-    private static WriteTimestamp Above(WriteTimestamp floor, WriteTimestamp stamp) =>
-        floor.CompareTo(stamp) < 0 ? stamp : new WriteTimestamp(floor.Microseconds + 1 + (stamp.Microseconds % Spread));
+    /// <summary>A stamp above a deletion from a clock that is ahead is no stamp of this node's clock; another may have been taken before a restart, and was not this one.</summary>
+    private static WriteTimestamp Above(WriteTimestamp floor, WriteTimestamp stamp) => floor.CompareTo(stamp) < 0 ? stamp : stamp.MovedAbove(floor);
 }

@@ -3,6 +3,8 @@ namespace Coterie.Model.Time;
 /// <summary>What orders two writes of a cell: microseconds since the Unix epoch, from the client or from the coordinator's hybrid clock.</summary>
 public readonly record struct WriteTimestamp(long Microseconds) : IComparable<WriteTimestamp>
 {
+    private const int Spread = 1000;
+
     /// <summary>Older than any write. Never stored.</summary>
     public static WriteTimestamp None => new(long.MinValue);
 
@@ -11,6 +13,9 @@ public readonly record struct WriteTimestamp(long Microseconds) : IComparable<Wr
     /// Never stored.
     /// </summary>
     public static WriteTimestamp Unstamped => new(1L << 62);
+
+    /// <summary>Where this stamp goes when it has to beat a greater one: up to a millisecond above it, so that two writes that the same one has overtaken still differ, and their rows do not mix.</summary>
+    public WriteTimestamp MovedAbove(WriteTimestamp newer) => new(newer.Microseconds + 1 + (Microseconds % Spread));
 
     public int CompareTo(WriteTimestamp other) => Microseconds.CompareTo(other.Microseconds);
 

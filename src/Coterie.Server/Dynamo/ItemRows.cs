@@ -27,28 +27,12 @@ internal sealed class ItemRows(ExecutionServices services)
 
     /// <param name="rows">The table itself, or the entries of one of its indexes.</param>
     /// <param name="isConsistent">At the leader, at SERIAL or at QUORUM, by the table's mode. False: at any replica.</param>
-    public async ValueTask<ReadOutcome> ReadAsync(DynamoTable table, TableSchema rows, ReadCommand command, bool isConsistent)
-    {
-        var isOfPartition = command.PartitionKey is not null;
-        var level = isConsistent ? ConsistencyLevel.Quorum : ConsistencyLevel.One;
-        var read = await services.Reads.ReadAsync(
-            new ReadRequest(table.Keyspace, rows, command, Required(table, level), isOfPartition ? services.Timeouts.Read : services.Timeouts.Range, WantVote: false)
-            {
-                AnyReplica = !isConsistent,
-                IsSerial = isConsistent && isOfPartition && table.Mode == TableMode.Agreed && rows == table.Schema,
-            });
-        Check(read.Outcome);
-        return read;
-    }
+    public ValueTask<ReadOutcome> ReadAsync(DynamoTable table, TableSchema rows, ReadCommand command, bool isConsistent) =>
+        ReadAsync(table, rows, command, isConsistent ? ConsistencyLevel.Quorum : ConsistencyLevel.One);
 
     /// <summary>Of a leaderless table: what all replicas have, together.</summary>
-    public async Task<ItemRow> ReadEverywhereAsync(DynamoTable table, ItemKey key)
-    {
-        var read = await services.Reads.ReadAsync(
-            new ReadRequest(table.Keyspace, table.Schema, ItemRow.ReadOf([key], NowSeconds), Required(table, ConsistencyLevel.All), services.Timeouts.Read, WantVote: false));
-        Check(read.Outcome);
-        return ItemRow.In(read.Partitions, key);
-    }
+    public async Task<ItemRow> ReadEverywhereAsync(DynamoTable table, ItemKey key) =>
+        ItemRow.In((await ReadAsync(table, table.Schema, ItemRow.ReadOf([key], NowSeconds), ConsistencyLevel.All)).Partitions, key);
 
     /// <summary>Rows of one partition as a compare-and-set sees them: linearizable, and with the timestamps of deletions.</summary>
     public async Task<ItemRow[]> LookAsync(DynamoTable table, IReadOnlyList<ItemKey> keys)
@@ -117,6 +101,19 @@ internal sealed class ItemRows(ExecutionServices services)
         catch (DynamoException e) when (e.IsTransient)
         {
         }
+    }
+
+    private async ValueTask<ReadOutcome> ReadAsync(DynamoTable table, TableSchema rows, ReadCommand command, ConsistencyLevel level)
+    {
+        var isOfPartition = command.PartitionKey is not null;
+        var read = await services.Reads.ReadAsync(
+            new ReadRequest(table.Keyspace, rows, command, Required(table, level), isOfPartition ? services.Timeouts.Read : services.Timeouts.Range, WantVote: false)
+            {
+                AnyReplica = level == ConsistencyLevel.One,
+                IsSerial = level == ConsistencyLevel.Quorum && isOfPartition && table.Mode == TableMode.Agreed && rows == table.Schema,
+            });
+        Check(read.Outcome);
+        return read;
     }
 
     /// <summary>A compare-and-set of more than a replica reads at once fails before it writes, and would fail again.</summary>

@@ -10,12 +10,6 @@ namespace Coterie.Server.Dynamo;
 /// <summary>The one way in which items are written. It keeps the indexes right: new entries first, then the item, then the removal of entries that it has made obsolete.</summary>
 internal sealed class ItemWriter
 {
-    /// <summary>Two puts that were overtaken by the same write go on to different stamps: by up to so many microseconds more.</summary>
-    private const int Spread = 1000;
-
-    /// <summary>A put is at least so far above the version that it replaces: just above it is where that version expires or is amended.</summary>
-    private const int AboveAmendment = 2;
-
     private readonly ExecutionServices _services;
     private readonly ItemTables _tables;
     private readonly ItemRows _rows;
@@ -69,17 +63,21 @@ internal sealed class ItemWriter
     }
 
     /// <summary>Writes an item of an eventual table just above the version that was read, so that every later put or delete wins over it.</summary>
-    public Task AmendEventualAsync(DynamoTable table, ItemRow row, StoredItem next) => WriteBlindAsync(table, row, next, new WriteTimestamp(row.Version + 1));
+    public Task AmendEventualAsync(DynamoTable table, ItemRow row, StoredItem next) => WriteBlindAsync(table, row, next, AmendmentOf(row.Version));
+
+    /// <summary>Where a version expires or is amended. A put that replaces the version is above that.</summary>
+    private static WriteTimestamp AmendmentOf(long version) => new(version + 1);
 
     /// <summary>As CQL's writes with a node's timestamp: if a replica has seen a greater one, it is written once more above that.</summary>
     private async Task PutEventualAsync(DynamoTable table, ItemKey key, StoredItem next)
     {
         var before = table.Indexes.IsEmpty ? ItemRow.Unread(key) : await _rows.ReadAsync(table, key, isConsistent: false);
-        var stamp = _services.Clock.TryNext(out var now) ? Math.Max(now.Microseconds, before.Version + AboveAmendment) : throw DynamoException.Throttled("The clock is waiting for the disk");
-        var (written, newer) = await WriteBlindAsync(table, before, next, new WriteTimestamp(stamp), isStampedByClock: true);
+        var stamp = _services.Clock.TryNext(out var now) ? new WriteTimestamp(Math.Max(now.Microseconds, AmendmentOf(before.Version).Microseconds + 1))
+            : throw DynamoException.Throttled("The clock is waiting for the disk");
+        var (written, newer) = await WriteBlindAsync(table, before, next, stamp, isStampedByClock: true);
         if (newer is { } overtaking)
         {
-            var above = new WriteTimestamp(overtaking.Microseconds + AboveAmendment + (stamp % Spread));
+            var above = stamp.MovedAbove(AmendmentOf(overtaking.Microseconds));
             _services.Clock.Observe(above);
             await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
         }

@@ -15,11 +15,6 @@ namespace Coterie.Server.Execution;
 /// </summary>
 internal sealed class MutationSender(ExecutionServices services)
 {
-    /// <summary>
-    /// Two that were overtaken by the same write go on to different stamps, or a row of each could be mixed: by up to so many microseconds more.
-    /// </summary>
-    private const int Spread = 1000;
-
     /// <summary>Writes every mutation of the request, all at once, and answers when each has been or has failed.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask WriteAsync(ClientRequest request, CompiledStatement compiled)
@@ -112,8 +107,8 @@ internal sealed class MutationSender(ExecutionServices services)
     /// <summary>All of the request by the same, so that it stays newer or older than another write as a whole.</summary>
     private void StampAbove(WriteTimestamp newer, ClientRequest request)
     {
-        var stamp = request.Mutations.ClockStamp!.Value.Microseconds;
-        request.Mutations.Postpone(newer.Microseconds - stamp + 1 + (stamp % Spread));
+        var stamp = request.Mutations.ClockStamp!.Value;
+        request.Mutations.Postpone(stamp.MovedAbove(newer).Microseconds - stamp.Microseconds);
         services.Clock.Observe(request.Mutations.ClockStamp.Value);
     }
 

@@ -148,7 +148,7 @@ internal sealed class ScenarioRunner(ulong seed)
     private static NodeId IdOf(SimulatedNode node, ClusterMetadata known) => known.MemberAt(node.Peer) ?? throw new ScenarioException($"{node.Machine.Name} is no member");
 
     private List<string> AwaitGone(string name, TimeSpan limit) =>
-        Cluster.Simulation.RunUntil(() => Cluster.Nodes.All(node => node.Machine.Name != name), limit) ? [] : throw new ScenarioException($"{name} is still there\n{Cluster.DescribeRing()}");
+        Cluster.Simulation.RunUntil(() => Cluster.Nodes.All(node => node.Machine.Name != name), limit) ? [] : throw new ScenarioException($"{name} is still there\n{Cluster.DescribeRing()}\n{Cluster.Log.Tail(40)}");
 
     private List<string> Restart(List<SimulatedNode> nodes)
     {
