@@ -53,9 +53,9 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
         {
             return await new Attempts(this, request, place, began).RunAsync();
         }
-        catch (MalformedDataException)
+        catch (Exception e) when (e is MalformedDataException or TooMuchToCompareException)
         {
-            return Ended(Find(request).Replicas, RequestResult.Failure);
+            return Ended(Find(request).Replicas, RequestResult.Failure) with { IsTooLarge = e is TooMuchToCompareException };
         }
     }
 
@@ -239,8 +239,8 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
 
             if (rows is null)
             {
-                // With a vote the answer is not brief: the decision sees when rows were deleted, as it does in the promises.
-                var read = await _owner._reads.ReadAsync(new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.Agreement, Left, WantVote: true));
+                // The decision sees when rows were deleted, as it does in the promises.
+                var read = await _owner._reads.ReadAsync(new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.Agreement, Left, WantVote: false) { WithDeletions = true });
                 if (!read.Outcome.IsSuccess)
                 {
                     return null;
@@ -331,7 +331,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 areEqual &= (hash ??= own) == own;
             }
 
-            return rows is { StoppedAfter: not null } ? throw new MalformedDataException("conditions on more rows than one answer holds") : (areEqual ? rows?.Partitions : null, hash ?? 0, newest);
+            return rows is { StoppedAfter: not null } ? throw new TooMuchToCompareException() : (areEqual ? rows?.Partitions : null, hash ?? 0, newest);
         }
 
         /// <summary>Above all that is there or was decided, deletions too: else a clock that is ahead would hide it.</summary>

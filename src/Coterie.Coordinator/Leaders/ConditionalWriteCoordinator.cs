@@ -53,9 +53,9 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
         {
             return await WriteAsync(request, members, placed);
         }
-        catch (MalformedDataException)
+        catch (Exception e) when (e is MalformedDataException or TooMuchToCompareException)
         {
-            return Ended(members, RequestResult.Failure);
+            return Ended(members, RequestResult.Failure) with { IsTooLarge = e is TooMuchToCompareException };
         }
     }
 
@@ -164,13 +164,14 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     {
         public static Seen Nothing(DigestForm form) => new([], CompareAndSet.HashOfNothing(form), IsGuessed: true);
 
-        /// <exception cref="MalformedDataException">Not a response, or of only a part of what was to be read.</exception>
+        /// <exception cref="MalformedDataException">Not a response.</exception>
+        /// <exception cref="TooMuchToCompareException">It has only a part of what was to be read.</exception>
         public static Seen In(ReadOnlyMemory<byte> response, DigestForm form)
         {
             var rows = ReadResponse.Decode(response);
             return rows.StoppedAfter is null
                 ? new Seen(rows.Partitions, ReadDigest.HashOf(response.Span, form), IsGuessed: false)
-                : throw new MalformedDataException("conditions on more rows than one answer holds");
+                : throw new TooMuchToCompareException();
         }
     }
 }

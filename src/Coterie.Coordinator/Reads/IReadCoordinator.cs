@@ -28,6 +28,9 @@ public readonly record struct ReadRequest(
 
     /// <summary>In a leaderless keyspace: at SERIAL or LOCAL_SERIAL, of one partition. It finds every conditional write that was decided before.</summary>
     public bool IsSerial { get; init; }
+
+    /// <summary>The rows are to show when something was deleted, too. Otherwise replicas may answer briefly, with only what lives.</summary>
+    public bool WithDeletions { get; init; }
 }
 
 /// <param name="Partitions">Reconciled: merged, shadowed, in token order (then key order), up to the command's limit of live rows; empty unless successful.</param>

@@ -19,4 +19,7 @@ internal readonly record struct ReadContext(
 
     /// <summary>Whoever has begun it makes it again, if the range has moved.</summary>
     public bool IsRepeated { get; init; }
+
+    /// <summary>See <see cref="ReadRequest.WithDeletions"/>.</summary>
+    public bool WithDeletions { get; init; }
 }

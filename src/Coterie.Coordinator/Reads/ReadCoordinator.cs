@@ -89,6 +89,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         {
             Placed = _metadata.Current.Epoch,
             IsRepeated = isRepeated,
+            WithDeletions = request.WithDeletions,
         };
         var map = _maps.For(request.Keyspace.Name);
         if (request.Command.PartitionKey is null)
@@ -142,7 +143,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 
     private async Task<ReadOutcome> AgainAsync(ReadCommand command, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose, ReadOutcome first)
     {
-        var request = new ReadRequest(context.Keyspace, context.Table, command, context.Requirement, context.Timeout, context.Vote is not null);
+        var request = new ReadRequest(context.Keyspace, context.Table, command, context.Requirement, context.Timeout, context.Vote is not null) { WithDeletions = context.WithDeletions };
         var left = _time.GetElapsedTime(_time.GetTimestamp(), context.Deadline);
         var outcome = await _moved.AgainAsync(left, rest => ReadAsync(request with { Timeout = rest }, choose, isRepeated: true), static outcome => outcome.Outcome.Result);
         return outcome ?? first with { Outcome = first.Outcome with { Result = RequestResult.Timeout } };

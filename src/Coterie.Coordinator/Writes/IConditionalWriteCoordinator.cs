@@ -29,4 +29,8 @@ public readonly record struct ConditionalRequest(KeyspaceSchema Keyspace, TableS
 
 /// <param name="IsApplied">If successful: whether the condition held, and everything has been written.</param>
 /// <param name="Rows">If it did not hold: the rows as they were.</param>
-public readonly record struct ConditionalOutcome(RequestOutcome Outcome, bool IsApplied, IReadOnlyList<PartitionRows> Rows);
+public readonly record struct ConditionalOutcome(RequestOutcome Outcome, bool IsApplied, IReadOnlyList<PartitionRows> Rows)
+{
+    /// <summary>It has failed because its rows are more than a replica reads at once, and would fail again.</summary>
+    public bool IsTooLarge { get; init; }
+}

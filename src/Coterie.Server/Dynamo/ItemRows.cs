@@ -4,7 +4,6 @@ using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
@@ -57,13 +56,13 @@ internal sealed class ItemRows(ExecutionServices services)
             Requirement = quorum,
             BeforeWrite = beforeWrite,
         };
-        var outcome = (await services.ConditionalWrites.WriteAsync(request)).Outcome;
-        if (outcome.Result == RequestResult.Failure && keys.Count > 1 && await AreTooLargeAsync(table, read))
+        var written = await services.ConditionalWrites.WriteAsync(request);
+        if (written.IsTooLarge)
         {
             throw DynamoException.Validation("The items of one partition are too large for one transaction");
         }
 
-        Check(outcome);
+        Check(written.Outcome);
 
         ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> found) => decide([.. keys.Select(key => ItemRow.In(found, key))]) is { IsEmpty: false } mutation ? mutation : (ReadOnlyMemory<byte>?)null;
     }
@@ -115,11 +114,6 @@ internal sealed class ItemRows(ExecutionServices services)
         Check(read.Outcome);
         return read;
     }
-
-    /// <summary>A compare-and-set of more than a replica reads at once fails before it writes, and would fail again.</summary>
-    private async Task<bool> AreTooLargeAsync(DynamoTable table, ReadCommand read) =>
-        await ReadAsync(table, table.Schema, read, isConsistent: true) is var found && (found.StoppedAfter is not null || !found.Exhausted
-            || found.Partitions.Sum(static partition => partition.Rows.Sum(static row => (long)row.Row.Length)) >= Limits.PageBytesMax);
 
     private async Task WriteEntryAsync(DynamoTable table, RowKey entry, bool isRemoved) =>
         await WriteAsync(table, entry, ItemMutation.OfEntry(entry, isRemoved, new WriteTimestamp(services.Time.Microseconds()), Now));
