@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using Coterie.Model.Items;
 using Coterie.Model.Schema;
 
 namespace Coterie.WebConsole.Schema;
@@ -27,7 +29,8 @@ internal static class SchemaRead
         var read = columns.Select(static row => new SchemaColumn(row[0], row[1], int.Parse(row[2], CultureInfo.InvariantCulture), row[3], row[4])).OrderBy(Rank).ThenBy(static one => one.Position)
             .ThenBy(static one => one.Name, StringComparer.Ordinal).ToList();
         var heeded = Options(options);
-        return new SchemaTable(keyspace, name, read, heeded, isSystem ? null : SchemaCql.Table(keyspace, name, read, heeded));
+        var dynamoDbName = Extension(options, ItemSchema.Extension);
+        return new SchemaTable(keyspace, name, read, heeded, isSystem || dynamoDbName is not null ? null : SchemaCql.Table(keyspace, name, read, heeded)) { DynamoDbName = dynamoDbName };
     }
 
     private static SchemaKeyspace Keyspace(IReadOnlyList<string> row, IReadOnlyList<string> tables)
@@ -66,13 +69,17 @@ internal static class SchemaRead
         options["gc_grace_seconds"] = row[2];
         options["read_repair"] = CqlText.Text(row[3]);
         options["speculative_retry"] = CqlText.Text(row[4]);
-        if (SchemaText.Map(row[5]).Any(static one => one.Key == "timestamps"))
+        if (Extension(row, "timestamps") is not null)
         {
             options["timestamps"] = CqlText.Text("server");
         }
 
         return options;
     }
+
+    /// <summary>Its text, which comes as a blob; null: the table does not have it.</summary>
+    private static string? Extension(IReadOnlyList<string> row, string key) =>
+        SchemaText.Map(row[5]).FirstOrDefault(one => one.Key == key).Value is ['0', 'x', .. var digits] ? Encoding.UTF8.GetString(Convert.FromHexString(digits)) : null;
 
     private static int Rank(SchemaColumn column) => column.Kind switch { "partition_key" => 0, "clustering" => 1, "static" => 2, _ => 3 };
 }

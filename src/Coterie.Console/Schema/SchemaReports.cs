@@ -19,7 +19,11 @@ public sealed record SchemaKeyspace(
 /// <param name="Columns">Those of the key first, in its order.</param>
 /// <param name="Options">Those that Coterie heeds, as CQL has them.</param>
 /// <param name="Cql">What would create it; null: nobody does.</param>
-public sealed record SchemaTable(string Keyspace, string Name, IReadOnlyList<SchemaColumn> Columns, IReadOnlyDictionary<string, string> Options, string? Cql);
+public sealed record SchemaTable(string Keyspace, string Name, IReadOnlyList<SchemaColumn> Columns, IReadOnlyDictionary<string, string> Options, string? Cql)
+{
+    /// <summary>Its name in DynamoDB's API; null: it is a table of CQL.</summary>
+    public string? DynamoDbName { get; init; }
+}
 
 /// <param name="Kind">partition_key, clustering, static or regular.</param>
 /// <param name="Position">In its part of the key; −1: in none.</param>

@@ -104,7 +104,10 @@ internal sealed class DescribeBinder
         }
     }
 
-    private IEnumerable<Described> WithIndexes(TableSchema table) => table.Indexes.Values.OrderBy(static index => index.Name, ByName).Select(index => Index(table, index)).Prepend(Table(table));
+    /// <summary>The index of a table of items comes with its expiry, and is not for CQL to create.</summary>
+    private IEnumerable<Described> WithIndexes(TableSchema table) => table.Options.Items is null
+        ? table.Indexes.Values.OrderBy(static index => index.Name, ByName).Select(index => Index(table, index)).Prepend(Table(table))
+        : [Table(table)];
 
     private Described Keyspace(KeyspaceSchema keyspace) =>
         new(keyspace.Name, "keyspace", CqlText.Name(keyspace.Name), () => _scope.System.IsVirtualKeyspace(keyspace.Name) ? CreateText.OfVirtual(keyspace) : CreateText.Of(keyspace, _scope.System.IsSystemKeyspace(keyspace.Name)));
@@ -113,7 +116,9 @@ internal sealed class DescribeBinder
         table.Keyspace,
         "table",
         CqlText.Name(table.Name),
-        () => _scope.System.IsVirtualKeyspace(table.Keyspace) ? CreateTableText.OfVirtual(table, _describe.WithInternals) : CreateTableText.Of(table, _describe.WithInternals));
+        () => _scope.System.IsVirtualKeyspace(table.Keyspace) ? CreateTableText.OfVirtual(table, _describe.WithInternals)
+            : table.Options.Items is not null ? CreateTableText.OfItems(table, _describe.WithInternals)
+            : CreateTableText.Of(table, _describe.WithInternals));
 
     private static Described Type(Model.Types.UserType type) => new(type.Keyspace, "type", CqlText.Name(type.Name), () => CreateText.Of(type));
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coterie.Model.Items;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Describing;
@@ -11,6 +12,13 @@ internal static class CreateTableText
     /// <summary>Of what a table is made that nothing stores.</summary>
     public static string OfVirtual(TableSchema table, bool withId) =>
         CreateText.NotToBeCreated("table", CqlText.Name(table.Keyspace, table.Name), Definition(table, withId, [Comment(table.Options)]));
+
+    /// <summary>A remark, because the statement would make a table that only looks like it, and takes its name. Line by line: the name of a key attribute can contain anything.</summary>
+    public static string OfItems(TableSchema table, bool withId)
+    {
+        var what = ItemSchema.IsInternal(table) ? "belongs to Coterie itself" : $"is {CqlText.Text(ItemSchema.NameOf(table))} in DynamoDB's API";
+        return $"-- This table {what}, and cannot be recreated with CQL. Structure, for reference:\nTABLE {Definition(table, withId, [Comment(table.Options)])}".ReplaceLineEndings("\n-- ");
+    }
 
     private static string Definition(TableSchema table, bool withId, IEnumerable<string> others)
     {

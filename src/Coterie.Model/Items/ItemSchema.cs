@@ -18,6 +18,9 @@ public static class ItemSchema
     /// <summary>Marks the table that has a keyspace's records of transactions and of logged batches. No client can give a table this name.</summary>
     public const string Transactions = "coterie:transactions";
 
+    /// <summary>The key in <c>system_schema.tables.extensions</c> by which tools tell a table of items. Its value is <see cref="NameOf"/>.</summary>
+    public const string Extension = "dynamodb_table";
+
     /// <summary>Leaves room in a name for what makes it unique.</summary>
     private const int StemLengthMax = 180;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Cql.Describing;
+using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
@@ -97,7 +98,7 @@ internal static class SchemaRows
             ["compression"] = SystemValue.Map(kept.Compression()),
             ["crc_check_chance"] = SystemValue.Double(kept.Double("crc_check_chance", 1.0)),
             ["dclocal_read_repair_chance"] = SystemValue.Double(0.0),
-            ["extensions"] = SystemValue.Map(Extensions(options)),
+            ["extensions"] = SystemValue.Map(Extensions(table)),
             ["incremental_backups"] = SystemValue.Boolean(kept.Boolean("incremental_backups")),
             ["max_index_interval"] = SystemValue.Int(kept.Int("max_index_interval", 2048)),
             ["memtable_flush_period_in_ms"] = SystemValue.Int(kept.Int("memtable_flush_period_in_ms", 0)),
@@ -107,8 +108,18 @@ internal static class SchemaRows
     }
 
     /// <summary>What Coterie's tables have and Cassandra's do not, where Cassandra lets others put theirs.</summary>
-    private static IEnumerable<KeyValuePair<string, string>> Extensions(TableOptions options) =>
-        options.Timestamps == TimestampSource.Client ? [] : [new("timestamps", "server")];
+    private static IEnumerable<KeyValuePair<string, string>> Extensions(TableSchema table)
+    {
+        if (table.Options.Items is not null)
+        {
+            yield return new(ItemSchema.Extension, ItemSchema.NameOf(table));
+        }
+
+        if (table.Options.Timestamps == TimestampSource.Server)
+        {
+            yield return new("timestamps", "server");
+        }
+    }
 
     public static SystemRow Column(TableSchema table, ColumnSchema column) => new()
     {

@@ -87,6 +87,14 @@ public sealed class SchemaReadTests
         Assert.Null(SchemaRead.Table("system", "local", PlainOptions, columns, true).Cql);
     }
 
+    [Fact]
+    public void A_table_of_items_has_its_other_name_and_no_statement()
+    {
+        string[] options = [.. PlainOptions[..^1], "{'dynamodb_table': 0x612e62, 'timestamps': 0x736572766572}"];
+        var table = SchemaRead.Table("dynamodb", "a_b_0", options, [["id", "partition_key", "0", "text", "none"]], isSystem: false);
+        Assert.Equal(("a.b", null), (table.DynamoDbName, table.Cql));
+    }
+
     [Theory]
     [InlineData("plain_1", "plain_1")]
     [InlineData("_x", "\"_x\"")]

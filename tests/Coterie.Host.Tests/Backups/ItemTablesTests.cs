@@ -71,6 +71,21 @@ public sealed class ItemTablesTests : IAsyncLifetime
         }
     }
 
+    /// <summary>Run on another cluster, it would make tables of CQL that take the names.</summary>
+    [Fact]
+    public async Task A_dump_of_the_schema_has_only_remarks_for_tables_of_items()
+    {
+        await AskAsync("UpdateTimeToLive", """{"TableName": "orders", "TimeToLiveSpecification": {"Enabled": true, "AttributeName": "until"}}""");
+        await AskAsync("CreateTable", """
+            {"TableName": "odd.key", "BillingMode": "PAY_PER_REQUEST", "KeySchema": [{"AttributeName": "a*/\rb\nc", "KeyType": "HASH"}], "AttributeDefinitions": [{"AttributeName": "a*/\rb\nc", "AttributeType": "S"}]}
+            """);
+
+        var lines = (await _client.AskAsync("DESCRIBE KEYSPACE dynamodb")).Rows.SelectMany(static row => Client.Text(row[^1]).Split('\r', '\n')).ToList();
+
+        Assert.StartsWith("CREATE KEYSPACE", Assert.Single(lines, static line => !line.StartsWith("-- ", StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.Contains(lines, static line => line.Contains("is 'odd.key' in DynamoDB's API", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(null, true, "orders")]
     [InlineData("orders_then", false, "orders_then")]

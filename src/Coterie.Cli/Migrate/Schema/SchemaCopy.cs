@@ -1,5 +1,6 @@
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
+using Coterie.Model.Items;
 
 namespace Coterie.Cli.Migrate.Schema;
 
@@ -18,7 +19,9 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
         _skipped.AddRange(schema.Others);
         foreach (var keyspace in schema.Keyspaces)
         {
-            await TryAsync("keyspace", keyspace.Name, SchemaStatements.Create(keyspace with { Replication = replication.Of(keyspace) }), cancellationToken);
+            // Without leaders, a keyspace of this name would keep DynamoDB's clients from creating tables.
+            var consistency = keyspace is { Name: ItemSchema.Keyspace, IsLeaderBased: true } ? " AND consistency = 'global'" : "";
+            await TryAsync("keyspace", keyspace.Name, SchemaStatements.Create(keyspace with { Replication = replication.Of(keyspace) }) + consistency, cancellationToken);
         }
 
         foreach (var type in SchemaStatements.InOrder(schema.Types))

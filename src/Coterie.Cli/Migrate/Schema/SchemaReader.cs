@@ -1,5 +1,6 @@
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
+using Coterie.Model.Items;
 
 namespace Coterie.Cli.Migrate.Schema;
 
@@ -67,6 +68,7 @@ internal static class SchemaReader
         {
             Obstacle = columns.Any(static column => column.Type == "counter") ? "counters are added up by each server, and cannot be written as values"
                 : flags.Contains("dense") || flags.Contains("super") || !flags.Contains("compound") ? "COMPACT STORAGE: use ALTER TABLE … DROP COMPACT STORAGE in Cassandra first"
+                : row.Map("extensions").ContainsKey(ItemSchema.Extension) ? "it belongs to DynamoDB's API: move it with coterie backup and coterie restore"
                 : null,
         };
     }
