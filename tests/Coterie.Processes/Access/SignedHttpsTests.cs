@@ -1,6 +1,9 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
+using Amazon.DynamoDBv2;
+using Amazon.DynamoDBv2.Model;
+using Amazon.Runtime;
 using Coterie.Host.Access;
 using Coterie.Host.Certificates;
 using Coterie.Processes.Fixtures;
@@ -38,16 +41,40 @@ public sealed class SignedHttpsTests : IDisposable
         Assert.True(created.ExitCode == 0, created.ToString());
         var words = created.Output.Split('=', '\n');
         var chain = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, CustomTrustStore = { authority } };
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = chain } });
+        var trusting = new TrustingClients(chain);
+        using var http = trusting.Create();
         var client = new SigningClient(http, $"https://{address}", words[1], words[3]);
         Assert.Equal(SigningClient.Done, await client.OutcomeAsync("ListTables"));
         Assert.Equal("400 InvalidSignatureException", await (client with { Secret = "another" }).OutcomeAsync("ListTables"));
         await Assert.ThrowsAsync<HttpRequestException>(() => (client with { Endpoint = $"http://{address}" }).OutcomeAsync("ListTables"));
+        await Amazons_client_signs_and_is_told_of_a_wrong_secret(client, trusting);
+    }
+
+    private static async Task Amazons_client_signs_and_is_told_of_a_wrong_secret(SigningClient known, TrustingClients trusting)
+    {
+        // The SDK would otherwise ask a metadata address for what it has not been told.
+        Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
+        var (config, cancel) = (new AmazonDynamoDBConfig { ServiceURL = known.Endpoint, AuthenticationRegion = "us-east-1", HttpClientFactory = trusting }, TestContext.Current.CancellationToken);
+        using var client = new AmazonDynamoDBClient(known.KeyId, known.Secret, config);
+        using var stranger = new AmazonDynamoDBClient(known.KeyId, "another", config);
+        var key = new Dictionary<string, AttributeValue> { ["id"] = new("größe") };
+
+        await client.CreateTableAsync("Signed", [new("id", KeyType.HASH)], [new("id", ScalarAttributeType.S)], new ProvisionedThroughput(1, 1), cancel);
+        await client.PutItemAsync("Signed", key, cancel);
+        Assert.Equal("größe", (await client.GetItemAsync("Signed", key, consistentRead: true, cancel)).Item["id"].S);
+        Assert.Equal("InvalidSignatureException", (await Assert.ThrowsAsync<AmazonDynamoDBException>(() => stranger.GetItemAsync("Signed", key, cancel))).ErrorCode);
     }
 
     private string Write(string name, string text)
     {
         File.WriteAllText(_directory[name], text);
         return _directory[name];
+    }
+
+    private sealed class TrustingClients(X509ChainPolicy chain) : HttpClientFactory
+    {
+        public HttpClient Create() => new(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = chain } });
+
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => Create();
     }
 }

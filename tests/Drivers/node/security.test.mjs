@@ -1,16 +1,16 @@
-// Passwords, TLS and client certificates, against a node of its own that asks for all three.
+// Passwords, access keys, TLS and client certificates, against a node of its own that asks for all of them.
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import cassandra from 'cassandra-driver';
 import { connect, makeKeyspace, waitUntil } from './cluster.mjs';
 
-const program = fileURLToPath(new URL('../../../coterie', import.meta.url));
+const program = process.env.COTERIE_COMMAND || fileURLToPath(new URL('../../../coterie', import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), 'coterie-drivers-'));
 const data = join(directory, 'data');
 const random = (count) => 1 + Math.floor(Math.random() * count);
@@ -30,12 +30,13 @@ before(async () => {
   coterie(['cert', 'authority']);
   coterie(['cert', 'node', address]);
   coterie(['cert', 'user', 'ann']);
+  coterie(['access-key', 'key-file', 'key-file']);
   authority = { ca: file('authority.pem'), rejectUnauthorized: true };
   ann = { ...authority, cert: file('ann.pem'), key: file('ann.key') };
   writeFileSync(join(directory, 'coterie.json'), JSON.stringify({
     ClusterName: 'secured', DataDirectory: data, Datacenter: 'dc1', InitialNodes: [`${address}:7000`], Storage: { NodesOnMachine: 4 },
     Cql: { Address: `${address}:9042`, Tls: 'Required', ClientCertificates: true }, Peer: { Address: `${address}:7000` }, Admin: { Address: `${address}:9180` },
-    Authentication: { Enabled: true },
+    Authentication: { Enabled: true }, DynamoDb: { Address: `${address}:8000`, KeyFile: join(directory, 'key-file') },
     Tls: { Certificate: join(directory, `${address}.pem`), Key: join(directory, `${address}.key`), Authorities: join(directory, 'authority.pem') },
   }));
   node = spawn(program, ['start', '--config', join(directory, 'coterie.json')], { stdio: ['ignore', 2, 'inherit'] });
@@ -91,4 +92,21 @@ test('a role may do what was granted to it, and nothing else', async () => {
   const app = await connectAs({ username: 'app', password: 'of app' }, ann);
   assert.equal((await app.execute(`SELECT id FROM ${keyspace}.t`)).rowLength, 0);
   await assert.rejects(app.execute(`INSERT INTO ${keyspace}.t (id) VALUES (1)`), { code: cassandra.types.responseErrorCodes.unauthorized });
+});
+
+test('client-dynamodb signs with an access key over HTTPS, and a wrong secret is refused', async (context) => {
+  // Before the SDK is loaded, so that it looks for no account.
+  Object.assign(process.env, { AWS_EC2_METADATA_DISABLED: 'true', AWS_CONFIG_FILE: devNull, AWS_SHARED_CREDENTIALS_FILE: devNull });
+  const { DynamoDB } = await import('@aws-sdk/client-dynamodb');
+  const [, accessKeyId, , secret] = coterie(['access-key', 'create', root.username, '--data', data]).toString().split(/[=\n]/);
+  const [client, stranger] = [secret, 'another'].map((secretAccessKey) => new DynamoDB({
+    endpoint: `https://${address}:8000`, region: 'us-east-1', credentials: { accessKeyId, secretAccessKey }, requestHandler: { httpsAgent: authority },
+  }));
+  context.after(() => [client, stranger].forEach((one) => one.destroy()));
+
+  const [TableName, Key] = ['Signed', { id: { S: 'größe' } }];
+  await client.createTable({ TableName, BillingMode: 'PAY_PER_REQUEST', AttributeDefinitions: [{ AttributeName: 'id', AttributeType: 'S' }], KeySchema: [{ AttributeName: 'id', KeyType: 'HASH' }] });
+  await client.putItem({ TableName, Item: Key });
+  assert.deepEqual((await client.getItem({ TableName, Key, ConsistentRead: true })).Item, Key);
+  await assert.rejects(stranger.getItem({ TableName, Key }), { name: 'InvalidSignatureException' });
 });
