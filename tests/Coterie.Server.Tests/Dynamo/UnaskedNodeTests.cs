@@ -1,0 +1,49 @@
+using System.Diagnostics;
+using Coterie.Server.Dynamo;
+using Coterie.Server.Protocol;
+using Coterie.Server.Tests.Fixtures;
+
+namespace Coterie.Server.Tests.Dynamo;
+
+/// <summary>A node pays for DynamoDB's API only once it is used.</summary>
+public sealed class UnaskedNodeTests
+{
+    [Fact]
+    public async Task Nothing_of_items_wakes_a_node_until_a_table_needs_it()
+    {
+        var time = new WatchedTime();
+        await using var cluster = await TestCluster.StartAsync(time: time);
+        await using var client = await cluster.ConnectAsync();
+        string[] statements =
+        [
+            "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", "CREATE TABLE k.t (id int PRIMARY KEY)", "INSERT INTO k.t (id) VALUES (1) USING TTL 60", "SELECT * FROM k.t",
+        ];
+        foreach (var statement in statements)
+        {
+            Assert.Equal(Opcode.Result, (await client.QueryAsync(statement)).Header.Opcode);
+        }
+
+        Assert.False(time.SetByLoop.Task.IsCompleted);
+
+        await cluster.CreateTableAsync("carts", "eventual");
+        await cluster.AskAsync("UpdateTimeToLive", """{"TableName": "carts", "TimeToLiveSpecification": {"Enabled": true, "AttributeName": "until"}}""");
+        await time.SetByLoop.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+    }
+
+    /// <summary>The real clock, which tells when a loop over tables of items sets a timer.</summary>
+    private sealed class WatchedTime : TimeProvider
+    {
+        public TaskCompletionSource SetByLoop { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            // The body of an async method is in a type of its own, inside the method's.
+            if (new StackTrace().GetFrames().Any(static frame => frame.GetMethod()?.DeclaringType?.DeclaringType is { } type && (type == typeof(TableLoop) || type == typeof(EntrySweeper))))
+            {
+                SetByLoop.TrySetResult();
+            }
+
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
+}
