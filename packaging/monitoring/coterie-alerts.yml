@@ -86,6 +86,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses more than one login a second"
           description: "An application has a wrong password, or someone is guessing passwords. Audit:File says who."
+      - alert: CoterieSignaturesRefused
+        expr: rate(coterie_dynamodb_signatures_refused_total[10m]) > 1
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} refuses more than one request of DynamoDB's API a second for its signature"
+          description: "An application has a wrong or revoked access key, or its clock is off. The node's log says who and why."
       - alert: CoterieCertificateEnds
         expr: coterie_certificate_seconds_left < 30 * 86400
         labels: { severity: ticket }
