@@ -85,8 +85,8 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
         }
 
         var (datacenter, rack) = (request.Query["dc"].FirstOrDefault() ?? metadata.Nodes[node.Id].Datacenter, request.Query["rack"].FirstOrDefault());
-        var up = metadata.Nodes.Values.Where(one => one.Datacenter == datacenter && (rack ?? one.Rack) == one.Rack && node.Liveness!.IsAlive(one.Id));
+        var hosts = LocalNodes.Among(metadata.Nodes.Values.Where(one => node.Liveness!.IsAlive(one.Id)), datacenter, rack);
         response.ContentType = "application/json";
-        return response.WriteAsync(new JsonArray([.. up.Select(static one => one.CqlAddress.Address.ToString()).Distinct().Select(static host => JsonValue.Create(host))]).ToJsonString());
+        return response.WriteAsync(new JsonArray([.. hosts.Select(static host => JsonValue.Create(host))]).ToJsonString());
     }
 }
