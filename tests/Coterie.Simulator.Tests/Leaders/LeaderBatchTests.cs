@@ -10,11 +10,11 @@ public sealed class LeaderBatchTests
 {
     [Fact]
     public void Under_faults_a_batch_is_in_all_its_partitions_or_in_none_and_in_one_order() =>
-        new LeaderBatchRun().MustHold(nameof(Under_faults_a_batch_is_in_all_its_partitions_or_in_none_and_in_one_order), 8, "batch timed out after its commit");
+        Unlucky(new LeaderBatchRun()).MustHold(nameof(Under_faults_a_batch_is_in_all_its_partitions_or_in_none_and_in_one_order), 8, "batch timed out after its commit");
 
     [Fact]
     public void The_same_holds_where_partitions_have_different_leaders() =>
-        LeaderBatchRun.FiveNodes.MustHold(nameof(The_same_holds_where_partitions_have_different_leaders), 6, "batch timed out after its commit");
+        Unlucky(LeaderBatchRun.FiveNodes).MustHold(nameof(The_same_holds_where_partitions_have_different_leaders), 6, "batch timed out after its commit");
 
     [Fact]
     public void Without_faults_no_batch_fails() =>
@@ -26,4 +26,6 @@ public sealed class LeaderBatchTests
         var asItShouldBe = LeaderBatchRun.FiveNodes with { Faults = FaultOptions.None };
         (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => HoldMistakes.NothingIsCompared() } }).MustBeFound(asItShouldBe, 10, "is gone", "missed", "is torn", "twice", "no one order");
     }
+
+    private static LeaderBatchRun Unlucky(LeaderBatchRun run) => run with { Cluster = run.Cluster with { ItemCoordinators = static (node, own) => new LostRelease(node, own).All } };
 }

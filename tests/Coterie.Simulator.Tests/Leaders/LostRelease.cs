@@ -1,0 +1,31 @@
+using Coterie.Coordinator;
+using Coterie.Coordinator.Writes;
+using Coterie.Model.Mutations;
+using Coterie.Server.Dynamo;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Mistakes;
+
+namespace Coterie.Simulator.Tests.Leaders;
+
+/// <summary>No mistake, but bad luck that faults alone bring too seldom: once in each node's life, the write that releases a batch's hold times out and never arrives.</summary>
+internal sealed class LostRelease(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+{
+    private const int Lost = 5;
+
+    private int _releases;
+
+    public override async ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request)
+    {
+        var isLost = false;
+        var outcome = await base.WriteAsync(request with
+        {
+            Decide = rows =>
+            {
+                var decided = request.Decide(rows);
+                isLost = request.Table.Options.Items is null && decided is { IsEmpty: false } && PartitionHold.In(rows) is not null && ++_releases == Lost;
+                return isLost ? null : decided;
+            },
+        });
+        return isLost ? outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Timeout } } : outcome;
+    }
+}
