@@ -128,7 +128,7 @@ internal sealed class ItemRows(ExecutionServices services)
         {
             throw outcome.Result switch
             {
-                RequestResult.Unavailable => DynamoException.Unavailable($"{outcome.Required} replicas are needed, and {outcome.Answered} are up"),
+                RequestResult.Unavailable => DynamoException.Unavailable($"Fewer than {outcome.Required} replicas are up, or they have not elected a leader yet"),
                 RequestResult.Overloaded => DynamoException.Throttled("The cluster is overloaded"),
                 RequestResult.Failure => DynamoException.Internal("Replicas refused the request; its table may have just been deleted"),
                 _ => DynamoException.Internal("Too few replicas answered in time. A write may still be applied"),
