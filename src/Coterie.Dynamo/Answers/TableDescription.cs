@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Coterie.Dynamo.Requests;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 
@@ -14,19 +15,24 @@ public static class TableDescription
     {
         var (definition, (rows, bytes)) = (table.Definition, scope.SizeOf(table.Schema));
         var created = definition.CreatedAt.ToUnixTimeMilliseconds() / 1000.0;
-        var attributes = table.Key.All.Concat(definition.Indexes.SelectMany(static index => index.Key.All)).Distinct();
+        var attributes = table.KeyAttributes.OrderBy(static part => part.Name, StringComparer.Ordinal);
         var description = new JsonObject
         {
             ["TableName"] = table.Name,
             ["TableArn"] = table.Arn,
             ["TableId"] = table.Schema.Id.ToString(),
             ["TableStatus"] = isDeleted ? "DELETING" : "ACTIVE",
-            ["ProvisionedThroughput"] = Of(definition.Capacity),
             ["ItemCount"] = rows,
             ["TableSizeBytes"] = bytes,
             ["DeletionProtectionEnabled"] = definition.IsProtected,
         };
-        if (definition.Capacity is null)
+        Describe(definition.Throughput, description, isActive: true);
+        if (definition.Class != TableClass.NotGiven)
+        {
+            description["TableClassSummary"] = new JsonObject { ["TableClass"] = definition.Class == TableClass.Standard ? "STANDARD" : "STANDARD_INFREQUENT_ACCESS" };
+        }
+
+        if (definition.Throughput.Provisioned is null)
         {
             description["BillingModeSummary"] = new JsonObject { ["BillingMode"] = "PAY_PER_REQUEST", ["LastUpdateToPayPerRequestDateTime"] = created };
         }
@@ -58,7 +64,7 @@ public static class TableDescription
             ["IndexArn"] = $"{table.Arn}/index/{definition.Name}",
             ["KeySchema"] = Of(definition.Key),
             ["Projection"] = definition.Projected is { IsEmpty: false } named
-                ? new JsonObject { ["ProjectionType"] = "INCLUDE", ["NonKeyAttributes"] = ArrayOf(named) }
+                ? new JsonObject { ["ProjectionType"] = "INCLUDE", ["NonKeyAttributes"] = ArrayOf(named.Order(StringComparer.Ordinal)) }
                 : new JsonObject { ["ProjectionType"] = definition.Projected is null ? "ALL" : "KEYS_ONLY" },
             ["ItemCount"] = rows,
             ["IndexSizeBytes"] = bytes,
@@ -66,7 +72,7 @@ public static class TableDescription
         if (definition.IsGlobal)
         {
             description["IndexStatus"] = index.IsFilled ? "ACTIVE" : "CREATING";
-            description["ProvisionedThroughput"] = Of(definition.Capacity);
+            Describe(definition.Throughput, description, index.IsFilled);
         }
 
         if (definition.IsGlobal && !index.IsFilled)
@@ -79,5 +85,15 @@ public static class TableDescription
 
     private static JsonArray Of(ItemKeySchema key) => new([.. key.All.Select(static (part, place) => new JsonObject { ["AttributeName"] = part.Name, ["KeyType"] = place == 0 ? "HASH" : "RANGE" })]);
 
-    private static JsonObject Of(Capacity? capacity) => new() { ["ReadCapacityUnits"] = capacity?.Reads ?? 0, ["WriteCapacityUnits"] = capacity?.Writes ?? 0, ["NumberOfDecreasesToday"] = 0 };
+    private static void Describe(Throughput throughput, JsonObject owner, bool isActive)
+    {
+        var (provisioned, warm) = (throughput.Provisioned ?? default, Throughputs.WarmOf(throughput));
+        owner[Throughputs.Provisioned] = new JsonObject { ["ReadCapacityUnits"] = provisioned.Reads, ["WriteCapacityUnits"] = provisioned.Writes, ["NumberOfDecreasesToday"] = 0 };
+        owner[Throughputs.Warm] = new JsonObject { ["ReadUnitsPerSecond"] = warm.Reads, ["WriteUnitsPerSecond"] = warm.Writes, ["Status"] = isActive ? "ACTIVE" : "UPDATING" };
+        if (throughput.Ceiling is var (reads, writes))
+        {
+            (string Name, long Units)[] rates = [("MaxReadRequestUnits", reads), ("MaxWriteRequestUnits", writes)];
+            owner[Throughputs.OnDemand] = new JsonObject(rates.Where(static rate => rate.Units != 0).Select(static rate => KeyValuePair.Create(rate.Name, (JsonNode?)rate.Units)));
+        }
+    }
 }

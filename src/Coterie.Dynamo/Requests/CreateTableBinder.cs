@@ -18,7 +18,7 @@ internal static class CreateTableBinder
         var named = request.Required("TableName").AsString();
         var name = DynamoScope.CheckName(DynamoScope.NameInArn(named) ?? named);
         var parts = new TableParts(request.Required("AttributeDefinitions"));
-        var (key, isProvisioned) = (parts.Key(request), TableParts.IsProvisioned(request) ?? true);
+        var (key, isProvisioned) = (parts.Key(request), Throughputs.IsProvisioned(request) ?? true);
         var tags = TagBinder.With(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), request["Tags"]?.Elements() ?? []);
         var mode = TagBinder.ModeIn(tags) ?? scope.DefaultMode;
         ImmutableArray<ItemIndex> indexes =
@@ -36,7 +36,8 @@ internal static class CreateTableBinder
         {
             IsAgreed = mode == TableMode.Agreed,
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? false,
-            Capacity = TableParts.CapacityOf(request, isProvisioned),
+            Class = TableParts.ClassOf(request) ?? TableClass.NotGiven,
+            Throughput = Throughputs.Of(request, "table", isProvisioned),
             Indexes = indexes,
             Tags = tags,
         };

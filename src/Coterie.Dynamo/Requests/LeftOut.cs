@@ -35,11 +35,14 @@ internal static class LeftOut
     /// <summary>Of CreateTable and UpdateTable.</summary>
     public static void CheckTable(Fields request)
     {
-        // A class only sets prices, so it is not kept.
-        request.Choice("TableClass", "STANDARD", "STANDARD_INFREQUENT_ACCESS");
         if (request["StreamSpecification"]?.Required("StreamEnabled").AsBoolean() == true)
         {
             throw DynamoException.NotSupported("StreamSpecification", NoStreams);
+        }
+
+        if (request["StreamSpecification"]?.Has("StreamViewType") == true)
+        {
+            throw ItemParser.Invalid("StreamViewType must not be specified when StreamEnabled is false");
         }
 
         if (request["SSESpecification"]?["Enabled"]?.AsBoolean() == true)

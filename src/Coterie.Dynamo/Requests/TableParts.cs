@@ -5,7 +5,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Reads what CreateTable and UpdateTable have in common: keys, indexes and capacity.</summary>
+/// <summary>Reads what CreateTable and UpdateTable have in common: keys, indexes and the class.</summary>
 internal sealed class TableParts
 {
     private const int ProjectedOfIndexMax = 20;
@@ -27,16 +27,15 @@ internal sealed class TableParts
 
     public IReadOnlyDictionary<string, ItemKind> Defined => _defined;
 
-    /// <summary>Of a table or a global index; null: it is on demand.</summary>
-    public static Capacity? CapacityOf(Fields owner, bool isProvisioned) => (owner["ProvisionedThroughput"], isProvisioned) switch
+    /// <summary>Null: the request does not say.</summary>
+    public static TableClass? ClassOf(Fields request) => request.Choice("TableClass", "STANDARD", "STANDARD_INFREQUENT_ACCESS") switch
     {
-        ({ } given, true) => new Capacity(given.Required("ReadCapacityUnits").AsNumber(1, long.MaxValue), given.Required("WriteCapacityUnits").AsNumber(1, long.MaxValue)),
-        (null, false) => null,
-        _ => throw ItemParser.Invalid("ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode is PROVISIONED, and neither when it is PAY_PER_REQUEST"),
+        null => null,
+        "STANDARD" => TableClass.Standard,
+        _ => TableClass.InfrequentAccess,
     };
 
-    /// <summary>Null: the request does not say.</summary>
-    public static bool? IsProvisioned(Fields request) => request.Choice("BillingMode", "PROVISIONED", "PAY_PER_REQUEST") is { } mode ? mode == "PROVISIONED" : null;
+    public static string IndexNameIn(Fields owner) => DynamoScope.CheckName(owner.Required("IndexName").AsString());
 
     /// <summary>What all indexes of a table must be together.</summary>
     public static void CheckIndexes(ImmutableArray<ItemIndex> indexes, TableMode mode)
@@ -47,7 +46,6 @@ internal sealed class TableParts
         }
 
         var problem = indexes.CountBy(static index => index.Name).FirstOrDefault(static name => name.Value > 1).Key is { } twice ? $"Duplicate index name: {twice}"
-            : indexes.Count(static index => index.IsGlobal) > DynamoLimits.GlobalIndexesMax ? $"GlobalSecondaryIndex count exceeds the per-table limit of {DynamoLimits.GlobalIndexesMax}"
             : indexes.Sum(static index => index.Projected?.Length ?? 0) > Limits.ItemProjectedMax ? $"Number of projected attributes in all indexes exceeds limit of {Limits.ItemProjectedMax}"
             : null;
         if (problem is not null)
@@ -70,11 +68,16 @@ internal sealed class TableParts
             : new ItemKeySchema(parts[0], parts.ElementAtOrDefault(1));
     }
 
-    public ItemIndex Index(Fields given, bool isGlobal, bool isProvisioned) =>
-        new(DynamoScope.CheckName(given.Required("IndexName").AsString()), isGlobal, Key(given), Projected(given.Required("Projection")))
+    public ItemIndex Index(Fields given, bool isGlobal, bool isProvisioned)
+    {
+        var name = IndexNameIn(given);
+        if (isGlobal && given.Required("KeySchema").Elements().CountBy(static element => element.Required("KeyType").AsChoice("HASH", "RANGE")).Any(static type => type.Value > 1))
         {
-            Capacity = isGlobal ? CapacityOf(given, isProvisioned) : null,
-        };
+            throw DynamoException.NotSupported($"several HASH or RANGE attributes in the key of index {name}", "join their values into one attribute");
+        }
+
+        return new ItemIndex(name, isGlobal, Key(given), Projected(given.Required("Projection"))) { Throughput = isGlobal ? Throughputs.Of(given, $"index {name}", isProvisioned) : default };
+    }
 
     private static ImmutableArray<string>? Projected(Fields projection)
     {

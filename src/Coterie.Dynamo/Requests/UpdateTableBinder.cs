@@ -9,8 +9,16 @@ namespace Coterie.Dynamo.Requests;
 /// <summary>Binds UpdateTable.</summary>
 internal static class UpdateTableBinder
 {
-    private static readonly string[] Changes =
-        ["BillingMode", "ProvisionedThroughput", "GlobalSecondaryIndexUpdates", "DeletionProtectionEnabled", "StreamSpecification", "SSESpecification", "TableClass", "OnDemandThroughput", "WarmThroughput"];
+    private static readonly string[] Rates = [Throughputs.Provisioned, Throughputs.OnDemand, Throughputs.Warm];
+
+    private static readonly string[] Changes = ["BillingMode", .. Rates, "GlobalSecondaryIndexUpdates", "DeletionProtectionEnabled", "StreamSpecification", "SSESpecification", "TableClass"];
+
+    private enum Verb : byte
+    {
+        Create,
+        Update,
+        Delete,
+    }
 
     public static AlterTablePlan Bind(Fields request, DynamoScope scope)
     {
@@ -20,69 +28,78 @@ internal static class UpdateTableBinder
             throw DynamoException.Validation($"At least one of {string.Join(", ", Changes)} is required");
         }
 
+        var (changes, billing, tableClass) = (IndexChanges(request), Throughputs.IsProvisioned(request), TableParts.ClassOf(request));
         var table = scope.Table(request);
         var now = table.Definition;
-        var isProvisioned = TableParts.IsProvisioned(request) ?? now.Capacity is not null;
-        var keepsCapacity = isProvisioned && now.Capacity is not null && !request.Has("ProvisionedThroughput");
-        var capacity = keepsCapacity ? now.Capacity : TableParts.CapacityOf(request, isProvisioned);
-        if (request.Has("ProvisionedThroughput") && capacity == now.Capacity)
-        {
-            throw DynamoException.Validation("The provisioned throughput for the table will not change. The requested value equals the current value.");
-        }
-
-        var indexes = Indexes(request, table, isProvisioned);
-        TableParts.CheckIndexes(indexes, table.Mode);
+        var isProvisioned = billing ?? now.Throughput.Provisioned is not null;
         return new AlterTablePlan(table, now with
         {
-            Capacity = capacity,
+            Class = tableClass ?? now.Class,
+            Throughput = Throughputs.Of(request, "table", isProvisioned, now.Throughput),
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? now.IsProtected,
-            Indexes = isProvisioned ? indexes : [.. indexes.Select(static index => index with { Capacity = null })],
+            Indexes = Indexes(changes, request, table, isProvisioned),
         });
     }
 
-    private static ImmutableArray<ItemIndex> Indexes(Fields request, DynamoTable table, bool isProvisioned)
+    /// <summary>By the index's name.</summary>
+    private static Dictionary<string, IndexChange> IndexChanges(Fields request)
+    {
+        var changes = new Dictionary<string, IndexChange>();
+        foreach (var update in request["GlobalSecondaryIndexUpdates"]?.Elements(request.Has(Throughputs.Provisioned) || request.Has("BillingMode") ? 0 : 1) ?? [])
+        {
+            IndexChange change = (update["Create"], update["Update"], update["Delete"]) switch
+            {
+                ({ } given, null, null) => new(Verb.Create, given),
+                (null, { } given, null) => Rates.Any(given.Has) ? new(Verb.Update, given) : throw ItemParser.Invalid($"The Update of an index needs one of {string.Join(", ", Rates)}"),
+                (null, null, { } given) => new(Verb.Delete, given),
+                _ => throw ItemParser.Invalid("Each of GlobalSecondaryIndexUpdates must have exactly one of Create, Update and Delete"),
+            };
+            var name = TableParts.IndexNameIn(change.Given);
+            if (!changes.TryAdd(name, change))
+            {
+                throw ItemParser.Invalid($"Only one global secondary index update per index is allowed simultaneously. Index: {name}");
+            }
+        }
+
+        return changes.Values.Count(static change => change.Verb != Verb.Update) switch
+        {
+            > 0 when request.Has("StreamSpecification") => throw ItemParser.Invalid("You cannot create or delete index while changing stream status"),
+            > 1 => throw DynamoException.LimitExceeded("Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously per table"),
+            _ => changes,
+        };
+    }
+
+    private static ImmutableArray<ItemIndex> Indexes(Dictionary<string, IndexChange> changes, Fields request, DynamoTable table, bool isProvisioned)
     {
         var indexes = table.Definition.Indexes;
-        var updates = request["GlobalSecondaryIndexUpdates"]?.Elements(request.Has("ProvisionedThroughput") || request.Has("BillingMode") ? 0 : 1) ?? [];
-        var createdOrDeleted = updates.Count(static update => update.Has("Create") || update.Has("Delete"));
-        if (createdOrDeleted > 0 && request.Has("StreamSpecification"))
+        foreach (var (name, (verb, given)) in changes)
         {
-            throw ItemParser.Invalid("You cannot create or delete index while changing stream status");
-        }
-
-        if (createdOrDeleted > 1)
-        {
-            throw DynamoException.LimitExceeded("Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously per table");
-        }
-
-        foreach (var update in updates)
-        {
-            indexes = (update["Create"], update["Update"], update["Delete"]) switch
+            indexes = (verb, indexes.FirstOrDefault(index => index.Name == name)) switch
             {
-                ({ } create, null, null) => indexes.Add(Created(create, request, table, isProvisioned)),
-                (null, { } change, null) when Named(change) is var index => indexes.Replace(index, index with { Capacity = TableParts.CapacityOf(change, isProvisioned) }),
-                (null, null, { } delete) => indexes.Remove(Named(delete)),
-                _ => throw ItemParser.Invalid("Each of GlobalSecondaryIndexUpdates must have exactly one of Create, Update and Delete"),
+                (Verb.Create, null) => indexes.Add(Created(given, request, table, isProvisioned)),
+                (Verb.Create, _) => throw DynamoException.Validation($"Attempting to create an index which already exists: {name}"),
+                (_, null) => throw new DynamoException(DynamoException.NotFoundType, $"Requested resource not found: Index {name} for table {table.Name}"),
+                (_, { IsGlobal: false }) => throw ItemParser.Invalid($"{name} is a local index, which cannot be changed or deleted"),
+                (Verb.Update, var index) => indexes.Replace(index, Billed(index, given)),
+                (_, var index) => indexes.Remove(index),
             };
         }
 
-        return indexes;
+        TableParts.CheckIndexes(indexes, table.Mode);
+        return indexes.Count(static index => index.IsGlobal) <= DynamoLimits.GlobalIndexesMax
+            ? [.. indexes.Select(index => index.IsGlobal ? Billed(index, null) : index)]
+            : throw DynamoException.LimitExceeded($"Subscriber limit exceeded: a table can have at most {DynamoLimits.GlobalIndexesMax} global secondary indexes");
 
-        ItemIndex Named(Fields given)
-        {
-            var name = DynamoScope.CheckName(given.Required("IndexName").AsString());
-            var found = indexes.FirstOrDefault(index => index.Name == name)
-                ?? throw new DynamoException(DynamoException.NotFoundType, $"Requested resource not found: Index {name} for table {table.Name}");
-            return found.IsGlobal ? found : throw ItemParser.Invalid($"{name} is a local index, which cannot be changed or deleted");
-        }
+        ItemIndex Billed(ItemIndex index, Fields? given) => index with { Throughput = Throughputs.Of(given, $"index {index.Name}", isProvisioned, index.Throughput) };
     }
 
     private static ItemIndex Created(Fields given, Fields request, DynamoTable table, bool isProvisioned)
     {
         var parts = new TableParts(request.Required("AttributeDefinitions"));
-        var keys = table.Definition.Indexes.SelectMany(static index => index.Key.All).Concat(table.Key.All);
-        return keys.FirstOrDefault(part => parts.Defined.GetValueOrDefault(part.Name, part.Kind) != part.Kind) is { } redefined
+        return table.KeyAttributes.FirstOrDefault(part => parts.Defined.GetValueOrDefault(part.Name, part.Kind) != part.Kind) is { } redefined
             ? throw ItemParser.Invalid($"Attribute {Quoted.Of(redefined.Name)} is of type {redefined.Kind}, and cannot be redefined")
             : parts.Index(given, isGlobal: true, isProvisioned);
     }
+
+    private sealed record IndexChange(Verb Verb, Fields Given);
 }

@@ -52,6 +52,9 @@ public sealed class DynamoTable
 
     internal string Arn => ArnPrefix + Name;
 
+    /// <summary>Those of its own key and of its indexes' keys, each once.</summary>
+    internal IEnumerable<KeyAttribute> KeyAttributes => Key.All.Concat(Definition.Indexes.SelectMany(static index => index.Key.All)).Distinct();
+
     /// <summary>The key of a whole item.</summary>
     /// <exception cref="DynamoException">It lacks a part of the key, or has one of the wrong type or size.</exception>
     public ItemKey KeyOf(Item item)

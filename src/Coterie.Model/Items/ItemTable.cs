@@ -24,8 +24,9 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
     /// <summary>It cannot be deleted.</summary>
     public bool IsProtected { get; init; }
 
-    /// <summary>Null: on demand. It is reported, and never enforced.</summary>
-    public Capacity? Capacity { get; init; }
+    public TableClass Class { get; init; }
+
+    public Throughput Throughput { get; init; }
 
     public ImmutableArray<ItemIndex> Indexes { get; init; } = [];
 
@@ -56,7 +57,8 @@ public sealed record ItemIndex(string Name, bool IsGlobal, ItemKeySchema Key, Im
     /// <summary>Of an index whose entries are still to get their table.</summary>
     public const int New = -1;
 
-    public Capacity? Capacity { get; init; }
+    /// <summary>Of a global one.</summary>
+    public Throughput Throughput { get; init; }
 
     /// <summary>The table's generation in which its entries began.</summary>
     public int Generation { get; init; } = New;
@@ -72,6 +74,20 @@ public sealed record ItemKeySchema(KeyAttribute Hash, KeyAttribute? Range)
 
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Naming", "CA1711", Justification = "An attribute is what DynamoDB calls it.")]
 public sealed record KeyAttribute(string Name, ItemKind Kind);
+
+/// <summary>It sets prices in DynamoDB, and is only reported here.</summary>
+public enum TableClass : byte
+{
+    NotGiven,
+    Standard,
+    InfrequentAccess,
+}
+
+/// <summary>The rates of a table or a global index. They are reported, and never enforced.</summary>
+/// <param name="Provisioned">Null: on demand.</param>
+/// <param name="Ceiling">On demand; a rate of zero in it was not given.</param>
+/// <param name="Warm">Null: what goes with <paramref name="Provisioned"/>.</param>
+public readonly record struct Throughput(Capacity? Provisioned, Capacity? Ceiling = null, Capacity? Warm = null);
 
 public readonly record struct Capacity(long Reads, long Writes);
 

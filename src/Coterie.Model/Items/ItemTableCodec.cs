@@ -10,6 +10,11 @@ internal static class ItemTableCodec
 {
     private const byte OfItems = 1;
     private const byte OfEntries = 2;
+    private const int Protected = 0x01;
+    private const int ClassShift = 1;
+    private const int HasProvisioned = 0x01;
+    private const int HasCeiling = 0x02;
+    private const int HasWarm = 0x04;
     private const int TextBytesMax = 65_536;
 
     public static void Write(IBufferWriter<byte> writer, ChangeItemTable change)
@@ -54,8 +59,8 @@ internal static class ItemTableCodec
         writer.WriteInt32(table.Filled);
         writer.WriteInt32(table.Settled);
         writer.WriteBoolean(table.IsAgreed);
-        writer.WriteBoolean(table.IsProtected);
-        WriteCapacity(writer, table.Capacity);
+        writer.WriteByte((byte)((table.IsProtected ? Protected : 0) | ((int)table.Class << ClassShift)));
+        WriteThroughput(writer, table.Throughput);
         writer.WriteString(table.ExpiryAttribute ?? "");
         writer.WriteInt32(table.Tags.Count);
         foreach (var (key, value) in table.Tags)
@@ -78,12 +83,21 @@ internal static class ItemTableCodec
         Filled = reader.ReadInt32(),
         Settled = reader.ReadInt32(),
         IsAgreed = reader.ReadBoolean("agreed"),
-        IsProtected = reader.ReadBoolean("protected"),
-        Capacity = ReadCapacity(ref reader),
+        IsProtected = ReadProtected(ref reader, out var tableClass),
+        Class = tableClass,
+        Throughput = ReadThroughput(ref reader),
         ExpiryAttribute = ReadText(ref reader) is { Length: > 0 } attribute ? attribute : null,
         Tags = ReadTags(ref reader),
         Indexes = ReadAll(ref reader, Limits.ItemIndexesMax, ReadIndex),
     };
+
+    /// <summary>The class is in the same byte.</summary>
+    private static bool ReadProtected(ref ByteReader reader, out TableClass tableClass)
+    {
+        var both = reader.ReadByte();
+        tableClass = (TableClass)(both >> ClassShift);
+        return Enum.IsDefined(tableClass) ? (both & Protected) != 0 : throw new MalformedDataException($"a table of class {(byte)tableClass}");
+    }
 
     private static ImmutableSortedDictionary<string, string> ReadTags(ref ByteReader reader)
     {
@@ -119,7 +133,7 @@ internal static class ItemTableCodec
             }
         }
 
-        WriteCapacity(writer, index.Capacity);
+        WriteThroughput(writer, index.Throughput);
         writer.WriteInt32(index.Generation);
     }
 
@@ -129,24 +143,33 @@ internal static class ItemTableCodec
         ReadAll(ref reader, 2, ReadAttribute) is [var hash, ..] key ? new ItemKeySchema(hash, key.ElementAtOrDefault(1)) : throw new MalformedDataException("an index without a key"),
         reader.ReadBoolean("projected") ? ReadAll(ref reader, Limits.ItemProjectedMax, ReadText) : null)
     {
-        Capacity = ReadCapacity(ref reader),
+        Throughput = ReadThroughput(ref reader),
         Generation = reader.ReadInt32(),
     };
 
     private static KeyAttribute ReadAttribute(ref ByteReader reader) =>
         new(ReadText(ref reader), (ItemKind)reader.ReadByte() is var kind && kind.IsScalar ? kind : throw new MalformedDataException($"a key of kind {(byte)kind}"));
 
-    private static void WriteCapacity(IBufferWriter<byte> writer, Capacity? capacity)
+    private static void WriteThroughput(IBufferWriter<byte> writer, Throughput throughput)
     {
-        writer.WriteBoolean(capacity is not null);
-        if (capacity is var (reads, writes))
+        var (provisioned, ceiling, warm) = throughput;
+        writer.WriteByte((byte)((provisioned is null ? 0 : HasProvisioned) | (ceiling is null ? 0 : HasCeiling) | (warm is null ? 0 : HasWarm)));
+        foreach (var (reads, writes) in new[] { provisioned, ceiling, warm }.OfType<Capacity>())
         {
             writer.WriteInt64(reads);
             writer.WriteInt64(writes);
         }
     }
 
-    private static Capacity? ReadCapacity(ref ByteReader reader) => reader.ReadBoolean("capacity") ? new Capacity(reader.ReadInt64(), reader.ReadInt64()) : null;
+    private static Throughput ReadThroughput(ref ByteReader reader)
+    {
+        var parts = reader.ReadByte();
+        return parts <= (HasProvisioned | HasCeiling | HasWarm)
+            ? new Throughput(ReadIf(HasProvisioned, ref reader), ReadIf(HasCeiling, ref reader), ReadIf(HasWarm, ref reader))
+            : throw new MalformedDataException($"a throughput with the parts {parts}");
+
+        Capacity? ReadIf(int part, ref ByteReader rest) => (parts & part) != 0 ? new Capacity(rest.ReadInt64(), rest.ReadInt64()) : null;
+    }
 
     private static string ReadText(ref ByteReader reader) => reader.ReadString(TextBytesMax, "name");
 

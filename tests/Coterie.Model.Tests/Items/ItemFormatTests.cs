@@ -22,6 +22,13 @@ public sealed class ItemFormatTests
 
     private static readonly Guid Attempt = new(7, 0, 0, new byte[8]);
 
+    private static readonly ChangeItemTable Priced = new(ItemSchema.Keyspace, "orders", Attempt, new ItemTable("orders", DateTimeOffset.UnixEpoch)
+    {
+        IsProtected = true,
+        Class = TableClass.InfrequentAccess,
+        Throughput = new(null, Ceiling: new Capacity(-1, 2), Warm: new Capacity(3, 4)),
+    });
+
     private static readonly (string Name, StoredItem Stored)[] Cells =
     [
         ("key-only", new StoredItem(Key)),
@@ -37,6 +44,7 @@ public sealed class ItemFormatTests
         .. Cells.Select(static cell => $"{cell.Name} {Convert.ToHexString(Encode(cell.Stored))}"),
         $"change {Convert.ToHexString(MetadataCodec.Encode(new ChangeItemTable(ItemSchema.Keyspace, "orders", Attempt, ItemTransitionTests.Orders)))}",
         $"metadata {Convert.ToHexString(MetadataCodec.Encode(ItemTransitionTests.WithOrders))}",
+        $"priced {Convert.ToHexString(MetadataCodec.Encode(Priced))}",
     ]);
 
     [Fact]
@@ -57,6 +65,14 @@ public sealed class ItemFormatTests
         var bytes = MetadataCodec.Encode(ItemTransitionTests.WithOrders);
 
         Assert.Equal(bytes, MetadataCodec.Encode(MetadataCodec.DecodeMetadata(bytes)));
+    }
+
+    [Fact]
+    public void Class_and_throughput_are_read_as_they_were_written()
+    {
+        var read = Assert.IsType<ChangeItemTable>(MetadataCodec.DecodeChange(MetadataCodec.Encode(Priced))).Next;
+
+        Assert.Equal((true, Priced.Next.Class, Priced.Next.Throughput), (read.IsProtected, read.Class, read.Throughput));
     }
 
     [Fact]

@@ -10,7 +10,7 @@ public sealed class ItemTransitionTests
 {
     private static readonly DateTimeOffset Noon = DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000);
     private static readonly ItemKeySchema Key = new(new KeyAttribute("item", ItemKind.S), new KeyAttribute("at", ItemKind.N));
-    private static readonly ItemIndex ByBuyer = new("by-buyer", IsGlobal: true, new ItemKeySchema(new KeyAttribute("buyer", ItemKind.B), null), ["total"]) { Capacity = new Capacity(1, 2) };
+    private static readonly ItemIndex ByBuyer = new("by-buyer", IsGlobal: true, new ItemKeySchema(new KeyAttribute("buyer", ItemKind.B), null), ["total"]) { Throughput = new(new Capacity(1, 2)) };
 
     internal static ItemTable Orders { get; } = new("orders", Noon) { Indexes = [ByBuyer], ExpiryAttribute = "ends", Tags = TableOptions.Default.Extra.Add("team", "web") };
 
