@@ -48,6 +48,19 @@ public sealed class NumberTests
     [InlineData("0", "-0e1000")]
     public void Equal_numbers_are_one_key(string one, string other) => Assert.Equal(ItemNumber.Parse(one).ToDecimal(), ItemNumber.Parse(other).ToDecimal());
 
+    /// <summary>As paritysuite/dynamodb-conformance has measured them on the service (src/item-size.ts). The developer guide's rule is only approximate.</summary>
+    [Theory]
+    [InlineData("-0", 1)]
+    [InlineData("15", 2)]
+    [InlineData("0.15", 2)]
+    [InlineData("1.5", 3)]
+    [InlineData("1E125", 2)]
+    [InlineData("1010", 3)]
+    [InlineData("100.5", 4)]
+    [InlineData("3.14159", 5)]
+    [InlineData("-42", 3)]
+    public void A_number_counts_its_pairs_of_digits_and_its_sign(string text, int bytes) => Assert.Equal(bytes, ItemValue.Of(ItemNumber.Parse(text)).Size);
+
     [Theory]
     [InlineData("")]
     [InlineData(".")]

@@ -13,6 +13,7 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
 
     private const int MagnitudeMax = 125;
     private const int MagnitudeMin = -130;
+    private const int SizeMax = 21;
     private const int ScaleBytes = sizeof(int);
 
     /// <summary>Far beyond any valid number, and far below what would overflow.</summary>
@@ -28,6 +29,9 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
 
     /// <summary>How many significant digits it has; one for zero.</summary>
     public int Precision => Array.BinarySearch(Powers, Int128.Abs(Digits)) is var place && place >= 0 ? place + 1 : Math.Max(1, ~place);
+
+    /// <summary>In bytes, as DynamoDB counts it: one for the exponent, one for each pair of digits from the decimal point outwards, and one for a minus, as far as there is room.</summary>
+    public int Size => Digits == 0 ? 1 : Math.Min(SizeMax, 1 + ((Precision + (Exponent & 1) + 1) / 2) + (Digits < 0 ? 1 : 0));
 
     public static ItemNumber Of(long value) => Of(value, 0);
 

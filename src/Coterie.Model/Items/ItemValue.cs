@@ -43,7 +43,7 @@ public sealed class ItemValue : IEquatable<ItemValue>
     public int Size => Kind switch
     {
         ItemKind.S or ItemKind.B => Bytes.Length,
-        ItemKind.N => ((Number.Precision + 1) / 2) + 1,
+        ItemKind.N => Number.Size,
         ItemKind.BOOL or ItemKind.NULL => 1,
         ItemKind.M => DocumentBytes + Members.Count + Members.Size,
         ItemKind.L => DocumentBytes + Elements.Length + Elements.Sum(static element => element.Size),
