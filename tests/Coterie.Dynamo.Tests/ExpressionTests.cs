@@ -35,6 +35,7 @@ public sealed class ExpressionTests
     [InlineData("attribute_type(l[0], :N) AND attribute_not_exists(l[3]) AND attribute_not_exists(l.x)", true)]
     [InlineData("size(ns) = :two AND size(m) = :one AND size(s) > size(l)", true)]
     [InlineData("size(n) >= :one OR size(n) < :one", false)]
+    [InlineData("(n) = (:one) AND ((size(ns)) between (n) and :two) AND (l[1]) IN ((n)) AND contains((s), :he)", true)] // source: dynalite's grammar of conditions
     public void A_condition_holds_or_not(string text, bool holds) => Assert.Equal(holds, ConditionParser.Parse(Reader(text)).Holds(Given));
 
     [Theory]
@@ -45,7 +46,11 @@ public sealed class ExpressionTests
     [InlineData("name = :one", "reserved keyword")]
     [InlineData("n = :other", "not defined")]
     [InlineData("((n = :one))", "redundant parentheses")]
-    [InlineData("n < :list", "Incorrect operand type")]
+    [InlineData("((n)) = :one", "redundant parentheses")]
+    [InlineData("(n = :one) = :one", "Syntax error")]
+    [InlineData("(n = :one", "Syntax error")]
+    [InlineData("n < :list", "Incorrect operand type for operator or function; operator or function: <, operand type: L")]
+    [InlineData("begins_with(s, :one)", "operator or function: begins_with, operand type: N")]
     [InlineData("n BETWEEN :two AND :one", "upper bound")]
     [InlineData("contains(s, s)", "must be distinct")]
     [InlineData("attribute_exists(:one)", "requires a document path")]

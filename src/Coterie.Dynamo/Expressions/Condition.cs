@@ -68,14 +68,14 @@ internal sealed record Comparison : Condition
     public static Comparison Of(Comparator comparator, Operand subject, ImmutableArray<Operand> others, Func<string, DynamoException> invalid)
     {
         var problem = others.Prepend(subject).OfType<Constant>().FirstOrDefault(constant => !Takes(comparator, constant.Value.Kind)) is { } misfit
-            ? $"Incorrect operand type for operator or function; operator or function: {comparator}, operand type: {misfit.Value.Kind}"
+            ? $"Incorrect operand type for operator or function; operator or function: {NameOf(comparator)}, operand type: {misfit.Value.Kind}"
             : (comparator, others) switch
             {
                 (Comparator.HasType, [not Constant]) => "The type in attribute_type must be an expression attribute value",
                 (Comparator.HasType, [Constant { Value: var type }]) when type.Kind != ItemKind.S || ItemKinds.Parse(type.Text) is null => "Invalid attribute type name found",
                 (Comparator.Between, [Constant low, Constant high]) when low.Value.Kind != high.Value.Kind => "The BETWEEN operator requires same data type for lower and upper bounds",
                 (Comparator.Between, [Constant low, Constant high]) when Order(low.Value, high.Value) > 0 => "The BETWEEN operator requires upper bound to be greater than or equal to lower bound",
-                (_, [AttributePath other]) when other.Equals(subject) => $"The first operand must be distinct from the remaining operands for this operator or function; first operand: {other}",
+                (_, [AttributePath other]) when other.Equals(subject) => $"The first operand must be distinct from the remaining operands for this operator or function; operator: {NameOf(comparator)}, first operand: {other}",
                 _ => null,
             };
         return problem is null ? new Comparison(comparator, subject, others) : throw invalid(problem);
@@ -103,6 +103,23 @@ internal sealed record Comparison : Condition
             _ => ItemKinds.Parse(other.Text) == value.Kind,
         };
     }
+
+    /// <summary>As an expression writes it.</summary>
+    private static string NameOf(Comparator comparator) => comparator switch
+    {
+        Comparator.Equal => "=",
+        Comparator.Unequal => "<>",
+        Comparator.Less => "<",
+        Comparator.AtMost => "<=",
+        Comparator.Greater => ">",
+        Comparator.AtLeast => ">=",
+        Comparator.Between => "BETWEEN",
+        Comparator.In => "IN",
+        Comparator.BeginsWith => "begins_with",
+        Comparator.Contains => "contains",
+        Comparator.HasType => "attribute_type",
+        _ => "attribute_exists",
+    };
 
     private static bool Takes(Comparator comparator, ItemKind kind) => comparator switch
     {

@@ -12,6 +12,9 @@ internal sealed class ConditionParser(ExpressionReader reader)
 
     public static Condition Parse(ExpressionReader reader) => reader.AtEnd(new ConditionParser(reader).Alternatives());
 
+    private static bool Compares(ReadOnlySpan<char> token) =>
+        token is ['=' or '<' or '>', ..] || token.Equals("BETWEEN", StringComparison.OrdinalIgnoreCase) || token.Equals("IN", StringComparison.OrdinalIgnoreCase);
+
     private Condition Alternatives()
     {
         var condition = Conjunction();
@@ -36,17 +39,18 @@ internal sealed class ConditionParser(ExpressionReader reader)
 
     private Condition Negation() =>
         reader.TryTakeOperator("NOT") ? new Not(Negation())
-        : reader.TryTake("(") ? Enclosed()
+        : reader.Token == "(" && !Compares(reader.AfterParentheses) ? Enclosed()
         : reader.IsCall && reader.Token != "size" ? Function()
         : Operator(Operand());
 
     /// <summary>Each pair of parentheses needs an operator of its own, so more pairs than operators are redundant.</summary>
     private Condition Enclosed()
     {
+        reader.Expect("(");
         var inner = ++_depth > DynamoLimits.OperatorsMax ? null : Alternatives();
         if (inner is null || ReferenceEquals(inner, _enclosed))
         {
-            throw reader.Invalid("The expression has redundant parentheses;");
+            throw RedundantParentheses();
         }
 
         reader.Expect(")");
@@ -101,6 +105,13 @@ internal sealed class ConditionParser(ExpressionReader reader)
 
     private Operand Operand()
     {
+        if (reader.TryTake("("))
+        {
+            var enclosed = reader.Token == "(" ? throw RedundantParentheses() : Operand();
+            reader.Expect(")");
+            return enclosed;
+        }
+
         if (!reader.IsCall)
         {
             return reader.PathOrConstant();
@@ -111,4 +122,6 @@ internal sealed class ConditionParser(ExpressionReader reader)
             ? throw reader.Invalid("Incorrect operand type for operator or function; operator or function: size")
             : size;
     }
+
+    private DynamoException RedundantParentheses() => reader.Invalid("The expression has redundant parentheses;");
 }

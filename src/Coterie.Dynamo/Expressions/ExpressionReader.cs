@@ -38,6 +38,21 @@ internal sealed class ExpressionReader
     /// <summary>The token is the name of a function.</summary>
     public bool IsCall => IsName && _text.AsSpan(_end).TrimStart() is ['(', ..];
 
+    /// <summary>The token opens a pair of parentheses, and this is the token after the pair; empty: there is none.</summary>
+    public ReadOnlySpan<char> AfterParentheses
+    {
+        get
+        {
+            var end = _end;
+            for (var depth = 1; depth > 0 && end < _text.Length; end++)
+            {
+                depth += _text[end] == '(' ? 1 : _text[end] == ')' ? -1 : 0;
+            }
+
+            return NextToken(ref end);
+        }
+    }
+
     private bool IsName => Token is [var first, ..] && char.IsAsciiLetter(first);
 
     public DynamoException Invalid(string reason) => DynamoException.Validation($"Invalid {_parameter}: {reason}");
@@ -137,9 +152,12 @@ internal sealed class ExpressionReader
         return value;
     }
 
-    private void Advance()
+    private void Advance() => Token = NextToken(ref _end).ToString();
+
+    /// <param name="end">Of the token before it, and then its own.</param>
+    private ReadOnlySpan<char> NextToken(scoped ref int end)
     {
-        var rest = _text.AsSpan(_end).TrimStart(" \t\r\n");
+        var rest = _text.AsSpan(end).TrimStart(" \t\r\n");
         var length = Math.Min(rest.Length, rest is ['<', '=' or '>', ..] or ['>', '=', ..] ? 2 : 1);
         if (rest is [var first, ..] && (first is '#' or ':' || Placeholders.IsLetter(first)))
         {
@@ -149,7 +167,7 @@ internal sealed class ExpressionReader
             }
         }
 
-        Token = rest[..length].ToString();
-        _end = _text.Length - rest.Length + length;
+        end = _text.Length - rest.Length + length;
+        return rest[..length];
     }
 }
