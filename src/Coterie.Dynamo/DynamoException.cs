@@ -35,7 +35,12 @@ public sealed class DynamoException(string type, string message, int status = 40
         _ => "ValidationError",
     };
 
+    /// <summary>Unlike other faults of a key, it refuses a transaction instead of cancelling it.</summary>
+    internal bool IsOfEmptyKey { get; private init; }
+
     public static DynamoException Validation(string message) => new(ValidationType, message);
+
+    public static DynamoException EmptyKey(string reason) => new(ValidationType, $"One or more parameter values are not valid. {reason}") { IsOfEmptyKey = true };
 
     /// <summary>The JSON is broken, or a value in it is of the wrong JSON type.</summary>
     public static DynamoException Serialization(string message) => new("SerializationException", message);

@@ -1,31 +1,65 @@
 using System.Text.Json;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Answers;
 
-/// <summary>The units that DynamoDB would count for the items of a request: one for each 4 KB read, half as many if any replica may answer, and one for each 1 KB written. Writes to indexes are not counted.</summary>
+/// <summary>Units that a table, or one of its indexes, has spent.</summary>
+/// <param name="Index">Null: the table itself.</param>
+internal readonly record struct Spent(DynamoTable Table, DynamoIndex? Index, double Units);
+
+/// <summary>
+/// The units that DynamoDB would count for the items of a request: one for each 4 KB read, half as many if any replica may answer, and one for each 1 KB written. In a transaction a table counts twice.
+/// Nothing is computed unless the request asks for them.
+/// </summary>
 internal static class ConsumedCapacity
 {
     private const string Property = "ConsumedCapacity";
-    private const string Units = "CapacityUnits";
 
-    public static double OfRead(int bytes, bool isConsistent) => Math.Max(1, Math.Ceiling(bytes / 4096.0)) / (isConsistent ? 1 : 2);
+    public static IEnumerable<Spent> OfRead(ItemRead read, Item? item)
+    {
+        yield return new Spent(read.Table, null, ReadUnits(item?.Size ?? 0, read.IsConsistent));
+    }
 
-    public static double OfWrite(int bytes) => Math.Max(1, Math.Ceiling(bytes / 1024.0));
+    /// <summary>An index counts what it projects of the whole page, and its table each item that is fetched for more.</summary>
+    public static IEnumerable<Spent> OfPage(Page page)
+    {
+        var (table, index, _, isConsistent) = page.Plan;
+        yield return new Spent(table, index, ReadUnits(index is null ? page.Bytes : page.Read.Sum(item => index.Project(item).Size), isConsistent));
+        if (page.Plan.Fetches)
+        {
+            yield return new Spent(table, null, page.Read.Sum(item => ReadUnits(item.Size, isConsistent)));
+        }
+    }
 
-    /// <param name="index">The one that was read; null: the table itself was used.</param>
-    public static void Write(Utf8JsonWriter writer, DynamoPlan plan, DynamoTable table, Func<double> units, DynamoIndex? index = null)
+    /// <summary>An index counts if what it projects has changed, and twice if its key has.</summary>
+    public static IEnumerable<Spent> OfWrite(DynamoTable table, Item? before, Item? after)
+    {
+        yield return new Spent(table, null, Math.Max(1, Math.Max(WriteUnits(before), WriteUnits(after))));
+        foreach (var index in table.Indexes)
+        {
+            var (old, next) = (index.Has(before) ? index.Project(before) : null, index.Has(after) ? index.Project(after) : null);
+            if (!Equals(old, next))
+            {
+                var hasMoved = !Equals(old?.Where(index.IsKey), next?.Where(index.IsKey));
+                yield return new Spent(table, index, hasMoved ? WriteUnits(old) + WriteUnits(next) : Math.Max(WriteUnits(old), WriteUnits(next)));
+            }
+        }
+    }
+
+    /// <summary>Of a request to one table.</summary>
+    public static void Write(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> parts)
     {
         if (plan.Report != CapacityReport.None)
         {
             writer.WritePropertyName(Property);
-            WriteOne(writer, plan, table, units(), index);
+            WriteTable(writer, plan, parts);
         }
     }
 
     /// <summary>Summed by table.</summary>
-    public static void WriteAll(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<(DynamoTable Table, double Units)> parts)
+    public static void WriteAll(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> parts)
     {
         if (plan.Report == CapacityReport.None)
         {
@@ -35,35 +69,56 @@ internal static class ConsumedCapacity
         writer.WriteStartArray(Property);
         foreach (var table in parts.GroupBy(static part => part.Table))
         {
-            WriteOne(writer, plan, table.Key, table.Sum(static part => part.Units), null);
+            WriteTable(writer, plan, table);
         }
 
         writer.WriteEndArray();
     }
 
-    private static void WriteOne(Utf8JsonWriter writer, DynamoPlan plan, DynamoTable table, double units, DynamoIndex? index)
+    private static double ReadUnits(int bytes, bool isConsistent) => Math.Max(1, Math.Ceiling(bytes / 4096.0)) / (isConsistent ? 1 : 2);
+
+    private static double WriteUnits(Item? item) => Math.Ceiling((item?.Size ?? 0) / 1024.0);
+
+    private static void WriteTable(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> spent)
     {
+        // Only transactions say of which kind their units are.
+        var kind = plan is TransactGetPlan ? "ReadCapacityUnits" : plan is TransactWritePlan ? "WriteCapacityUnits" : null;
+        var parts = spent.ToList();
         writer.WriteStartObject();
-        writer.WriteString("TableName", table.Name);
-        writer.WriteNumber(Units, units);
+        writer.WriteString("TableName", parts[0].Table.Name);
+        WriteSum(parts);
         if (plan.Report == CapacityReport.Indexes)
         {
-            WritePart(writer, "Table", index is null ? units : 0);
-            if (index is { Definition: var definition })
+            WritePart("Table", parts.Where(static part => part.Index is null));
+            foreach (var indexes in parts.Where(static part => part.Index is not null).GroupBy(static part => part.Index!.Definition.IsGlobal))
             {
-                writer.WriteStartObject(definition.IsGlobal ? "GlobalSecondaryIndexes" : "LocalSecondaryIndexes");
-                WritePart(writer, definition.Name, units);
+                writer.WriteStartObject(indexes.Key ? "GlobalSecondaryIndexes" : "LocalSecondaryIndexes");
+                foreach (var index in indexes.GroupBy(static part => part.Index!.Definition.Name))
+                {
+                    WritePart(index.Key, index);
+                }
+
                 writer.WriteEndObject();
             }
         }
 
         writer.WriteEndObject();
-    }
 
-    private static void WritePart(Utf8JsonWriter writer, string name, double units)
-    {
-        writer.WriteStartObject(name);
-        writer.WriteNumber(Units, units);
-        writer.WriteEndObject();
+        void WritePart(string name, IEnumerable<Spent> some)
+        {
+            writer.WriteStartObject(name);
+            WriteSum(some);
+            writer.WriteEndObject();
+        }
+
+        void WriteSum(IEnumerable<Spent> some)
+        {
+            var units = some.Sum(part => kind is not null && part.Index is null ? 2 * part.Units : part.Units);
+            writer.WriteNumber("CapacityUnits", units);
+            if (kind is not null)
+            {
+                writer.WriteNumber(kind, units);
+            }
+        }
     }
 }

@@ -14,8 +14,12 @@ public static class ItemAnswers
 {
     public static DynamoAnswer Answer(this GetPlan plan, Item? item) => DynamoAnswer.Of(writer =>
     {
-        WriteFound(writer, plan.Read, item);
-        ConsumedCapacity.Write(writer, plan, plan.Read.Table, () => ConsumedCapacity.OfRead(item?.Size ?? 0, plan.Read.IsConsistent));
+        if (item is not null)
+        {
+            writer.WriteItem("Item", plan.Read.Project(item));
+        }
+
+        ConsumedCapacity.Write(writer, plan, ConsumedCapacity.OfRead(plan.Read, item));
     });
 
     /// <param name="before">Null also where nobody has looked.</param>
@@ -26,7 +30,7 @@ public static class ItemAnswers
             writer.WriteItem("Attributes", returned);
         }
 
-        ConsumedCapacity.Write(writer, plan, plan.Action.Table, () => ConsumedCapacity.OfWrite(Math.Max(before?.Size ?? 0, after?.Size ?? 0)));
+        ConsumedCapacity.Write(writer, plan, ConsumedCapacity.OfWrite(plan.Action.Table, before, after));
         CollectionMetrics.Write(writer, plan);
     });
 
@@ -44,7 +48,7 @@ public static class ItemAnswers
             writer.WriteItem("LastEvaluatedKey", last);
         }
 
-        ConsumedCapacity.Write(writer, page.Plan, page.Plan.Table, () => ConsumedCapacity.OfRead(page.Bytes, page.Plan.IsConsistent), page.Plan.Index);
+        ConsumedCapacity.Write(writer, page.Plan, ConsumedCapacity.OfPage(page));
     });
 
     /// <summary>What would make the answer too large is left unprocessed.</summary>
@@ -74,7 +78,7 @@ public static class ItemAnswers
         }
 
         writer.WriteEndObject();
-        ConsumedCapacity.WriteAll(writer, plan, all.Where(static one => one.IsProcessed).Select(static one => (one.Read.Table, ConsumedCapacity.OfRead(one.Item?.Size ?? 0, one.Read.IsConsistent))));
+        ConsumedCapacity.WriteAll(writer, plan, all.Where(static one => one.IsProcessed).SelectMany(static one => ConsumedCapacity.OfRead(one.Read, one.Item)));
     });
 
     public static DynamoAnswer Answer(this BatchWritePlan plan, IReadOnlyList<BatchPart> parts) => DynamoAnswer.Of(writer =>
@@ -96,7 +100,7 @@ public static class ItemAnswers
         }
 
         writer.WriteEndObject();
-        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Where((_, place) => parts[place].IsProcessed).Select(static action => (action.Table, ConsumedCapacity.OfWrite(action.Item?.Size ?? 0))));
+        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Where((_, place) => parts[place].IsProcessed).SelectMany(SpentOn));
         CollectionMetrics.WriteAll(writer, plan);
     });
 
@@ -111,27 +115,26 @@ public static class ItemAnswers
         foreach (var (read, item) in plan.Reads.Zip(items))
         {
             writer.WriteStartObject();
-            WriteFound(writer, read, item);
+            if (item is not null && read.Project(item) is { Count: > 0 } shown)
+            {
+                writer.WriteItem("Item", shown);
+            }
+
             writer.WriteEndObject();
         }
 
         writer.WriteEndArray();
-        ConsumedCapacity.WriteAll(writer, plan, plan.Reads.Zip(items, static (read, item) => (read.Table, 2 * ConsumedCapacity.OfRead(item?.Size ?? 0, isConsistent: true))));
+        ConsumedCapacity.WriteAll(writer, plan, plan.Reads.Zip(items, ConsumedCapacity.OfRead).SelectMany(static spent => spent));
     });
 
     public static DynamoAnswer Answer(this TransactWritePlan plan) => DynamoAnswer.Of(writer =>
     {
-        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Select(static action => (action.Table, 2 * ConsumedCapacity.OfWrite(action.Item?.Size ?? 0))));
+        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.SelectMany(SpentOn));
         CollectionMetrics.WriteAll(writer, plan);
     });
 
-    private static void WriteFound(Utf8JsonWriter writer, ItemRead read, Item? item)
-    {
-        if (item is not null)
-        {
-            writer.WriteItem("Item", read.Project(item));
-        }
-    }
+    /// <summary>As far as the request alone tells.</summary>
+    private static IEnumerable<Spent> SpentOn(ItemAction action) => ConsumedCapacity.OfWrite(action.Table, before: null, action.Item);
 
     private static void WriteItems(Utf8JsonWriter writer, string property, IEnumerable<Item> items)
     {

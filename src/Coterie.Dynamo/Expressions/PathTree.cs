@@ -12,6 +12,9 @@ internal sealed class PathTree
 
     public IReadOnlyDictionary<PathStep, PathTree> Children => _children;
 
+    /// <summary>Those that end here or below.</summary>
+    public IEnumerable<AttributePath> All => End is { } end ? [end] : _children.Values.SelectMany(static child => child.All);
+
     /// <summary>The children are elements of a list.</summary>
     public bool IsOfList { get; private set; }
 
@@ -71,8 +74,6 @@ internal sealed class PathTree
         return elements.Count > 0 ? ItemValue.OfList([.. elements]) : null;
     }
 
-    private AttributePath First => End ?? _children.Values.First().First;
-
     private static DynamoException Clash(string parameter, string how, PathTree node, AttributePath path) => DynamoException.Validation(
-        $"Invalid {parameter}: Two document paths {how} with each other; must remove or rewrite one of these paths; path one: {node.First}, path two: {path}");
+        $"Invalid {parameter}: Two document paths {how} with each other; must remove or rewrite one of these paths; path one: {node.All.First()}, path two: {path}");
 }

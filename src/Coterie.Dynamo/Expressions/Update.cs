@@ -64,6 +64,10 @@ internal sealed class Update
     /// <summary>Of the values that the request gives it to write.</summary>
     public int GivenBytes => _actions.Values.Sum(static action => (action.Value as Constant)?.Value.Size ?? 0);
 
+    /// <summary>The whole attributes whose values the request gives, to set or to add.</summary>
+    public Item Given => new(_actions.Values.Where(static action => action is { Verb: UpdateVerb.Set or UpdateVerb.Add, Path.Steps.Length: 1, Value: Constant })
+        .ToDictionary(static action => action.Path.Attribute, static action => ((Constant)action.Value!).Value));
+
     public static DynamoException TooLarge() => DynamoException.Validation("Item size to update has exceeded the maximum allowed size");
 
     /// <exception cref="DynamoException">The item does not fit the update, or would be over a limit.</exception>

@@ -18,6 +18,9 @@ public sealed record PagePlan(DynamoTable Table, DynamoIndex? Index, ReadCommand
 
     internal Condition? Filter { get; init; }
 
+    /// <summary>It needs more of the items than its local index projects.</summary>
+    internal bool Fetches { get; init; }
+
     /// <summary>Cuts an item to what is wanted of it; null: only the count is.</summary>
     internal Func<Item, Item>? Show { get; init; }
 }
@@ -41,6 +44,9 @@ public sealed class Page(PagePlan plan)
 
     internal List<Item> Items { get; } = [];
 
+    /// <summary>The whole items behind a page of an index, if its capacity is to be reported.</summary>
+    internal List<Item> Read { get; } = [];
+
     internal int Count { get; private set; }
 
     internal int Scanned { get; private set; }
@@ -55,6 +61,11 @@ public sealed class Page(PagePlan plan)
         // A local index fetches from the table what it does not project, and a global one does not.
         var seen = plan.Index is { Definition.IsGlobal: true } index ? index.Project(item) : item;
         (_last, Scanned, Bytes) = (item, Scanned + 1, Bytes + item.Size);
+        if (plan is { Index: not null, Report: not CapacityReport.None })
+        {
+            Read.Add(item);
+        }
+
         if (plan.Filter?.Holds(seen) != false)
         {
             Count++;

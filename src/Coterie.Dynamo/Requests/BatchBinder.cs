@@ -12,35 +12,40 @@ internal static class BatchBinder
     public static BatchGetPlan Get(Fields request, DynamoScope scope)
     {
         var tables = Tables(request, static asked => asked.Required("Keys"), DynamoLimits.BatchGetsMax, "BatchGetItem");
-        var reads = new List<ItemRead>();
+        if (tables.Exists(static table => table.Asked.Has("AttributesToGet")) && tables.Exists(static table => table.Asked.Has("ProjectionExpression")))
+        {
+            throw Clauses.Mixed("AttributesToGet", "ProjectionExpression");
+        }
+
+        var parsed = new List<(string Name, ParsedRead Read)>();
         var parameters = new Dictionary<string, JsonObject>();
         foreach (var (name, asked, keys) in tables)
         {
-            var (projection, isConsistent, table) = (ItemBinder.Projection(asked), ItemBinder.IsConsistent(asked), scope.Table(name));
-            reads.AddRange(keys.Select(key => new ItemRead(table, table.ExactKey(ItemParser.Item(key)), isConsistent) { Projection = projection, Named = name }));
+            var (projection, isConsistent) = (ItemBinder.Projection(asked), ItemBinder.IsConsistent(asked));
+            parsed.AddRange(keys.Select(key => (name, new ParsedRead(ItemParser.Item(key), projection, isConsistent))));
             parameters[name] = [.. ReadParameters.Where(asked.Has).Select(parameter => KeyValuePair.Create(parameter, JsonNode.Parse(asked.Required(parameter).Raw)))];
         }
 
+        var reads = parsed.ConvertAll(one => one.Read.Bind(scope.Table(one.Name)) with { Named = one.Name });
         CheckDistinct(reads.ConvertAll(static read => read.Key));
         return new BatchGetPlan([.. reads]) { Asked = parameters };
     }
 
     public static BatchWritePlan Write(Fields request, DynamoScope scope)
     {
-        var actions = new List<ItemAction>();
-        foreach (var (name, _, writes) in Tables(request, static asked => asked, DynamoLimits.BatchWritesMax, "BatchWriteItem"))
-        {
-            actions.AddRange(writes.Select(write => ((write["PutRequest"], write["DeleteRequest"]) switch
-            {
-                ({ } put, null) => ParsedAction.Blind(ActionKind.Put, put),
-                (null, { } delete) => ParsedAction.Blind(ActionKind.Delete, delete),
-                _ => throw DynamoException.Validation("A write request must have exactly one of PutRequest and DeleteRequest"),
-            }).Bind(scope.Table(name))));
-        }
-
+        var parsed = Tables(request, static asked => asked, DynamoLimits.BatchWritesMax, "BatchWriteItem")
+            .SelectMany(static table => table.Parts, static (table, write) => (table.Name, Action: Parse(write))).ToList();
+        var actions = parsed.ConvertAll(one => one.Action.Bind(scope.Table(one.Name)));
         CheckDistinct(actions.ConvertAll(static action => action.Key));
         return new BatchWritePlan([.. actions]);
     }
+
+    private static ParsedAction Parse(Fields write) => (write["PutRequest"], write["DeleteRequest"]) switch
+    {
+        ({ } put, null) => ParsedAction.Blind(ActionKind.Put, put),
+        (null, { } delete) => ParsedAction.Blind(ActionKind.Delete, delete),
+        _ => throw DynamoException.Validation("A write request must have exactly one of PutRequest and DeleteRequest"),
+    };
 
     private static List<(string Name, Fields Asked, IReadOnlyList<Fields> Parts)> Tables(Fields request, Func<Fields, Fields> partsOf, int partsMax, string operation)
     {

@@ -9,6 +9,9 @@ internal sealed class Clauses(Fields request)
     private string? _expression;
     private string? _legacy;
 
+    public static DynamoException Mixed(string legacy, string expression) => DynamoException.Validation(
+        $"Can not use both expression and non-expression parameters in the same request: Non-expression parameters: {{{legacy}}} Expression parameters: {{{expression}}}");
+
     public Condition? Condition() => Condition("ConditionExpression", "Expected", LegacyParameters.Expected);
 
     /// <param name="legacyName"><c>QueryFilter</c> or <c>ScanFilter</c>.</param>
@@ -41,8 +44,7 @@ internal sealed class Clauses(Fields request)
     {
         if (_expression is not null && _legacy is not null)
         {
-            throw DynamoException.Validation(
-                $"Can not use both expression and non-expression parameters in the same request: Non-expression parameters: {{{_legacy}}} Expression parameters: {{{_expression}}}");
+            throw Mixed(_legacy, _expression);
         }
 
         _placeholders.CheckAllAreUsed();

@@ -9,12 +9,8 @@ namespace Coterie.Dynamo.Requests;
 /// <summary>Binds requests for one item, alone or as parts of a transaction.</summary>
 internal static class ItemBinder
 {
-    public static GetPlan Get(Fields request, DynamoScope scope)
-    {
-        var (key, projection) = (ItemParser.Item(request.Required("Key")), Projection(request));
-        var table = scope.Table(request);
-        return new GetPlan(new ItemRead(table, table.ExactKey(key), IsConsistent(request)) { Projection = projection });
-    }
+    public static GetPlan Get(Fields request, DynamoScope scope) =>
+        new(new ParsedRead(ItemParser.Item(request.Required("Key")), Projection(request), IsConsistent(request)).Bind(scope.Table(request)));
 
     public static WritePlan Put(Fields request, DynamoScope scope) => Write(ActionKind.Put, request, scope);
 
@@ -54,6 +50,17 @@ internal static class ItemBinder
     }
 }
 
+/// <summary>A read as far as it can be checked without its table.</summary>
+internal readonly record struct ParsedRead(Item Key, PathTree? Projection, bool IsConsistent)
+{
+    public ItemRead Bind(DynamoTable table)
+    {
+        var key = table.ExactKey(Key);
+        table.CheckPaths(Projection?.All);
+        return new ItemRead(table, key, IsConsistent) { Projection = Projection };
+    }
+}
+
 /// <summary>A write as far as it can be checked without its table.</summary>
 /// <param name="Given">The item of a put; else the key.</param>
 internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update = null, Condition? Condition = null, bool ShowsOnFailure = false)
@@ -84,6 +91,11 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
         if (isPut)
         {
             table.CheckIndexKeys(Given, before: null);
+        }
+        else if (Update is not null && !table.Indexes.IsEmpty)
+        {
+            table.CheckIndexKeys(Update.Given, before: null);
+            table.CheckPaths(Update.Paths.All);
         }
 
         return table.Key.All.FirstOrDefault(part => Update?.Paths.Children.ContainsKey(new PathStep(part.Name)) == true) is { } updated

@@ -17,15 +17,19 @@ internal static class KeyConditions
     public static (ReadOnlyMemory<byte> Partition, RowSlice Slice) Bind(Condition condition, ItemKeySchema key, TableSchema rows)
     {
         Comparison? onHash = null, onRange = null;
-        foreach (var (name, comparison) in Parts(condition))
+        var parts = Parts(condition).ToList();
+        if (parts.Exists(part => !key.Has(part.Name)))
         {
-            ref var slot = ref name == key.Hash.Name ? ref onHash : ref onRange;
-            slot = !key.Has(name) ? throw DynamoException.Validation($"Query condition missed key schema element, or names another attribute: {Quoted.Of(name)}")
-                : slot is null ? comparison
-                : throw DynamoException.Validation("KeyConditionExpressions must only contain one condition per key");
+            throw key.All.FirstOrDefault(wanted => !parts.Exists(part => part.Name == wanted.Name)) is { } missed ? Missed(missed) : NotSupported();
         }
 
-        var partition = onHash is null ? throw DynamoException.Validation($"Query condition missed key schema element: {Quoted.Of(key.Hash.Name)}")
+        foreach (var (name, comparison) in parts)
+        {
+            ref var slot = ref name == key.Hash.Name ? ref onHash : ref onRange;
+            slot = slot is null ? comparison : throw DynamoException.Validation("KeyConditionExpressions must only contain one condition per key");
+        }
+
+        var partition = onHash is null ? throw Missed(key.Hash)
             : onHash.Comparator == Comparator.Equal ? Values(onHash, key, key.Hash)[0]
             : throw NotSupported();
         return (partition, onRange is null ? RowSlice.All : Slice(onRange.Comparator, Values(onRange, key, key.Range!), rows));
@@ -52,7 +56,9 @@ internal static class KeyConditions
     };
 
     private static ReadOnlyMemory<byte>[] Values(Comparison comparison, ItemKeySchema key, KeyAttribute part) =>
-        [.. comparison.Others.Cast<Constant>().Select(constant => DynamoTable.KeyProblem(key, part, constant.Value) is { } problem ? throw ItemParser.Invalid(problem) : constant.Value.ToColumn())];
+        [.. comparison.Others.Cast<Constant>().Select(constant => constant.Value.Kind == part.Kind
+            ? KeyValues.Check(key, part, constant.Value).ToColumn()
+            : throw ItemParser.Invalid("Condition parameter type does not match schema type"))];
 
     private static RowSlice Slice(Comparator comparator, ReadOnlyMemory<byte>[] values, TableSchema rows)
     {
@@ -70,6 +76,8 @@ internal static class KeyConditions
             _ => new RowSlice(before, after),
         };
     }
+
+    private static DynamoException Missed(KeyAttribute part) => DynamoException.Validation($"Query condition missed key schema element: {Quoted.Of(part.Name)}");
 
     private static DynamoException NotSupported() => DynamoException.Validation("Query key condition not supported");
 }

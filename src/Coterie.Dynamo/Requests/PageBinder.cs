@@ -12,19 +12,30 @@ namespace Coterie.Dynamo.Requests;
 /// <summary>Binds Query and Scan.</summary>
 internal sealed class PageBinder
 {
-    private readonly Fields _request;
     private readonly Condition? _filter;
     private readonly PathTree? _projection;
+    private readonly string? _select;
+    private readonly int _limit;
+    private readonly bool _isConsistent;
+    private readonly Item _start;
     private readonly DynamoTable _table;
     private readonly DynamoIndex? _index;
 
     private PageBinder(Fields request, DynamoScope scope, Clauses clauses, string legacyFilter)
     {
-        (_request, _filter, _projection) = (request, clauses.Filter(legacyFilter), clauses.Projection());
+        (_filter, _projection, _isConsistent) = (clauses.Filter(legacyFilter), clauses.Projection(), ItemBinder.IsConsistent(request));
         clauses.Finish();
+        _select = request.Choice("Select", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES", "SPECIFIC_ATTRIBUTES", "COUNT");
+        _limit = int.CreateSaturating(request["Limit"]?.AsNumber(1, long.MaxValue) ?? int.MaxValue);
+        _start = request["ExclusiveStartKey"] is { } start ? ItemParser.Item(start) : Item.Empty;
+        var indexName = request.Has("IndexName") ? TableParts.IndexNameIn(request) : null;
         _table = scope.Table(request);
-        _index = request["IndexName"]?.AsString() is { } name ? IndexOf(_table, name) : null;
+        _index = indexName is null ? null : IndexOf(_table, indexName);
+        _table.CheckPaths(Paths);
     }
+
+    /// <summary>All that the filter and the projection read.</summary>
+    private IEnumerable<AttributePath> Paths => (_filter?.Paths ?? []).Concat(_projection?.All ?? []);
 
     private ItemKeySchema Key => _index?.Definition.Key ?? _table.Key;
 
@@ -112,7 +123,7 @@ internal sealed class PageBinder
 
     private static DynamoIndex IndexOf(DynamoTable table, string name) => table.Indexes.FirstOrDefault(index => index.Definition.Name == name) switch
     {
-        null => throw DynamoException.Validation($"The table does not have the specified index: {DynamoScope.CheckName(name)}"),
+        null => throw DynamoException.Validation($"The table does not have the specified index: {name}"),
         { IsFilled: false } => throw DynamoException.Validation($"Cannot read from backfilling secondary index: {name}"),
         var index => index,
     };
@@ -122,7 +133,7 @@ internal sealed class PageBinder
     /// <summary>The row after which the page begins; null: it is the first.</summary>
     private RowKey? Start(bool isReversed)
     {
-        if (_request["ExclusiveStartKey"] is not { } given || ItemParser.Item(given) is not { Count: > 0 } key)
+        if (_start is not { Count: > 0 } key)
         {
             return null;
         }
@@ -135,18 +146,19 @@ internal sealed class PageBinder
             ?? throw DynamoException.Validation("The provided starting key is invalid: The provided key element does not match the schema");
     }
 
-    private PagePlan Plan(ReadCommand read)
-    {
-        var isConsistent = ItemBinder.IsConsistent(_request);
-        return isConsistent && _index is { Definition.IsGlobal: true }
-            ? throw DynamoException.Validation("Consistent reads are not supported on global secondary indexes")
-            : new PagePlan(_table, _index, read, isConsistent) { Limit = int.CreateSaturating(_request["Limit"]?.AsNumber(1, long.MaxValue) ?? int.MaxValue), Filter = _filter, Show = Selection() };
-    }
+    private PagePlan Plan(ReadCommand read) => _isConsistent && _index is { Definition.IsGlobal: true }
+        ? throw DynamoException.Validation("Consistent reads are not supported on global secondary indexes")
+        : new PagePlan(_table, _index, read, _isConsistent)
+        {
+            Limit = _limit,
+            Filter = _filter,
+            Show = Selection(),
+            Fetches = _index is { Definition: { IsGlobal: false, Projected: not null } } index && (_select == "ALL_ATTRIBUTES" || Paths.Any(path => !index.Projects(path.Attribute))),
+        };
 
     private Func<Item, Item>? Selection()
     {
-        var select = _request.Choice("Select", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES", "SPECIFIC_ATTRIBUTES", "COUNT")
-            ?? (_projection is not null ? "SPECIFIC_ATTRIBUTES" : _index is null ? "ALL_ATTRIBUTES" : "ALL_PROJECTED_ATTRIBUTES");
+        var select = _select ?? (_projection is not null ? "SPECIFIC_ATTRIBUTES" : _index is null ? "ALL_ATTRIBUTES" : "ALL_PROJECTED_ATTRIBUTES");
         if ((select == "SPECIFIC_ATTRIBUTES") != (_projection is not null))
         {
             throw DynamoException.Validation("Select must be SPECIFIC_ATTRIBUTES if ProjectionExpression or AttributesToGet is given, and only then");

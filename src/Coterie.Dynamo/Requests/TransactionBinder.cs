@@ -4,7 +4,7 @@ using Coterie.Dynamo.Tables;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Binds TransactGetItems and TransactWriteItems. As in DynamoDB, a key that does not fit its table cancels the transaction, and any other fault is an error of the request.</summary>
+/// <summary>Binds TransactGetItems and TransactWriteItems. As in DynamoDB, a key that does not fit its table cancels the transaction, unless it is empty. Any other fault is an error of the request.</summary>
 internal static class TransactionBinder
 {
     private static readonly (string Member, ActionKind Kind)[] Kinds = [("Put", ActionKind.Put), ("Update", ActionKind.Update), ("Delete", ActionKind.Delete), ("ConditionCheck", ActionKind.Check)];
@@ -12,8 +12,8 @@ internal static class TransactionBinder
     public static TransactGetPlan Get(Fields request, DynamoScope scope)
     {
         var parts = Parts(request).Select(static part => part.Required("Get"))
-            .Select(get => (Key: ItemParser.Item(get.Required("Key")), Projection: ItemBinder.Projection(get), Table: scope.Table(get))).ToList();
-        var reads = BindAll(parts, static part => new ItemRead(part.Table, part.Table.ExactKey(part.Key), IsConsistent: true) { Projection = part.Projection });
+            .Select(static get => (Read: new ParsedRead(ItemParser.Item(get.Required("Key")), ItemBinder.Projection(get), IsConsistent: true), Given: get)).ToList();
+        var reads = BindAll(parts, scope, static (read, table) => read.Bind(table));
         Check([.. reads.Select(static read => (read.Table, read.Key))], "TransactGetItems");
         return new TransactGetPlan(reads);
     }
@@ -21,20 +21,20 @@ internal static class TransactionBinder
     public static TransactWritePlan Write(Fields request, DynamoScope scope)
     {
         var token = request["ClientRequestToken"]?.AsString(1, DynamoLimits.TokenLengthMax);
-        var parts = Parts(request).Select(part => Parse(part, scope)).ToList();
+        var parts = Parts(request).Select(Parse).ToList();
         if (parts.Sum(static part => part.Action.Given.Size + (part.Action.Update?.GivenBytes ?? 0)) > DynamoLimits.TransactionBytesMax)
         {
             throw DynamoException.Validation("Transaction request cannot be larger than 4 MB");
         }
 
-        var actions = BindAll(parts, static part => part.Action.Bind(part.Table));
+        var actions = BindAll(parts, scope, static (action, table) => action.Bind(table));
         Check([.. actions.Select(static action => (action.Table, action.Key))], "TransactWriteItems");
         return new TransactWritePlan(actions, token, token is null ? default : request.Required("TransactItems").Hash());
     }
 
     private static IReadOnlyList<Fields> Parts(Fields request) => request.Required("TransactItems").Elements(1, DynamoLimits.TransactionItemsMax);
 
-    private static (ParsedAction Action, DynamoTable Table) Parse(Fields part, DynamoScope scope)
+    private static (ParsedAction Action, Fields Given) Parse(Fields part)
     {
         if (Array.FindAll(Kinds, one => part.Has(one.Member)) is not [var (member, kind)])
         {
@@ -47,20 +47,21 @@ internal static class TransactionBinder
             given.Required(kind == ActionKind.Update ? "UpdateExpression" : "ConditionExpression");
         }
 
-        return (ParsedAction.Of(kind, given), scope.Table(given));
+        return (ParsedAction.Of(kind, given), given);
     }
 
     /// <summary>As in DynamoDB, only the first part that does not fit gets a reason.</summary>
-    private static ImmutableArray<T> BindAll<TPart, T>(List<TPart> parts, Func<TPart, T> bind)
+    private static ImmutableArray<T> BindAll<TPart, T>(List<(TPart Parsed, Fields Given)> parts, DynamoScope scope, Func<TPart, DynamoTable, T> bind)
     {
+        var tables = parts.ConvertAll(part => scope.Table(part.Given));
         var bound = new T[parts.Count];
         for (var i = 0; i < parts.Count; i++)
         {
             try
             {
-                bound[i] = bind(parts[i]);
+                bound[i] = bind(parts[i].Parsed, tables[i]);
             }
-            catch (DynamoException reason)
+            catch (DynamoException reason) when (!reason.IsOfEmptyKey)
             {
                 var reasons = new DynamoException?[parts.Count];
                 reasons[i] = reason;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using Coterie.Model.Items;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
@@ -31,7 +32,7 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
     /// <summary>Null: the item is not in the index.</summary>
     public RowKey? EntryOf(Item? item, long basis)
     {
-        if (item is null || definition.Key.All.Any(part => item[part.Name] is not { } value || DynamoTable.KeyProblem(definition.Key, part, value) is not null))
+        if (!Has(item))
         {
             return null;
         }
@@ -41,6 +42,9 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
         ReadOnlyMemory<byte>[] columns = [.. definition.Key.All.Concat(table.Key.All).Select(part => item[part.Name]!.ToColumn()), last];
         return new RowKey(entries, columns[0], RowKey.EntryOf(entries, columns.AsSpan(1)));
     }
+
+    /// <summary>Whether the item has the index's key.</summary>
+    internal bool Has([NotNullWhen(true)] Item? item) => item is not null && definition.Key.All.All(part => item[part.Name] is { } value && KeyValues.Fits(definition.Key, part, value));
 
     /// <summary>The entries that a row needs. A local index is read consistently, so it also has one for the item that a transaction is about to write.</summary>
     internal RowKey[] EntriesOf(StoredItem stored, long basis) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Requests;
 using Coterie.Model;
 using Coterie.Model.Access;
@@ -59,7 +60,11 @@ public sealed class DynamoTable
     /// <exception cref="DynamoException">It lacks a part of the key, or has one of the wrong type or size.</exception>
     public ItemKey KeyOf(Item item)
     {
-        CheckKey(Key, item, index: null, before: null);
+        foreach (var part in Key.All)
+        {
+            KeyValues.Check(Key, part, item[part.Name] ?? throw ItemParser.Invalid($"Missing the key {Quoted.Of(part.Name)} in the item"));
+        }
+
         var key = item.Count == Key.All.Length ? item : new Item(Key.All.ToDictionary(static part => part.Name, part => item[part.Name]!));
         var entry = Key.Range is { } range ? RowKey.EntryOf(Schema, item[range.Name]!.ToColumn()) : RowKey.EntryOf(Schema);
         return new ItemKey(key, new RowKey(Schema, item[Key.Hash.Name]!.ToColumn(), entry));
@@ -70,16 +75,34 @@ public sealed class DynamoTable
         : (item?[attribute] is { Kind: ItemKind.N } time ? time.Number.ToWhole() : null) ?? long.MaxValue;
 
     /// <summary>A key that a request gives: it has nothing else.</summary>
-    internal ItemKey ExactKey(Item key) => key.Count == Key.All.Length ? KeyOf(key) : throw KeyMismatch();
+    internal ItemKey ExactKey(Item key) => key.Count == Key.All.Length && key[Key.Hash.Name]?.Kind == Key.Hash.Kind && (Key.Range is not { } range || key[range.Name]?.Kind == range.Kind)
+        ? KeyOf(key)
+        : throw DynamoException.Validation("The provided key element does not match the schema");
 
     internal ItemKey KeyOf(RowKey row) => new(AttributesOf(Key, row.Columns()), row);
 
     /// <summary>An attribute that an index has in its key must fit that key, or be absent. What the item had before is left alone: it may be older than the index.</summary>
     internal void CheckIndexKeys(Item item, Item? before)
     {
-        foreach (var index in Indexes)
+        foreach (var (name, _, key, _) in Definition.Indexes)
         {
-            CheckKey(index.Definition.Key, item, index.Definition.Name, before);
+            foreach (var part in key.All)
+            {
+                if (item[part.Name] is { } value && !value.Equals(before?[part.Name]))
+                {
+                    KeyValues.Check(key, part, value, name);
+                }
+            }
+        }
+    }
+
+    /// <summary>A key has no parts, so no path may lead into one.</summary>
+    /// <param name="paths">Null: there are none.</param>
+    internal void CheckPaths(IEnumerable<AttributePath>? paths)
+    {
+        if (paths?.FirstOrDefault(path => path.Steps.Length > 1 && KeyAttributes.Any(part => part.Name == path.Attribute)) is { Attribute: var name })
+        {
+            throw DynamoException.Validation($"Key attributes must be scalars; list random access '[]' and map lookup '.' are not allowed: {(Key.Has(name) ? "Key" : "IndexKey")}: {Quoted.Of(name)}");
         }
     }
 
@@ -93,27 +116,4 @@ public sealed class DynamoTable
 
         return new Item(attributes);
     }
-
-    /// <summary>Why the value cannot be this part of the key; null: it can.</summary>
-    internal static string? KeyProblem(ItemKeySchema key, KeyAttribute part, ItemValue value) =>
-        value.Kind != part.Kind ? $"Type mismatch for key {Quoted.Of(part.Name)} expected: {part.Kind} actual: {value.Kind}"
-        : value.Size == 0 ? $"The AttributeValue for a key attribute cannot contain an empty value. Key: {Quoted.Of(part.Name)}"
-        : (part == key.Hash ? DynamoLimits.HashKeyBytesMax : DynamoLimits.RangeKeyBytesMax) is var most && value.Size > most ? $"Size of key {Quoted.Of(part.Name)} has exceeded the maximum size limit of {most} bytes"
-        : null;
-
-    private static void CheckKey(ItemKeySchema key, Item item, string? index, Item? before)
-    {
-        foreach (var part in key.All)
-        {
-            var problem = item[part.Name] is not { } value ? index is null ? $"Missing the key {Quoted.Of(part.Name)} in the item" : null
-                : value.Equals(before?[part.Name]) ? null
-                : KeyProblem(key, part, value);
-            if (problem is not null)
-            {
-                throw ItemParser.Invalid(index is null ? problem : $"{problem}; IndexName: {index}");
-            }
-        }
-    }
-
-    private static DynamoException KeyMismatch() => DynamoException.Validation("The provided key element does not match the schema");
 }

@@ -1,0 +1,51 @@
+using Coterie.Dynamo.Plans;
+
+namespace Coterie.Dynamo.Tests;
+
+/// <summary>The words of errors, which the answer files do not compare. People search for DynamoDB's, and programs match them.</summary>
+public sealed class RefusalTests
+{
+    private const string Definitions =
+        "'AttributeDefinitions': [{'AttributeName': 'p', 'AttributeType': 'S'}, {'AttributeName': 'c', 'AttributeType': 'N'}, {'AttributeName': 'g', 'AttributeType': 'B'}]";
+
+    private const string ByG = "'KeySchema': [{'AttributeName': 'g', 'KeyType': 'HASH'}], 'Projection': {'ProjectionType': 'ALL'}";
+
+    private readonly TestCatalog _catalog = new();
+
+    public RefusalTests() => _catalog.Create((CreateTablePlan)Compile("CreateTable", $$"""
+        'BillingMode': 'PAY_PER_REQUEST', {{Definitions}}, 'KeySchema': [{'AttributeName': 'p', 'KeyType': 'HASH'}, {'AttributeName': 'c', 'KeyType': 'RANGE'}],
+        'GlobalSecondaryIndexes': [{{string.Join(", ", Enumerable.Range(1, DynamoLimits.GlobalIndexesMax).Select(static number => $"{{'IndexName': 'by{number}', {ByG}}}"))}}]
+        """));
+
+    /// <summary>source: paritysuite/dynamodb-conformance, tests/tier3/error-messages; dynalite, actions/query.js; Alternator's test_gsi_updatetable.py.</summary>
+    [Theory]
+    [InlineData("GetItem", "'Key': {'p': {'S': 'a'}, 'c': {'S': '1'}}", "The provided key element does not match the schema")]
+    [InlineData("DeleteItem", "'Key': {'q': {'S': 'a'}, 'c': {'N': '1'}}", "The provided key element does not match the schema")]
+    [InlineData("PutItem", "'Item': {'p': {'S': 'a'}}", "Missing the key c in the item")]
+    [InlineData("PutItem", "'Item': {'p': {'N': '1'}, 'c': {'N': '1'}}", "Type mismatch for key p expected: S actual: N")]
+    [InlineData("PutItem", "'Item': {'p': {'S': ''}, 'c': {'N': '1'}}", "cannot contain an empty string value. Key: p")]
+    [InlineData("PutItem", "'Item': {'p': {'S': 'a'}, 'c': {'N': '1'}, 'g': {'B': ''}}", "cannot contain an empty binary value. IndexName: by1, IndexKey: g")]
+    [InlineData("PutItem", "'Item': {'p': {'S': 'a'}, 'c': {'N': '1'}, 'g': {'NULL': true}}", "Type mismatch for Index Key g Expected: B Actual: NULL IndexName: by1")]
+    [InlineData("Query", "'KeyConditionExpression': 'p = :v', 'ExpressionAttributeValues': {':v': {'N': '1'}}", "Condition parameter type does not match schema type")]
+    [InlineData("Query", "'KeyConditionExpression': 'g = :v', 'ExpressionAttributeValues': {':v': {'S': 'a'}}", "Query condition missed key schema element: p")]
+    [InlineData("Query", "'KeyConditionExpression': 'g = :v AND p = :v', 'ExpressionAttributeValues': {':v': {'S': 'a'}}", "Query condition missed key schema element: c")]
+    [InlineData("UpdateTable", Definitions + ", 'GlobalSecondaryIndexUpdates': [{'Create': {'IndexName': 'by1', " + ByG + "}}]", "already exists")]
+    public void An_error_has_the_words_of_DynamoDB(string operation, string members, string words) => Assert.Contains(words, Refusal(operation, members).Message, StringComparison.Ordinal);
+
+    /// <summary>source: docs/api-quirks in aws-controllers-k8s/dynamodb-controller.</summary>
+    [Fact]
+    public void One_index_too_many_exceeds_a_limit() =>
+        Assert.Equal(DynamoException.LimitType, Refusal("UpdateTable", Definitions + ", 'GlobalSecondaryIndexUpdates': [{'Create': {'IndexName': 'more', " + ByG + "}}]").Type);
+
+    [Fact]
+    public void A_key_of_several_hash_attributes_is_refused_by_name()
+    {
+        const string Index = "{'IndexName': 'both', 'KeySchema': [{'AttributeName': 'g', 'KeyType': 'HASH'}, {'AttributeName': 'c', 'KeyType': 'HASH'}], 'Projection': {'ProjectionType': 'ALL'}}";
+        var refusal = Refusal("UpdateTable", Definitions + ", 'GlobalSecondaryIndexUpdates': [{'Create': " + Index + "}]");
+        Assert.StartsWith("Coterie does not support several HASH or RANGE attributes", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private DynamoPlan Compile(string operation, string members) => _catalog.Compile(operation, TestCatalog.Json($"{{'TableName': 'things', {members}}}"));
+
+    private DynamoException Refusal(string operation, string members) => Assert.Throws<DynamoException>(() => Compile(operation, members));
+}
