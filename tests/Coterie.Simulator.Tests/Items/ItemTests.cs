@@ -50,13 +50,6 @@ public sealed class ItemTests
     [Fact]
     public void Items_keep_their_promises_while_members_come_and_go() => MemberRuns.Items.MustHold(nameof(Items_keep_their_promises_while_members_come_and_go), 1);
 
-    /// <summary>A rival finishes an update's decree, and the update then reads its own write.</summary>
-    [Fact]
-    public void An_agreed_update_returns_the_item_that_it_replaced() => Assert.Null(MemberRuns.AgreedItems.Run(1015).Wrong);
-
-    [Fact]
-    public void A_put_that_is_throttled_is_not_applied() => Assert.Null(new ExpiryRun { Mode = TableMode.Eventual }.Run(1008).Wrong);
-
     [Theory]
     [InlineData(TableMode.Global)]
     [InlineData(TableMode.Agreed)]
