@@ -1,5 +1,7 @@
+using Coterie.Dynamo.Tables;
 using Coterie.Server.Dynamo;
 using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
@@ -42,6 +44,25 @@ public sealed class ItemMistakeTests
 
     [Fact]
     public void An_entry_that_is_removed_while_its_write_is_on_its_way_is_found() => With(LateReaders, EntryMistakes.RemovedEarly).MustBeFound(LateReaders, 20, Differs);
+
+    [Theory]
+    [InlineData(TableMode.Global)]
+    [InlineData(TableMode.Agreed)]
+    public void A_removal_that_does_not_ask_whether_the_item_is_still_expired_is_found(TableMode mode) => MustBeFoundInExpiry(mode, ExpiryMistakes.NoCondition);
+
+    [Fact]
+    public void A_removal_that_wins_over_a_later_eventual_put_is_found() => MustBeFoundInExpiry(TableMode.Eventual, ExpiryMistakes.StampedByClock);
+
+    /// <summary>Searches are answered late, so that in each round clients move the times of several items that it has found.</summary>
+    private static void MustBeFoundInExpiry(TableMode mode, Func<SimulatedNode, ItemCoordinators, ItemCoordinators> mistake)
+    {
+        Searching((node, own) => mistake(node, Late(node, own))).MustBeFound(Searching(Late), 3, "was removed although its time was moved on");
+
+        ExpiryRun Searching(Func<SimulatedNode, ItemCoordinators, ItemCoordinators> coordinators) =>
+            new() { Mode = mode, Faults = FaultOptions.None, Cluster = new() { ItemCoordinators = coordinators } };
+
+        static ItemCoordinators Late(SimulatedNode node, ItemCoordinators own) => new LateAnswers(node, own).All;
+    }
 
     private static ItemRun With(ItemRun run, Func<SimulatedNode, ItemCoordinators, ItemCoordinators> mistake) => run with { Cluster = run.Cluster with { ItemCoordinators = mistake } };
 }

@@ -45,10 +45,11 @@ public abstract class WrappedCoordinators(SimulatedNode node, ItemCoordinators i
     protected static List<ItemRow> ItemsOf(DynamoTable table, PartitionRows rows) =>
         [.. rows.Rows.Select(row => ItemRow.Of(table, new RowKey(table.Schema, rows.PartitionKey, row.EntryKey), row.Row))];
 
-    /// <summary>Of a leader-based table without indexes.</summary>
-    protected ReadOnlyMemory<byte> MutationOf(DynamoTable table, ItemRow row, StoredItem next)
+    /// <summary>Of a table without indexes.</summary>
+    /// <param name="timestamp">A leader puts its own in its place.</param>
+    protected ReadOnlyMemory<byte> MutationOf(DynamoTable table, ItemRow row, StoredItem next, long timestamp = 0)
     {
-        var mutation = new ItemMutation(table, new WriteTimestamp(0), Now);
+        var mutation = new ItemMutation(table, new WriteTimestamp(timestamp), Now);
         mutation.Add(row, next);
         return mutation.Finish();
     }

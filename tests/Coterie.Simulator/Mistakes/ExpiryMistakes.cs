@@ -1,0 +1,45 @@
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Model.Items;
+using Coterie.Model.Reads;
+using Coterie.Model.Time;
+using Coterie.Server.Dynamo;
+using Coterie.Simulator.Cluster;
+
+namespace Coterie.Simulator.Mistakes;
+
+/// <summary>Mistakes about the removal of expired items, in tables without indexes whose clients delete nothing.</summary>
+public static class ExpiryMistakes
+{
+    /// <summary>An item is removed because a search has found it, whatever it says by now.</summary>
+    public static ItemCoordinators NoCondition(SimulatedNode node, ItemCoordinators own) => new TrustedSearch(node, own).All;
+
+    /// <summary>In an eventual table a removal has the time at which it is made, and not that of the version that was found.</summary>
+    public static ItemCoordinators StampedByClock(SimulatedNode node, ItemCoordinators own) => new FreshRemovals(node, own).All;
+
+    private sealed class TrustedSearch(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    {
+        private IReadOnlyList<PartitionRows> _due = [];
+
+        public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
+        {
+            var read = await base.ReadAsync(request);
+            _due = request.Command.Tests.Count > 0 ? read.Partitions : _due;
+            return read;
+        }
+
+        public override ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) => base.WriteAsync(
+            _due.FirstOrDefault(rows => rows.Token == request.Read.Token) is { } found && request.Decide([found]) is { } mutation
+                && ItemsOf(Catalog.Find(request.Table.StorageId)!, RowsOf(mutation)) is [{ Stored.IsNothing: true }]
+                ? request with { Decide = _ => mutation }
+                : request);
+    }
+
+    private sealed class FreshRemovals(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    {
+        public override ValueTask<WriteOutcome> WriteAsync(WriteRequest request) => base.WriteAsync(
+            Catalog.Find(request.Table.StorageId) is { } table && ItemsOf(table, RowsOf(request.Mutation)) is [{ Stored.IsNothing: true } row]
+                ? request with { Mutation = MutationOf(table, row, StoredItem.Nothing, Time.Microseconds()) }
+                : request);
+    }
+}
