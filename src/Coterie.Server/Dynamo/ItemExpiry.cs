@@ -42,23 +42,25 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         while (!cursor.IsAtEnd)
         {
             Stopping.ThrowIfCancellationRequested();
-            var expired = (await cursor.NextItemsAsync(RowsAtOnce)).Where(row => IsExpired(table, row, now));
-            await WriteAllAsync(expired, row => isOfRecords ? Parts.Items.Holds.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!) : RemoveAsync(table, row, now));
+            var expired = (await cursor.NextItemsAsync(RowsAtOnce)).FindAll(row => IsExpired(table, row, now));
+            await (isOfRecords
+                ? WriteAllAsync(expired, row => Parts.Items.Holds.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!))
+                : RemoveAsync(table, expired, now));
         }
     }
 
-    /// <summary>Only if it still says so: the replica that named it may be behind.</summary>
-    private async Task RemoveAsync(DynamoTable table, ItemRow seen, long now)
+    /// <summary>Each only if it still says so: the replica that named it may be behind.</summary>
+    private async Task RemoveAsync(DynamoTable table, List<ItemRow> seen, long now)
     {
         var (items, current) = (Parts.Items, Parts.Items.Tables.Current(table));
         if (table.Mode == TableMode.Eventual)
         {
-            await (IsExpired(current, seen, now) ? items.Writer.AmendEventualAsync(current, seen, StoredItem.Nothing) : Task.CompletedTask);
+            await Task.WhenAll(seen.Where(row => IsExpired(current, row, now)).Select(row => items.Writer.AmendEventualAsync(current, row, StoredItem.Nothing)));
+            return;
         }
-        else if (seen.Stored.Hold is null || await items.Holds.TryClearAsync(table, seen))
-        {
-            await items.Writer.ChangeAsync(table, seen.Key, row => row.Stored.Hold is null && IsExpired(current, row, now) ? StoredItem.Nothing : null);
-        }
+
+        await WriteAllAsync(seen.Where(static row => row.Stored.Hold is not null), row => items.Holds.TryClearAsync(table, row));
+        await new ItemRewriter(items.Writer, table, row => row.Stored.Hold is null && IsExpired(current, row, now) ? StoredItem.Nothing : null).ChangeAsync(seen);
     }
 
     private static bool IsExpired(DynamoTable table, ItemRow row, long now) => table.ExpiryOf(row.Stored.Item) is { } time && time < now && time >= now - PastSecondsMax;

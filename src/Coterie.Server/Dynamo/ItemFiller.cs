@@ -12,6 +12,10 @@ namespace Coterie.Server.Dynamo;
 /// <param name="longestWrite">By then a write that began before its node had heard of the change is over.</param>
 internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : TableLoop(parts, TimeSpan.FromMilliseconds(500))
 {
+    /// <summary>Writes that begin together share their syncs. Pages are read until so many items wait, or so many bytes.</summary>
+    private const int WritesAtOnce = 256;
+    private const int BytesAtOnce = 1024 * 1024;
+
     private readonly Dictionary<StorageId, Progress> _progress = [];
 
     protected override bool Concerns(DynamoTable table) => table.Definition.Settled < table.Definition.Generation;
@@ -45,29 +49,29 @@ internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : Table
     {
         var all = new ReadCommand { Table = table.Schema.StorageId, NowSeconds = Parts.Items.Rows.NowSeconds, Token = Token.Minimum, EndToken = new Token(long.MaxValue), Slices = [RowSlice.All], Limit = RowsAtOnce };
         var cursor = progress.Cursor ??= new RowCursor(Parts.Items.Rows, table, table.Schema, all, isConsistent: true);
-        while (true)
+        do
         {
-            await WriteAllAsync(progress.Outdated, row => UpdateAsync(table, row));
-            progress.Outdated = [];
-            if (cursor.IsAtEnd)
+            while (!cursor.IsAtEnd && !progress.HasEnough)
             {
-                return;
+                Stopping.ThrowIfCancellationRequested();
+                var current = Parts.Items.Tables.Current(table);
+                progress.Outdated.AddRange((await cursor.NextItemsAsync(RowsAtOnce)).Where(row => !row.IsUpToDate(current)));
             }
 
-            Stopping.ThrowIfCancellationRequested();
-            var current = Parts.Items.Tables.Current(table);
-            progress.Outdated = (await cursor.NextItemsAsync(RowsAtOnce)).FindAll(row => !row.IsUpToDate(current));
+            await UpdateAsync(table, progress.Outdated);
+            progress.Outdated.Clear();
         }
+        while (!cursor.IsAtEnd);
     }
 
     /// <summary>Any write of an item gives it what it lacks. One that has it by now is left alone, so a page that is tried again gets further.</summary>
-    private async Task UpdateAsync(DynamoTable table, ItemRow seen)
+    private Task UpdateAsync(DynamoTable table, List<ItemRow> seen) => table.Mode == TableMode.Eventual
+        ? Task.WhenAll(seen.Select(row => UpdateEventualAsync(table, row.Key)))
+        : new ItemRewriter(Parts.Items.Writer, table, row => row.IsUpToDate(Parts.Items.Tables.Current(table)) ? null : row.Stored).ChangeAsync(seen);
+
+    private async Task UpdateEventualAsync(DynamoTable table, ItemKey key)
     {
-        if (table.Mode != TableMode.Eventual)
-        {
-            await Parts.Items.Writer.ChangeAsync(table, [seen.Key], found => [found[0].IsUpToDate(Parts.Items.Tables.Current(table)) ? null : found[0].Stored]);
-        }
-        else if (await Parts.Items.Rows.ReadAsync(table, seen.Key, isConsistent: true) is { Stored.IsNothing: false } row)
+        if (await Parts.Items.Rows.ReadAsync(table, key, isConsistent: true) is { Stored.IsNothing: false } row)
         {
             await Parts.Items.Writer.AmendEventualAsync(Parts.Items.Tables.Current(table), row, row.Stored);
         }
@@ -91,6 +95,8 @@ internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : Table
         public RowCursor? Cursor { get; set; }
 
         /// <summary>What the cursor has passed, and is still to be written.</summary>
-        public List<ItemRow> Outdated { get; set; } = [];
+        public List<ItemRow> Outdated { get; } = [];
+
+        public bool HasEnough => Outdated.Count >= WritesAtOnce || Outdated.Sum(static row => row.Stored.Item!.Size) >= BytesAtOnce;
     }
 }
