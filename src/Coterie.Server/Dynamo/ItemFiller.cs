@@ -97,6 +97,6 @@ internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : Table
         /// <summary>What the cursor has passed, and is still to be written.</summary>
         public List<ItemRow> Outdated { get; } = [];
 
-        public bool HasEnough => Outdated.Count >= WritesAtOnce || Outdated.Sum(static row => row.Stored.Item!.Size) >= BytesAtOnce;
+        public bool HasEnough => Outdated.Count >= WritesAtOnce || Outdated.Sum(static row => row.Stored.Item?.Size ?? 0) >= BytesAtOnce;
     }
 }

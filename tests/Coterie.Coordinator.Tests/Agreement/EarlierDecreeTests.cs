@@ -2,6 +2,7 @@ using System.Net;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Agreement;
+using Coterie.Coordinator.Rivals;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
 using Coterie.Model.Ids;
@@ -35,7 +36,8 @@ public sealed class EarlierDecreeTests : IMessenger, IWriteCoordinator
     {
         _isSettled = isSettled;
         List<bool> foundRows = [];
-        var agreement = new LeaderlessAgreement(this, _cluster, _cluster.Maps, _cluster, _cluster.Time, TestReplicas.Node(0), new TestIds(), new Random(1), _cluster.Counters, _cluster.Reads, this);
+        var lines = new RivalLines(this, _cluster.Maps, _cluster, _cluster.Time, new CoordinatorOptions { RivalsWaitInLine = false });
+        var agreement = new LeaderlessAgreement(this, _cluster, _cluster.Maps, _cluster, _cluster.Time, TestReplicas.Node(0), new TestIds(), new Random(1), _cluster.Counters, _cluster.Reads, this, lines);
         var quorum = _cluster.Requirement(ConsistencyLevel.Quorum);
         var request = new ConditionalRequest(_cluster.Keyspace, _cluster.Table, TestCluster.Command(Key), Decide, ExpectsNothing: false, TimeSpan.FromSeconds(2));
 
