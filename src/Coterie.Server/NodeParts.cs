@@ -2,7 +2,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Server.Access;
-using Coterie.Server.Dynamo;
+using Coterie.Server.Items;
 using Coterie.Server.Tracing;
 using Coterie.Storage;
 using Microsoft.Extensions.Logging;

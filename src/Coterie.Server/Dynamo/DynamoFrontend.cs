@@ -9,6 +9,7 @@ using Coterie.Model.Schema;
 using Coterie.Server.Access;
 using Coterie.Server.Errors;
 using Coterie.Server.Execution;
+using Coterie.Server.Items;
 
 namespace Coterie.Server.Dynamo;
 

@@ -7,6 +7,7 @@ using Coterie.Server.Connections;
 using Coterie.Server.Errors;
 using Coterie.Server.Prepared;
 using Coterie.Server.Protocol;
+using Coterie.Server.Transactions;
 
 namespace Coterie.Server.Execution;
 

@@ -4,6 +4,7 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Server.Errors;
+using Coterie.Server.Transactions;
 
 namespace Coterie.Server.Execution;
 

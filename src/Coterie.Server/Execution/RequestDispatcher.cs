@@ -8,6 +8,7 @@ using Coterie.Server.Errors;
 using Coterie.Server.Prepared;
 using Coterie.Server.Protocol;
 using Coterie.Server.Tracing;
+using Coterie.Server.Transactions;
 
 namespace Coterie.Server.Execution;
 

@@ -3,6 +3,8 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Server.Dynamo;
 using Coterie.Server.Execution;
+using Coterie.Server.Items;
+using Coterie.Server.Transactions;
 
 namespace Coterie.Server.Runtime;
 

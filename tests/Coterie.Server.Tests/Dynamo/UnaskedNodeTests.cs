@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Coterie.Server.Dynamo;
+using Coterie.Server.Items;
 using Coterie.Server.Protocol;
 using Coterie.Server.Tests.Fixtures;
 

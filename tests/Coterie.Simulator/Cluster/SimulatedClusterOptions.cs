@@ -1,7 +1,7 @@
 using Coterie.Model.Formats;
 using Coterie.Model.Rows;
 using Coterie.Server;
-using Coterie.Server.Dynamo;
+using Coterie.Server.Items;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;

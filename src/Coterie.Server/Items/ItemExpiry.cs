@@ -5,7 +5,7 @@ using Coterie.Model.Items;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>
 /// Removes expired items, and ends transactions whose records are due. The replicas' index on the time finds both. Each node that is up takes an equal part of the ring.

@@ -3,10 +3,11 @@ using Coterie.Cql.Plans;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Mutations;
-using Coterie.Server.Dynamo;
 using Coterie.Server.Errors;
+using Coterie.Server.Execution;
+using Coterie.Server.Items;
 
-namespace Coterie.Server.Execution;
+namespace Coterie.Server.Transactions;
 
 /// <summary>
 /// Writes a logged batch over several partitions of leader-based keyspaces, in the steps of a transaction of items: a record, holds, a check of the holds, the commit, the writes. CQL has no error for a

@@ -5,7 +5,7 @@ using Coterie.Model.Items;
 using Coterie.Model.Time;
 using Coterie.Server.Execution;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>The one way in which items are written. It keeps the indexes right: new entries first, then the item, then the removal of entries that it has made obsolete.</summary>
 internal sealed class ItemWriter

@@ -3,9 +3,10 @@ using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
-using Coterie.Server.Dynamo;
+using Coterie.Server.Execution;
+using Coterie.Server.Items;
 
-namespace Coterie.Server.Execution;
+namespace Coterie.Server.Transactions;
 
 /// <summary>A partition of a leader-based table of CQL.</summary>
 internal sealed record HeldPartition(KeyspaceSchema Keyspace, TableSchema Table, ReadOnlyMemory<byte> Key);

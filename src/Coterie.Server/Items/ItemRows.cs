@@ -10,7 +10,7 @@ using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Server.Execution;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>Reads and writes the rows of items and of their index entries through the coordinators that CQL uses, at the levels that a table's mode asks for. A failure becomes DynamoDB's error.</summary>
 internal sealed class ItemRows(ExecutionServices services)

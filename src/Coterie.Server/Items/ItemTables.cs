@@ -8,7 +8,7 @@ using Coterie.Model.Metadata;
 using Coterie.Server.Access;
 using Coterie.Server.Execution;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>The tables of items as this node knows them, and the changes of the metadata that make, alter and drop them.</summary>
 internal sealed class ItemTables(ExecutionServices services)

@@ -3,7 +3,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Items;
 using Coterie.Model.Reads;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>
 /// Brings existing items up to date when their table gains an index or begins to expire. The first node that is up goes through the table twice: at once, after which the index can be read; and when

@@ -2,7 +2,7 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>
 /// Makes the same change to many items that have just been read. The compare-and-sets of a partition take turns, so its items share one. Where that cannot be, they are taken in halves: an item that

@@ -8,7 +8,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>What a loop over tables needs to know of its cluster.</summary>
 /// <param name="EpochOf">The epoch that a member has; null: nothing was heard of it.</param>

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>Reads a channel on the caller's scheduler: a channel that is given a token gives up through the thread pool.</summary>
 internal static class ChannelReads

@@ -1,6 +1,8 @@
+using Coterie.Server.Dynamo;
 using Coterie.Server.Execution;
+using Coterie.Server.Transactions;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>What executes the plans of DynamoDB's API, from the bottom up. Each part uses only those before it.</summary>
 internal sealed class ItemParts

@@ -4,7 +4,7 @@ using Coterie.Dynamo.Tables;
 using Coterie.Model;
 using Coterie.Model.Time;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>Removes index entries that readers have passed over: those of writes that failed, and those that a node did not live to remove.</summary>
 internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvider time) : BackgroundLoop

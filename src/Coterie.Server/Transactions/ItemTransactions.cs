@@ -3,8 +3,9 @@ using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 using Coterie.Server.Execution;
+using Coterie.Server.Items;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Transactions;
 
 /// <summary>
 /// Executes TransactWriteItems and TransactGetItems. Writes to one partition without a token are one compare-and-set. Others write a record, hold their items, check that they still hold them, commit

@@ -2,7 +2,7 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>
 /// Lets the changes of one item that come through this node wait for each other, and then makes all that have waited in one compare-and-set, one after the other. So an item's leader sees one rival

@@ -2,8 +2,9 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 using Coterie.Server.Execution;
+using Coterie.Server.Items;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Transactions;
 
 /// <summary>
 /// Brings transactions to their end, whoever began them, and tells those who meet a held item what to make of it. Every step is a compare-and-set, so any number of nodes may take it at once.

@@ -2,7 +2,7 @@ using Coterie.Dynamo.Tables;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 
-namespace Coterie.Server.Dynamo;
+namespace Coterie.Server.Items;
 
 /// <summary>Goes through what a read asks for, some rows at a time.</summary>
 /// <param name="schema">The table itself, or the entries of one of its indexes.</param>
