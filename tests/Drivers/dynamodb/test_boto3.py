@@ -66,6 +66,10 @@ def test_64_clients_add_to_one_item_without_an_error_or_a_loss(cluster, kind):
     table = create_table(cluster.nodes[0], f"Hot.{kind}", kind)
     clients = [resource(node).meta.client for node in cluster.nodes]
 
+    # A node's very first update loads its code, which takes seconds on a busy machine and has nothing to do with rivals.
+    for client in clients:
+        client.update_item(TableName=table.name, Key={"id": "other"}, ReturnValues="ALL_NEW", **ADD_ONE)
+
     def add(number):
         return [clients[number % 3].update_item(TableName=table.name, Key={"id": "a"}, ReturnValues="ALL_NEW", **ADD_ONE)["Attributes"]["n"] for _ in range(10)]
 
