@@ -5,6 +5,9 @@ using Coterie.Processes.Fixtures;
 namespace Coterie.Processes.Lab;
 
 /// <summary><c>coterie lab</c>, with real processes that are really killed. How long gaps may be is generous: the machine may be slow.</summary>
+/// <remarks>No leaderless write may time out while one node is down and another has just started, so they do not share the cores with this project's other clusters.</remarks>
+[Collection(nameof(LabTests))]
+[CollectionDefinition(nameof(LabTests), DisableParallelization = true)]
 public sealed class LabTests
 {
     [Fact]
@@ -16,7 +19,7 @@ public sealed class LabTests
         var report = JsonNode.Parse(lab.Output)!;
         AssertRight(report, "kill", rounds: 2);
         Assert.Equal(0, (long)report["leaderless"]!["failed"]!);
-        Assert.Equal(0, (long)report["leaderless"]!["unknown"]!);
+        Assert.True((long)report["leaderless"]!["unknown"]! == 0, lab.Output);
         Assert.All(["leaderless", "leader_based", "conditional"], name => Assert.InRange((double)report[name]!["longest_gap_ms"]!, 0.1, 15_000));
 
         // Often the same one twice: leadership goes back to the member that should have it.
