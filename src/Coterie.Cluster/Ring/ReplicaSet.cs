@@ -111,9 +111,8 @@ public sealed class ReplicaSet
 
     /// <summary>How many must answer, of all or of those in this node's data centre.</summary>
     /// <remarks>It goes by the number of copies that this set was chosen by. A statement may have been compiled by another, since altered.</remarks>
-    public int Required(ReplicaRequirement requirement) => requirement.Scope == RequirementScope.LocalDatacenter
-        ? _sides.IsEmpty ? requirement.In(_localFactor) : Over(LocalIndexes.Length, static side => side.LocalIndexes.Length, side => side.Required(requirement))
-        : _sides.IsEmpty ? requirement.In(_factor) : Over(Answering, static side => side.Count, side => side.Required(requirement));
+    public int Required(ReplicaRequirement requirement) =>
+        _sides.IsEmpty ? requirement.In(requirement.Scope == RequirementScope.LocalDatacenter ? _localFactor : _factor) : RequiredOfSides(requirement);
 
     /// <summary>The node's index in <see cref="Nodes"/>, or -1: not a replica. Sets are small, so a walk is faster than a table.</summary>
     public int IndexOf(NodeId node)
@@ -131,6 +130,11 @@ public sealed class ReplicaSet
     }
 
     public bool Contains(NodeId node) => IndexOf(node) >= 0;
+
+    /// <summary>A method of its own, because its closure would be allocated at every call of <see cref="Required"/>.</summary>
+    private int RequiredOfSides(ReplicaRequirement requirement) => requirement.Scope == RequirementScope.LocalDatacenter
+        ? Over(LocalIndexes.Length, static side => side.LocalIndexes.Length, side => side.Required(requirement))
+        : Over(Answering, static side => side.Count, side => side.Required(requirement));
 
     private int CountIn(string datacenter) => CountByDatacenter.GetValueOrDefault(datacenter);
 
