@@ -37,8 +37,11 @@ public readonly record struct ReadRequest(
 /// <param name="Exhausted">True if there is nothing after what was returned; false if the limit ended it.</param>
 public readonly record struct ReadOutcome(RequestOutcome Outcome, IReadOnlyList<PartitionRows> Partitions, bool Exhausted, Vote? Vote)
 {
+    /// <summary>Boxed, because it is large and rare, and every state machine of a read has room for an outcome.</summary>
+    private readonly object? _stoppedAfter;
+
     /// <summary>
     /// Where the read goes on, if replicas have looked at all that they look at for one answer and found less than the limit: the client may hear something first. Only with <see cref="ReadCommand.Tests"/>.
     /// </summary>
-    public ResumePoint? StoppedAfter { get; init; }
+    public ResumePoint? StoppedAfter { get => (ResumePoint?)_stoppedAfter; init => _stoppedAfter = value; }
 }

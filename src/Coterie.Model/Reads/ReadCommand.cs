@@ -25,6 +25,9 @@ public sealed class ReadCommand
     internal const byte TestsFlag = 32;
     internal const byte AllFlags = SingleFlag | ReversedFlag | StaticFlag | ResumeFlag | ColumnsFlag | TestsFlag;
 
+    /// <summary>Boxed, because it is large and most reads have none.</summary>
+    private readonly object? _resumeAfter;
+
     /// <summary>From this level on members know <see cref="Tests"/>.</summary>
     public static FormatLevel TestsSince { get; } = new(4);
 
@@ -47,7 +50,7 @@ public sealed class ReadCommand
     /// start. For one partition as well as for a token range, in which the point must lie. The partition's static row is read again for
     /// the rows that are left; alone it counts for nothing and a coordinator does not return it: it was on the page before.
     /// </summary>
-    public ResumePoint? ResumeAfter { get; init; }
+    public ResumePoint? ResumeAfter { get => (ResumePoint?)_resumeAfter; init => _resumeAfter = value; }
 
     /// <summary>Which rows: slices in entry-key order, not overlapping, also when reversed. Empty: none (static row only).</summary>
     public required IReadOnlyList<RowSlice> Slices { get; init; }
