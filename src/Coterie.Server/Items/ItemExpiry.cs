@@ -13,6 +13,8 @@ namespace Coterie.Server.Items;
 /// <param name="expiryTime">The clock by which items expire.</param>
 internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : TableLoop(parts, TimeSpan.FromSeconds(10))
 {
+    private const int RowsOfPartitionAtOnce = 8;
+
     /// <summary>As in DynamoDB, a time more than five years ago is taken for a mistake, and its item stays.</summary>
     private const long PastSecondsMax = 5L * 365 * 24 * 60 * 60;
 
@@ -62,6 +64,15 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         await WriteAllAsync(seen.Where(static row => row.Stored.Hold is not null), row => items.Holds.TryClearAsync(table, row));
         await new ItemRewriter(items.Writer, table, row => row.Stored.Hold is null && IsExpired(current, row, now) ? StoredItem.Nothing : null).ChangeAsync(seen);
     }
+
+    /// <summary>The compare-and-sets of a partition take turns, and their time runs while they wait. So only a few of them begin at once.</summary>
+    private static Task WriteAllAsync(IEnumerable<ItemRow> rows, Func<ItemRow, Task> write) => Task.WhenAll(rows.GroupBy(static row => row.Key.Row, RowKey.ByPartition).Select(async partition =>
+    {
+        foreach (var some in partition.Chunk(RowsOfPartitionAtOnce))
+        {
+            await Task.WhenAll(some.Select(write));
+        }
+    }));
 
     private static bool IsExpired(DynamoTable table, ItemRow row, long now) => table.ExpiryOf(row.Stored.Item) is { } time && time < now && time >= now - PastSecondsMax;
 

@@ -23,23 +23,12 @@ internal abstract class TableLoop(LoopParts parts, TimeSpan period) : Background
 {
     protected const int RowsAtOnce = 64;
 
-    private const int RowsOfPartitionAtOnce = 8;
-
     protected LoopParts Parts => parts;
 
     protected abstract bool Concerns(DynamoTable table);
 
     /// <exception cref="DynamoException">It is tried again in the next round.</exception>
     protected abstract Task VisitAsync(DynamoTable table);
-
-    /// <summary>The compare-and-sets of a partition take turns, and their time runs while they wait. So only a few of them begin at once.</summary>
-    protected static Task WriteAllAsync(IEnumerable<ItemRow> rows, Func<ItemRow, Task> write) => Task.WhenAll(rows.GroupBy(static row => row.Key.Row, RowKey.ByPartition).Select(async partition =>
-    {
-        foreach (var some in partition.Chunk(RowsOfPartitionAtOnce))
-        {
-            await Task.WhenAll(some.Select(write));
-        }
-    }));
 
     protected sealed override async Task RunAsync()
     {
