@@ -7,6 +7,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Reads;
@@ -73,7 +74,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
             AddKnownResponses(known);
             _core.Start(oneMore: context.Table.Options.SpeculativeRetry.Kind == SpeculativeRetryKind.Always);
             var slowAfter = _owner.Speculation.SlowAfter(context.Table, context.Timeout);
-            _slowAt = slowAfter is { } after ? _started + (long)(after.TotalSeconds * _owner.Time.TimestampFrequency) : 0;
+            _slowAt = slowAfter is { } after ? _started + _owner.Time.UnitsOf(after) : 0;
         }
 
         Advance();

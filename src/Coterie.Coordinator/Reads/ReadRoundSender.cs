@@ -70,7 +70,7 @@ internal sealed class ReadRoundSender : IDisposable
     }
 
     /// <summary>The timestamp at which so much time will have passed.</summary>
-    public long DeadlineAfter(TimeSpan timeout) => Time.GetTimestamp() + (long)(timeout.TotalSeconds * Time.TimestampFrequency);
+    public long DeadlineAfter(TimeSpan timeout) => Time.GetTimestamp() + Time.UnitsOf(timeout);
 
     /// <summary>When the read began, in whole seconds and by this node's clock: the client may have a time of its own.</summary>
     public FormationTime BeganAt(in ReadContext context)

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
+using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Rivals;
 
@@ -36,7 +37,7 @@ public sealed class LineKeeper(TimeProvider time) : IRequestHandler
             }
 
             next = _places.Find(place => place.Ticket.Line == ticket.Line) is { HasTurn: false } first ? first : null;
-            next?.BeginTurn(now + (long)(TurnMax.TotalSeconds * time.TimestampFrequency));
+            next?.BeginTurn(now + time.UnitsOf(TurnMax));
         }
 
         next?.Reply.Send(ReplyStatus.Ok, next == joining ? [] : [HasWaited]);

@@ -31,7 +31,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     /// No sweep begins for so long, so that exchanges have to wait. While all replicas hold theirs, copies of their stores fit together, though they are not of one moment: what one
     /// has swept was on the others before.
     /// </summary>
-    public void Hold(TimeSpan patience) => Volatile.Write(ref _heldUntil, time.GetTimestamp() + (long)(patience.TotalSeconds * time.TimestampFrequency));
+    public void Hold(TimeSpan patience) => Volatile.Write(ref _heldUntil, time.GetTimestamp() + time.UnitsOf(patience));
 
     public void Release() => Volatile.Write(ref _heldUntil, long.MinValue);
 

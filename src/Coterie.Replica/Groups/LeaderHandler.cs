@@ -5,6 +5,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Outliers;
 using Microsoft.Extensions.Logging;
@@ -73,7 +74,7 @@ public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeP
     private OnceWrite OnceOf(in Request request, ref ByteReader reader)
     {
         var asked = AskedWrite.Read(ref reader);
-        return new OnceWrite(asked.Id, request.Deadline - (long)(asked.Span.TotalSeconds * time.TimestampFrequency), asked.IsAskedAgain);
+        return new OnceWrite(asked.Id, request.Deadline - time.UnitsOf(asked.Span), asked.IsAskedAgain);
     }
 
     private void Write(in Request request, GroupMember? member, OnceWrite? once, ReadOnlySpan<byte> mutation)
