@@ -36,27 +36,29 @@ internal sealed class VerifiedPasswords
     public async ValueTask<bool> IsRightAsync(IPAddress from, Role role, string password)
     {
         var checkedNow = (Hash: role.PasswordHash!, Code: CodeOf(password));
-        if (_right.TryGetValue(role.Name, out var known) && known == checkedNow)
-        {
-            return true;
-        }
-
-        var isRight = await _checking.GetOrAdd(checkedNow, one => new Lazy<Task<bool>>(() => CheckAsync(from, one, password))).Value;
-        if (isRight && (_right.Count < Limits.RolesMax || _right.ContainsKey(role.Name)))
-        {
-            _right[role.Name] = checkedNow;
-        }
-
-        return isRight;
+        return IsKnown(role, checkedNow) || await _checking.GetOrAdd(checkedNow, one => new Lazy<Task<bool>>(() => CheckAsync(from, role, one, password))).Value;
     }
 
-    private async Task<bool> CheckAsync(IPAddress from, (string Hash, UInt128 Code) one, string password)
+    private bool IsKnown(Role role, (string Hash, UInt128 Code) one) => _right.TryGetValue(role.Name, out var known) && known == one;
+
+    /// <summary>A right password is remembered before its check is forgotten, so a login at any moment finds one of the two.</summary>
+    private async Task<bool> CheckAsync(IPAddress from, Role role, (string Hash, UInt128 Code) one, string password)
     {
         var ofAddress = _of.AddOrUpdate(from, 1, static (_, count) => count + 1);
         try
         {
-            return ofAddress <= AtOnceMax ? await _look(from, async () => await _hasher.VerifyAsync(password, one.Hash))
-                : throw new ClientErrorException(ErrorCode.Overloaded, $"{AtOnceMax} passwords from {from} are already being checked");
+            if (ofAddress > AtOnceMax)
+            {
+                throw new ClientErrorException(ErrorCode.Overloaded, $"{AtOnceMax} passwords from {from} are already being checked");
+            }
+
+            var isRight = IsKnown(role, one) || await _look(from, async () => await _hasher.VerifyAsync(password, one.Hash));
+            if (isRight && (_right.Count < Limits.RolesMax || _right.ContainsKey(role.Name)))
+            {
+                _right[role.Name] = one;
+            }
+
+            return isRight;
         }
         finally
         {
