@@ -29,7 +29,8 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     public RangeKeepers Keepers => new([.. Nodes.Except(Joining)], [.. Nodes.Except(Leaving)], null);
 
     /// <inheritdoc cref="RangeKeepers.Receiving"/>
-    public IEnumerable<NodeId> Receiving => IsMoving ? Keepers.Receiving : [];
+    /// <remarks>Not by way of <see cref="Keepers"/>, which allocates: the repair schedule asks for every pair of replicas after each comparison.</remarks>
+    public ImmutableArray<NodeId> Receiving => Joining.Length < Leaving.Length ? Nodes.RemoveRange(Leaving) : Joining;
 
     /// <summary>Its ranges are on their way to other replicas.</summary>
     public bool IsMoving => !Joining.IsEmpty || !Leaving.IsEmpty;

@@ -33,7 +33,7 @@ public sealed class RepairSchedule(NodeId self, RepairOptions options)
     {
         RepairTarget? first = null;
         var order = (int.MaxValue, TimeSpan.MaxValue);
-        foreach (var entry in _entries.Values)
+        foreach (var entry in _entries.Values.Where(entry => entry.Due <= now))
         {
             var rank = _awaited.RankOf(entry.Target);
             var place = (Rank: rank ?? int.MaxValue, Due: entry.IsNew && entry.Target.Group.IsMoving && rank is null ? entry.Due + options.Interval : entry.Due);
