@@ -4,6 +4,7 @@
 # usage: released.sh VERSION_OR_COMMIT          e.g. 0.1.0
 set -euo pipefail
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)"
+source "$root/packaging/build.sh"
 
 fail() {
     echo "released.sh: $*" >&2
@@ -21,6 +22,7 @@ commit_of() {
         0.6.0) echo d5ec780 ;;
         0.7.0) echo e5bc4047 ;;
         0.8.0) echo 77875823 ;;
+        0.9.0) echo f899c14e ;;
         *) echo "$1" ;;
     esac
 }
@@ -42,9 +44,9 @@ if [[ ! -x "$built/coterie" ]]; then
     mkdir "$source"
     git -C "$root" archive "$commit" | tar -x -C "$source"
 
-    # Not by its own script, which starts a compiler for each project and compiles ahead of time: few of these nodes are started. Without the first it would say that it is of the commit around it.
-    SourceRevisionId="$commit" dotnet publish "$source/src/Coterie.Cli/Coterie.Cli.csproj" --configuration Release --use-current-runtime --self-contained false --output "$source/built" \
-        -nologo -verbosity:quiet -p:GenerateDocumentationFile=false -p:EnforceCodeStyleInBuild=false -p:RunAnalyzers=false >&2 9>&- || fail "$1 cannot be built"
+    # Not by its own script, which compiles ahead of time: few of these nodes are started. Without SourceRevisionId it would say that it is of the commit around it.
+    SourceRevisionId="$commit" build publish "$source/src/Coterie.Cli/Coterie.Cli.csproj" --use-current-runtime --self-contained false --output "$source/built" -p:GenerateDocumentationFile=false ||
+        fail "$1 cannot be built"
     rm -rf "$built"
     mv "$source/built" "$built"
     rm -rf "$source"
