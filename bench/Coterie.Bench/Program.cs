@@ -61,8 +61,20 @@ switch (args.FirstOrDefault())
         return await DynamoCase.RunAsync(number ?? 4);
     case "test-cluster":
         return await TestClusterCase.RunAsync(Math.Max(1, number ?? 11));
+    case "allocation":
+        return await AllocationCase.RunAsync();
+    case "messages":
+        return await MessagesCase.RunAsync();
+    case "connections":
+        return await ConnectionsCase.RunAsync();
+    case "rest":
+        return await RestCase.RunAsync();
+    case "stop":
+        return await StopCase.RunAsync();
+    case "failover":
+        return await FailoverCase.RunAsync();
     default:
-        Console.Error.WriteLine("cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], test-cluster [CLUSTERS]");
+        Console.Error.WriteLine("cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], test-cluster [CLUSTERS], allocation, messages, connections, rest, stop, failover");
         return 64;
 }
 

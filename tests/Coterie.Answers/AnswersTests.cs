@@ -103,11 +103,7 @@ public sealed class ClusterOfThree : IAsyncLifetime
     /// <summary>One after the other.</summary>
     internal IPEndPoint Node => _cluster!.ContactPoints[Interlocked.Increment(ref _next) % _cluster.ContactPoints.Count];
 
-    /// <summary>What is asked is what is answered, not how soon: beside other tests nothing is given up.</summary>
-    public async ValueTask InitializeAsync() => _cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions
-    {
-        Settings = new Dictionary<string, string> { ["Timeouts:Write"] = "30s", ["Timeouts:Read"] = "30s", ["Timeouts:Range"] = "30s" },
-    });
+    public async ValueTask InitializeAsync() => _cluster = await PatientCluster.StartAsync();
 
     public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
 }
@@ -125,9 +121,9 @@ public sealed class ClusterWithPasswords : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await File.WriteAllLinesAsync(_file, Superuser.Split(':'));
-        _cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions
+        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
         {
-            Settings = new Dictionary<string, string> { ["Authentication:Enabled"] = "true", ["Authentication:FirstRoleFile"] = _file, ["Timeouts:Write"] = "30s", ["Timeouts:Read"] = "30s" },
+            Settings = new Dictionary<string, string> { ["Authentication:Enabled"] = "true", ["Authentication:FirstRoleFile"] = _file },
         });
     }
 

@@ -2,6 +2,7 @@ using static Coterie.AspireHosting.Tests.TestApplication;
 
 namespace Coterie.AspireHosting.Tests;
 
+[Integration]
 public sealed class FailedStartTests : IDisposable
 {
     private readonly TestFolder _folder = new();

@@ -6,6 +6,7 @@ using static Coterie.AspireHosting.Tests.TestApplication;
 
 namespace Coterie.AspireHosting.Tests;
 
+[Integration]
 public sealed class RunningTests : IDisposable
 {
     private const string Schema = """
@@ -56,6 +57,7 @@ public sealed class RunningTests : IDisposable
     }
 
     [Fact]
+    [Quick]
     public async Task Health_and_state_follow_nodes_that_are_stopped_and_started()
     {
         await using var application = await StartAsync(builder => builder.AddCoterie("db").WithInitScript(_folder.Write("schema.cql", Schema)));

@@ -3,6 +3,7 @@ using System.Net;
 using Coterie.Processes.Fixtures;
 using Microsoft.Playwright;
 
+[assembly: Coterie.Integration]
 [assembly: AssemblyFixture(typeof(Coterie.Browser.ConsoleInBrowser))]
 
 // Those that share a cluster run one after the other, and beside them those with clusters of their own: both wait more than they compute.
@@ -34,6 +35,9 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     /// <summary>Whether clients must log in, and so who looks.</summary>
     public bool NeedsLogin { get; init; }
 
+    /// <summary>Whether requests are kept from timing out on a busy machine. Not where a test waits for the writes to a node that is cut off to fail.</summary>
+    public bool IsPatient { get; init; }
+
     public string Address => $"http://{_first}:9080/";
 
     /// <summary>The directory for pictures of all pages, which the environment names; null: nobody wants any.</summary>
@@ -43,8 +47,14 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     {
         // What a test makes differ, it mends itself: nodes that compare by themselves may be faster.
         Environment.SetEnvironmentVariable("COTERIE__Repair__Enabled", "false");
-        string[] start = ["dev", "--exit-with-parent", "--address", _first.ToString(), "--data", _directory.Path];
-        _supervisor = CoterieProcess.Start(NeedsLogin ? [.. start, "--auth"] : start);
+        string[] arguments = ["dev", "--exit-with-parent", "--address", _first.ToString(), "--data", _directory.Path];
+        var start = CoterieCommand.StartInfo(CoterieCommand.Path, NeedsLogin ? [.. arguments, "--auth"] : arguments);
+        if (IsPatient)
+        {
+            start.Environment["COTERIE__Timeouts__Write"] = start.Environment["COTERIE__Timeouts__Read"] = "25s";
+        }
+
+        _supervisor = new CoterieProcess(start);
         Assertions.SetDefaultExpectTimeout(PatienceMs);
         _playwright = await Playwright.CreateAsync();
 

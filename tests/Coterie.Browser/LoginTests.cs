@@ -7,7 +7,7 @@ namespace Coterie.Browser;
 /// <summary>The console of a cluster whose clients must log in.</summary>
 public sealed class LoginTests : IAsyncLifetime
 {
-    private readonly ConsoleInBrowser _console = new() { NeedsLogin = true };
+    private readonly ConsoleInBrowser _console = new() { NeedsLogin = true, IsPatient = true };
 
     public ValueTask InitializeAsync() => _console.InitializeAsync();
 

@@ -108,7 +108,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     [Fact]
     public async Task A_node_that_dies_while_it_is_asked_is_told_and_the_next_answers()
     {
-        await using var own = new ConsoleInBrowser();
+        await using var own = new ConsoleInBrowser { IsPatient = true };
         await own.InitializeAsync();
         await using var page = await OpenAsync(own, "lost");
         await RunAsync(page, "SELECT v FROM lost.t WHERE id = 1");

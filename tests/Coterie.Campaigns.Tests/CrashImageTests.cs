@@ -27,6 +27,7 @@ public sealed class CrashImageTests
     }
 
     [Fact]
+    [Integration]
     public async Task A_scrub_that_says_nothing_is_found()
     {
         var output = new StringWriter();

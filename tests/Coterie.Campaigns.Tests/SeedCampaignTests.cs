@@ -23,6 +23,7 @@ public sealed class SeedCampaignTests
 
     /// <summary>The pipeline's own canary: if this run passes, nothing that the campaign says means anything.</summary>
     [Fact]
+    [Integration]
     public void The_canary_is_found_and_the_command_that_repeats_it_finds_it_again()
     {
         var (status, summary) = Run("--workload", RunCatalog.Canary, "--seeds", "1-10", "--json", "--parallel", "2");
@@ -40,6 +41,7 @@ public sealed class SeedCampaignTests
     }
 
     [Fact]
+    [Integration]
     public void A_failure_is_told_in_words_with_the_command_that_repeats_it()
     {
         // Which seed finds it is not for this test to say: that changes with the product.

@@ -45,7 +45,7 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
             // Seed by seed through all workloads, so that a campaign that is ended early has met them all.
             var workload = options.Workloads[(int)(turn % options.Workloads.Count)];
             var seed = options.FirstSeed + (ulong)(turn / options.Workloads.Count);
-            var what = SeedRuns.Check(seed, SeedsEach == 1, RunOne);
+            var what = SeedRuns.Check(seed, SeedsEach == 1 || SeedRuns.IsDoubled(seed), RunOne);
             if (what is not null)
             {
                 lock (_gate)

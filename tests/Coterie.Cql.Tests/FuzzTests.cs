@@ -72,7 +72,7 @@ public sealed class FuzzTests
     public void Only_the_exceptions_of_cql_escape()
     {
         var accepted = 0;
-        Gen.Select(Gen.OneOf(Soup, Damaged), Bound).Sample(
+        Gen.Select(Gen.OneOf(Soup, Damaged), Bound).ForAll(
             (text, values) =>
             {
                 if (Try(text, values))
@@ -80,8 +80,8 @@ public sealed class FuzzTests
                     Interlocked.Increment(ref accepted);
                 }
             },
-            iter: 30_000,
-            threads: 1);
+            iterations: 30_000,
+            inEveryTier: true);
         Assert.True(accepted > 100, $"only {accepted} statements were accepted: the fuzzer tests nothing but refusals");
     }
 

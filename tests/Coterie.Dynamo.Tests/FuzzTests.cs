@@ -8,7 +8,7 @@ using CsCheck;
 
 namespace Coterie.Dynamo.Tests;
 
-/// <summary>The requests of tests/Drivers/dynamodb/answers, mutated: each is compiled, applied and answered, or refused with an error that clients know.</summary>
+/// <summary>The requests of tests/Coterie.Processes/DynamoDb/Answers, mutated: each is compiled, applied and answered, or refused with an error that clients know.</summary>
 public sealed partial class FuzzTests
 {
     private static readonly string[] OddValues =
@@ -36,14 +36,15 @@ public sealed partial class FuzzTests
             Gen.Select(Gen.Const(Word()), Gen.Int[0, 999], AnyOf(words)));
         var accepted = 0;
 
-        Gen.Select(AnyOf(requests), mutation.Array[1, 2], static (request, mutations) => (request.Operation, Body: mutations.Aggregate(request.Body, Mutate))).Sample(
+        Gen.Select(AnyOf(requests), mutation.Array[1, 2], static (request, mutations) => (request.Operation, Body: mutations.Aggregate(request.Body, Mutate))).ForAll(
             request => IgnoreRefusal(() =>
             {
                 var plan = catalog.Compile(request.Operation, Encoding.UTF8.GetBytes(request.Body));
                 Interlocked.Increment(ref accepted);
                 items.ForEach(item => IgnoreRefusal(() => Execute(plan, item)));
             }),
-            iter: 5_000);
+            iterations: 5_000,
+            inEveryTier: true);
 
         Assert.True(accepted > 20, $"only {accepted} mutants got past the compiler");
     }

@@ -21,21 +21,21 @@ public sealed class NumberTests
 
     [Fact]
     public void A_number_is_read_exactly_if_it_fits_and_refused_if_not() =>
-        Any.Sample(static one => AssertIs(Exact(one), () => ItemNumber.Parse(Text(one))), iter: 5_000);
+        Any.ForAll(static one => AssertIs(Exact(one), () => ItemNumber.Parse(Text(one))), iterations: 5_000);
 
     [Fact]
     public void A_sum_is_exact_or_refused() =>
-        Gen.Select(Valid, Valid).Sample(static (left, right) => AssertIs(left.Exact - right.Exact, () => left.Number.Add(right.Number.Negate())), iter: 5_000);
+        Gen.Select(Valid, Valid).ForAll(static (left, right) => AssertIs(left.Exact - right.Exact, () => left.Number.Add(right.Number.Negate())), iterations: 5_000);
 
     [Fact]
     public void The_order_is_that_of_the_values() =>
-        Gen.Select(Valid, Valid).Sample(static (left, right) => Math.Sign(left.Number.CompareTo(right.Number)) == Math.Sign(left.Exact.CompareTo(right.Exact)), iter: 5_000);
+        Gen.Select(Valid, Valid).ForAll(static (left, right) => Math.Sign(left.Number.CompareTo(right.Number)) == Math.Sign(left.Exact.CompareTo(right.Exact)), iterations: 5_000);
 
     [Fact]
-    public void A_number_comes_back_from_a_key() => Valid.Sample(static one => ItemNumber.FromDecimal(one.Number.ToDecimal()) == one.Number, iter: 2_000);
+    public void A_number_comes_back_from_a_key() => Valid.ForAll(static one => ItemNumber.FromDecimal(one.Number.ToDecimal()) == one.Number, iterations: 2_000);
 
     [Fact]
-    public void It_is_written_as_a_decimal_without_idle_zeros() => Gen.Select(Gen.Long, Gen.Byte[0, 28]).Sample(static (digits, scale) =>
+    public void It_is_written_as_a_decimal_without_idle_zeros() => Gen.Select(Gen.Long, Gen.Byte[0, 28]).ForAll(static (digits, scale) =>
     {
         var value = digits * new decimal(1, 0, 0, isNegative: false, scale);
         Assert.Equal(value.ToString("0.############################", CultureInfo.InvariantCulture), ItemNumber.Parse(value.ToString(CultureInfo.InvariantCulture)).ToString());

@@ -30,7 +30,7 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
     [Fact]
     public async Task A_node_without_a_majority_is_healthy_and_not_ready()
     {
-        await using var cluster = await CoterieCluster.StartAsync();
+        await using var cluster = await PatientCluster.StartAsync();
         await Task.WhenAll(cluster.Nodes[1].KillAsync(), cluster.Nodes[2].KillAsync());
         await Until.TrueAsync("node 1 is not ready", async () =>
             (await Http.GetAsync($"http://{cluster.Nodes[0].AdminAddress}/readyz", TestContext.Current.CancellationToken)).StatusCode == HttpStatusCode.ServiceUnavailable);
@@ -168,7 +168,7 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
 
         public async ValueTask InitializeAsync()
         {
-            Cluster = await CoterieCluster.StartAsync();
+            Cluster = await PatientCluster.StartAsync();
             await Cluster.ExecuteAsync("CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
             await Cluster.ExecuteAsync("CREATE TABLE shop.cart (id int PRIMARY KEY, v text)");
         }

@@ -63,9 +63,10 @@ public sealed class HostileClientTests(HostileClientTests.OneNode one) : IClassF
     }
 
     [Fact]
+    [Integration]
     public async Task Connections_that_say_nothing_are_closed_when_their_time_is_over_and_hold_no_peer_up()
     {
-        await using var cluster = await CoterieCluster.StartAsync(3, Cancel);
+        await using var cluster = await PatientCluster.StartAsync(3);
         await using var client = await Client.ConnectAsync(cluster.ContactPoints[1]);
         await client.CreateTableAsync(replicas: 3);
         var peer = await PeerAddressAsync(client, cluster.ContactPoints[0]);
@@ -108,7 +109,7 @@ public sealed class HostileClientTests(HostileClientTests.OneNode one) : IClassF
 
         public async ValueTask InitializeAsync()
         {
-            Cluster = await CoterieCluster.StartAsync(1);
+            Cluster = await PatientCluster.StartAsync(1);
             await using var client = await Client.ConnectAsync(Cluster.ContactPoints[0]);
             await client.CreateTableAsync(replicas: 1);
             await client.AskAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'tea')");

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests;
 
+[Collection(nameof(Alone))]
 public sealed class IdleMemoryTests
 {
     private const long Burst = 400L << 20;

@@ -18,7 +18,7 @@ public sealed class OutsideOfLabTests
     private static async Task RefusedAsync<TRequest, TReply>(string path, TRequest request, JsonTypeInfo<TRequest> requestType, JsonTypeInfo<TReply> replyType)
     {
         var cancel = TestContext.Current.CancellationToken;
-        await using var cluster = await PatientCluster.StartAsync(cancel);
+        await using var cluster = await PatientCluster.StartAsync();
         using var client = new AdminClient(TimeSpan.FromSeconds(30));
 
         var refusal = await Assert.ThrowsAsync<AdminRefusedException>(() => client.PostAsync(cluster.Nodes[0].AdminAddress, path, request, requestType, replyType, cancel));

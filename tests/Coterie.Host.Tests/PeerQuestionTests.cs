@@ -1,6 +1,5 @@
 using System.Net;
 using Coterie.Host.Admin;
-using Coterie.Testing;
 
 namespace Coterie.Host.Tests;
 
@@ -45,7 +44,7 @@ public sealed class PeerQuestionTests(AdminHttpTests.SharedCluster shared) : ICl
     [Fact]
     public async Task A_node_that_does_not_answer_is_said_not_to()
     {
-        await using var cluster = await CoterieCluster.StartAsync(2, Cancel);
+        await using var cluster = await PatientCluster.StartAsync(2);
         var contact = cluster.Nodes[0].AdminAddress;
         var gone = (await PeersAsync(_client, contact)).Single(peer => peer.CqlAddress == $"{cluster.Nodes[1].ContactPoint}");
         await cluster.Nodes[1].KillAsync();

@@ -21,7 +21,7 @@ public sealed class RandomRunTests
     public void A_group_keeps_its_promises_and_comes_to_itself(int members, int seeds)
     {
         var times = int.Parse(Environment.GetEnvironmentVariable("COTERIE_RAFT_TIMES") ?? "1", CultureInfo.InvariantCulture);
-        for (var seed = 0; seed < seeds * times; seed++)
+        for (var seed = 0; seed < Tier.Count(seeds / 5, seeds) * times; seed++)
         {
             Found.In(seed, members, Steps, Chances.ProfileOf(seed));
         }
@@ -34,7 +34,7 @@ public sealed class RandomRunTests
     public void A_group_whose_members_come_and_go_keeps_its_promises(int members, int spares, int seeds)
     {
         var times = int.Parse(Environment.GetEnvironmentVariable("COTERIE_RAFT_TIMES") ?? "1", CultureInfo.InvariantCulture);
-        for (var seed = 0; seed < seeds * times; seed++)
+        for (var seed = 0; seed < Tier.Count(seeds / 5, seeds) * times; seed++)
         {
             Found.In(seed, members, StepsWithMembers, Chances.MembersChange(seed), spares);
         }

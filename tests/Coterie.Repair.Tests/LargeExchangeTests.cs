@@ -5,6 +5,7 @@ using static Coterie.Repair.Tests.TestRows;
 namespace Coterie.Repair.Tests;
 
 /// <summary>Keys and rows as large as they may be: no message outgrows a frame, and no more is kept in memory than an exchange may keep.</summary>
+[Integration]
 public sealed class LargeExchangeTests : IAsyncDisposable
 {
     private const int Rows = 160;

@@ -109,6 +109,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
+    [Integration]
     public async Task Ranges_that_are_cut_for_ever()
     {
         await DifferentAsync(rows: 3);
@@ -117,6 +118,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
+    [Integration]
     public async Task Bounds_without_end()
     {
         await DifferentAsync(rows: 3);

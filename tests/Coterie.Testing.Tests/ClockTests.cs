@@ -12,7 +12,7 @@ public sealed class ClockTests
     public async Task Values_expire_for_reads_and_conditions_when_the_clock_is_moved(string consistency)
     {
         const string Holder = "SELECT holder FROM app.leases WHERE id = 1";
-        await using var cluster = await StartPatientAsync();
+        await using var cluster = await PatientCluster.StartAsync();
         await cluster.ExecuteAsync($"CREATE KEYSPACE app WITH replication = {{'class': 'NetworkTopologyStrategy', 'datacenter1': 3}} AND consistency = '{consistency}'", Cancel);
         await cluster.ExecuteAsync("CREATE TABLE app.leases (id int PRIMARY KEY, holder text)", Cancel);
         await ClaimAsync("first");

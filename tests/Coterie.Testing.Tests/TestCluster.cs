@@ -11,17 +11,9 @@ internal static class TestCluster
 
     public static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>Beside other tests a request may take long, and no test here is about timeouts.</summary>
-    public static Task<CoterieCluster> StartPatientAsync(CoterieClusterOptions? options = null)
-    {
-        options ??= new CoterieClusterOptions();
-        var patient = new Dictionary<string, string>(options.Settings) { ["Timeouts:Write"] = "30s", ["Timeouts:Read"] = "30s", ["Timeouts:Range"] = "30s" };
-        return CoterieCluster.StartAsync(options with { Settings = patient }, Cancel);
-    }
-
     public static async Task<CoterieCluster> StartFilledAsync(CoterieClusterOptions? options = null)
     {
-        var cluster = await StartPatientAsync(options);
+        var cluster = await PatientCluster.StartAsync(options ?? new CoterieClusterOptions());
         await FillAsync(cluster);
         await cluster.WaitUntilReplicasAreEqualAsync(Cancel);
         return cluster;

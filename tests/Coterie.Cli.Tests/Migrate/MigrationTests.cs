@@ -26,8 +26,8 @@ public sealed class MigrationTests : IDisposable
     [Fact]
     public async Task What_has_changed_since_is_copied_and_what_the_target_has_of_its_own_stays()
     {
-        await using var source = await CoterieCluster.StartAsync(1);
-        await using var target = await CoterieCluster.StartAsync(1);
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
         await ExecuteAsync(
             source,
             "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
@@ -75,8 +75,8 @@ public sealed class MigrationTests : IDisposable
     [Fact]
     public async Task Rows_that_were_there_before_are_never_deleted()
     {
-        await using var source = await CoterieCluster.StartAsync(1);
-        await using var target = await CoterieCluster.StartAsync(1);
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
         string[] schema = ["CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", "CREATE TABLE k.t (id int PRIMARY KEY, a int)"];
         await ExecuteAsync(source, [.. schema, "INSERT INTO k.t (id, a) VALUES (1, 1) USING TIMESTAMP 1000"]);
         await ExecuteAsync(target, [.. schema, "INSERT INTO k.t (id, a) VALUES (2, 1) USING TIMESTAMP 1000"]);
@@ -92,8 +92,8 @@ public sealed class MigrationTests : IDisposable
     [Fact]
     public async Task Collections_without_write_times_are_copied_whole_and_newer_ones_stay()
     {
-        await using var source = await CoterieCluster.StartAsync(1);
-        await using var target = await CoterieCluster.StartAsync(1);
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
         string[] schema = ["CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", "CREATE TABLE k.t (id int PRIMARY KEY, m map<text, int>, l list<int>)"];
         await ExecuteAsync(source, [.. schema, "INSERT INTO k.t (id, m, l) VALUES (1, {'x': 1, 'y': 2}, [1, 2])", "INSERT INTO k.t (id, m, l) VALUES (2, {'x': 1}, [1])"]);
         await ExecuteAsync(target, schema);

@@ -15,11 +15,16 @@ public sealed class PartitionModelTests
 
     /// <summary>Who has lost it has the rows again, and goes by what all others remember.</summary>
     [Theory]
-    [InlineData(10L, 20L, 30L)]
+    [Integration]
     [InlineData(11L, 20L, 30L)]
     [InlineData(11L, 21L, 30L)]
     public void Decrees_follow_one_another_where_a_store_is_lost(params long[] attempts) =>
         MustHold(new PartitionModel(3, attempts) { LosesStore = true, AsksForProgress = false, AsksForFates = false });
+
+    /// <summary>The largest search.</summary>
+    [Fact]
+    [Long]
+    public void Decrees_follow_one_another_where_a_store_is_lost_and_all_ballots_have_promises() => Decrees_follow_one_another_where_a_store_is_lost(10, 20, 30);
 
     [Fact]
     public void A_lost_store_whose_replica_does_not_ask_what_is_in_doubt_is_found_out() =>

@@ -3,7 +3,8 @@ namespace Coterie.Cluster.Tests.Paxos;
 public sealed class PaxosSimulationTests
 {
     private const string SeedVariable = "COTERIE_PAXOS_SEED";
-    private const int Seeds = 3_000;
+
+    private static readonly int Seeds = Tier.Count(300, 3_000);
 
     [Fact]
     public void The_log_agrees_and_loses_nothing_through_loss_crash_and_rivalry()
@@ -34,6 +35,7 @@ public sealed class PaxosSimulationTests
 
     /// <summary>A simulation that cannot fail proves nothing: each of these must be found within its number of seeds.</summary>
     [Theory]
+    [Integration]
     [InlineData(PlantedFault.PromiseNotPersisted, 3_000)]
     [InlineData(PlantedFault.AcceptedNotPersisted, 100)]
     [InlineData(PlantedFault.IgnoresHigherPromise, 100)]

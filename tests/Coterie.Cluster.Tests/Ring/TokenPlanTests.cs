@@ -36,7 +36,7 @@ public sealed class TokenPlanTests
     }
 
     [Fact]
-    public void Random_growing_and_shrinking_keeps_the_ring_even() => Gen.Select(Gen.Int[1, 8].Array[2, 5], Gen.Bool).Sample(
+    public void Random_growing_and_shrinking_keeps_the_ring_even() => Gen.Select(Gen.Int[1, 8].Array[2, 5], Gen.Bool).ForAll(
         (sizes, hasRacks) =>
         {
             var racks = hasRacks ? 3 : 1;
@@ -52,7 +52,7 @@ public sealed class TokenPlanTests
                 }
             }
         },
-        iter: 8);
+        iterations: 8);
 
     [Fact]
     public void A_new_cluster_gets_its_even_ring()

@@ -26,8 +26,9 @@ public sealed class PeerFrameTests
     [Fact]
     public void Every_frame_reads_back_as_it_was_written() =>
         Gen.Select(Gen.Bool, Gen.Byte, Gen.ULong, Gen.Long[0, long.MaxValue], Gen.UInt, Gen.UInt, Gen.Byte.Array[0, 300])
-            .Sample((reply, code, id, epoch, sent, timeout, body) =>
+            .ForAll(fields =>
             {
+                var (reply, code, id, epoch, sent, timeout, body) = fields;
                 var kind = reply ? PeerFrameKind.Reply : PeerFrameKind.Request;
                 var header = new PeerFrameHeader(kind, code, id, new Epoch(epoch), sent, timeout);
                 var frame = Encode(header, body);

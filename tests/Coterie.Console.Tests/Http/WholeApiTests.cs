@@ -1,6 +1,5 @@
 using System.Net;
 using Coterie.Processes.Fixtures;
-using Coterie.Testing;
 
 namespace Coterie.WebConsole.Tests.Http;
 
@@ -10,7 +9,7 @@ public sealed class WholeApiTests
     [Fact]
     public async Task Whatever_can_be_looked_at_is_answered_as_the_document_says()
     {
-        await using var cluster = await CoterieCluster.StartAsync(3, TestContext.Current.CancellationToken);
+        await using var cluster = await PatientCluster.StartAsync(3);
         await using var console = await ConsoleOverSocket.StartAsync(
             new ConsoleCluster([.. cluster.Nodes.Select((node, index) => new ConsoleNode($"node{index + 1}", node.ContactPoint, node.AdminAddress))]));
         var token = await console.TokenAsync();

@@ -2,7 +2,6 @@ using Bunit;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.History;
 using Coterie.Processes.Fixtures;
-using Coterie.Testing;
 using Coterie.WebConsole.Cluster;
 using Coterie.WebConsole.Metrics;
 using Coterie.WebConsole.Tests.Cluster;
@@ -107,7 +106,7 @@ public sealed class MetricsChartsTests : BunitContext
     [Fact]
     public async Task A_real_node_tells_its_history_and_that_of_its_peers()
     {
-        await using var cluster = await CoterieCluster.StartAsync(2, Cancel);
+        await using var cluster = await PatientCluster.StartAsync(2);
         using var poll = new ClusterPoll(new ConsoleCluster([new ConsoleNode("node1", cluster.Nodes[0].ContactPoint, cluster.Nodes[0].AdminAddress)]), TimeProvider.System);
         using var admin = new AdminClient(TimeSpan.FromSeconds(30));
 

@@ -20,7 +20,7 @@ public sealed partial class QueryOfClusterTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await CoterieCluster.StartAsync(3, Cancel);
+        _cluster = await PatientCluster.StartAsync(3);
         var nodes = new ConsoleCluster([.. _cluster.Nodes.Select((node, index) => new ConsoleNode($"node{index + 1}", node.ContactPoint, node.AdminAddress))]);
         _console = await ConsoleServer.StartAsync(new IPEndPoint(IPAddress.Loopback, 0), nodes, TimeProvider.System, NullLoggerFactory.Instance, null, Cancel);
         var page = await _client.GetStringAsync(Address("/query"), Cancel);

@@ -42,7 +42,7 @@ public sealed class GuardedNode : IAsyncLifetime
     {
         var first = Path.Combine(_directory.FullName, "first");
         await File.WriteAllTextAsync(first, $"root\n{Credentials("root").Password}\n");
-        _cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions
+        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
         {
             Nodes = 1,
             Settings = new Dictionary<string, string> { ["Authentication:Enabled"] = "true", ["Authentication:FirstRoleFile"] = first, ["Lab:Enabled"] = "true", ["Audit:File"] = AuditPath, ["DataDirectory"] = DataDirectory },

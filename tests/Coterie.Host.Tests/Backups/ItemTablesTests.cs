@@ -26,10 +26,10 @@ public sealed class ItemTablesTests : IAsyncLifetime
     {
         var address = FreeAddress();
         _http.BaseAddress = new Uri($"http://{address}");
-        _cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions
+        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
         {
             Nodes = 1,
-            Settings = new Dictionary<string, string> { ["DataDirectory"] = Path.Combine(_directory.FullName, "data"), ["DynamoDb:Address"] = address.ToString(), ["Timeouts:Write"] = "10s" },
+            Settings = new Dictionary<string, string> { ["DataDirectory"] = Path.Combine(_directory.FullName, "data"), ["DynamoDb:Address"] = address.ToString() },
         });
         _client = await Client.ConnectAsync(_cluster.Nodes[0].ContactPoint);
         await AskAsync("CreateTable", """

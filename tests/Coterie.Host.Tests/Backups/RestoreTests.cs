@@ -25,7 +25,7 @@ public sealed class RestoreTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(Backups);
-        _cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, Settings = new Dictionary<string, string> { ["DataDirectory"] = Path.Combine(_directory.FullName, "data") } });
+        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, Settings = new Dictionary<string, string> { ["DataDirectory"] = Path.Combine(_directory.FullName, "data") } });
         _client = await Client.ConnectAsync(_cluster.Nodes[0].ContactPoint);
         await RunAsync(
             "CREATE KEYSPACE s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",

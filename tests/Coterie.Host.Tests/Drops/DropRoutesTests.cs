@@ -1,6 +1,5 @@
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Drops;
-using Coterie.Testing;
 
 namespace Coterie.Host.Tests.Drops;
 
@@ -11,7 +10,7 @@ public sealed class DropRoutesTests
     [Fact]
     public async Task A_name_that_is_nearly_right_is_answered_with_what_to_type()
     {
-        await using var cluster = await CoterieCluster.StartAsync(1, Cancel);
+        await using var cluster = await PatientCluster.StartAsync(1);
         using var admin = new AdminClient(TimeSpan.FromSeconds(30));
         await cluster.ExecuteAsync("CREATE KEYSPACE gone WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", Cancel);
         await cluster.ExecuteAsync("CREATE TABLE gone.t (k int PRIMARY KEY)", Cancel);

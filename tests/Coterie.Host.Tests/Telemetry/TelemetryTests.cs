@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -175,26 +174,19 @@ public sealed class TelemetryTests : IDisposable
             await client.CreateTableAsync(replicas: 1);
         }
 
-        await AssertStopsAsync(cluster);
+        await cluster.Nodes[0].StopAsync().WaitAsync(_patience.Token);
     }
 
+    /// <summary>The benchmark <c>stop</c> bounds how long it takes.</summary>
     [Fact]
-    public async Task One_that_never_answers_does_not_hold_up_a_stop()
+    public async Task A_node_stops_though_its_collector_never_answers()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         await using var cluster = await StartAsync(new Uri($"http://{silent.LocalEndpoint}"));
         using var taken = await silent.AcceptTcpClientAsync(_patience.Token);
 
-        await AssertStopsAsync(cluster);
-    }
-
-    /// <summary>An answer is waited for longer than that, while the node runs.</summary>
-    private static async Task AssertStopsAsync(CoterieCluster cluster)
-    {
-        var stopping = Stopwatch.StartNew();
-        await cluster.Nodes[0].StopAsync();
-        Assert.InRange(stopping.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(8));
+        await cluster.Nodes[0].StopAsync().WaitAsync(_patience.Token);
     }
 
     private static byte[] WithPayload(byte[] frame, string key, string value)
@@ -207,12 +199,11 @@ public sealed class TelemetryTests : IDisposable
         return whole;
     }
 
-    private Task<CoterieCluster> StartAsync(Uri endpoint, Dictionary<string, string>? settings = null, HeardLines? log = null, int nodes = 1) => CoterieCluster.StartAsync(
+    private Task<CoterieCluster> StartAsync(Uri endpoint, Dictionary<string, string>? settings = null, HeardLines? log = null, int nodes = 1) => PatientCluster.StartAsync(
         new CoterieClusterOptions
         {
             Nodes = nodes,
             Logging = log,
             Settings = new Dictionary<string, string>(settings ?? []) { ["Telemetry:Endpoint"] = endpoint.AbsoluteUri, ["Telemetry:Interval"] = "200ms" },
-        },
-        _patience.Token);
+        });
 }

@@ -14,7 +14,7 @@ public sealed class LabCluster : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var cancel = TestContext.Current.CancellationToken;
-        Cluster = await PatientCluster.StartAsync(cancel, isLab: true);
+        Cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Settings = new Dictionary<string, string> { ["Lab:Enabled"] = "true" } });
         await using var connection = await CqlClientConnection.ConnectAsync(Cluster.ContactPoints[0], cancel);
         foreach (var statement in new[]
         {

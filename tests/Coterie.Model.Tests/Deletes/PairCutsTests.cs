@@ -38,7 +38,7 @@ public sealed class PairCutsTests
     }
 
     [Fact]
-    public void Merging_is_a_join() => Gen.Select(OfFour, OfFour, OfFour).Sample((x, y, z) =>
+    public void Merging_is_a_join() => Gen.Select(OfFour, OfFour, OfFour).ForAll((x, y, z) =>
     {
         Assert.Equal(x.Merge(y), y.Merge(x));
         Assert.Equal(x.Merge(y).Merge(z), x.Merge(y.Merge(z)));

@@ -26,7 +26,7 @@ public sealed class PartitionPurgeTests
             Gen.OneOf(0L, 1, 2, 3, 2001));
 
     [Fact]
-    public void Nothing_that_a_reader_sees_changes_at_any_step_and_a_second_sweep_finds_nothing() => Partitions.Sample(
+    public void Nothing_that_a_reader_sees_changes_at_any_step_and_a_second_sweep_finds_nothing() => Partitions.ForAll(
         one =>
         {
             var entries = Build(one.Partition, one.Ranges, one.Rows, one.Static);
@@ -42,7 +42,7 @@ public sealed class PartitionPurgeTests
                 Assert.True(RowPurge.OldestPurgeable(row) >= horizon.Milliseconds, Convert.ToHexString(key));
             }
         },
-        iter: Iterations);
+        Iterations);
 
     [Fact]
     public void The_flag_of_ranges_goes_with_the_last_range()

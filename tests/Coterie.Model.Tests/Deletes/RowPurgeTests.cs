@@ -17,7 +17,7 @@ public sealed class RowPurgeTests
 
     [Fact]
     public void What_is_left_is_what_was_neither_deleted_nor_expired_before_the_horizon() =>
-        Gen.Select(RowGen.Rows, Horizons).Sample(
+        Gen.Select(RowGen.Rows, Horizons).ForAll(
             (row, horizon) =>
             {
                 var expected = Purge(row.Normal(), horizon.Milliseconds);
@@ -28,47 +28,47 @@ public sealed class RowPurgeTests
                     RowMerge.Validate(left);
                 }
             },
-            iter: Iterations);
+            Iterations);
 
     /// <summary>Where a log orders writes, what is not yet applied must find everything that is newer still there.</summary>
     [Fact]
     public void Nothing_with_a_later_timestamp_than_the_limit_goes() =>
-        Gen.Select(RowGen.Rows, Horizons, Gen.OneOf(long.MinValue, -1L, 0, 1, 2, 3, 5, long.MaxValue)).Sample(
+        Gen.Select(RowGen.Rows, Horizons, Gen.OneOf(long.MinValue, -1L, 0, 1, 2, 3, 5, long.MaxValue)).ForAll(
             (row, horizon, newest) =>
             {
                 var expected = Purge(row.Normal(), horizon.Milliseconds, newest);
                 var left = Apply(row.Encode(), new PurgeLimit(horizon, new WriteTimestamp(newest)));
                 Assert.Equal(expected.IsEmpty ? null : expected.ToString(), left is null ? null : RowState.Decode(left).ToString());
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void There_is_something_to_sweep_exactly_above_the_oldest_that_can_be_swept() =>
-        Gen.Select(RowGen.Encoded, Horizons).Sample(
+        Gen.Select(RowGen.Encoded, Horizons).ForAll(
             (row, horizon) => Assert.Equal(RowPurge.OldestPurgeable(row) < horizon.Milliseconds, !row.AsSpan().SequenceEqual(Apply(row, horizon))),
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void Sweeping_at_two_horizons_is_sweeping_at_the_later() =>
-        Gen.Select(RowGen.Encoded, Horizons, Horizons).Sample(
+        Gen.Select(RowGen.Encoded, Horizons, Horizons).ForAll(
             (row, first, second) =>
             {
                 var later = first.CompareTo(second) > 0 ? first : second;
                 var once = Apply(row, first);
                 Assert.Equal(Apply(row, later), once is null ? null : Apply(once, second));
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void Sweeping_changes_nothing_that_a_reader_after_the_horizon_can_see() =>
-        Gen.Select(RowGen.Encoded, Horizons).Sample(
+        Gen.Select(RowGen.Encoded, Horizons).ForAll(
             (row, horizon) =>
             {
                 var nowSeconds = (horizon.Milliseconds / 1000) + 1;
                 var left = Apply(row, horizon);
                 Assert.Equal(RowMerge.IsLive(row, nowSeconds), left is not null && RowMerge.IsLive(left, nowSeconds));
             },
-            iter: Iterations);
+            Iterations);
 
     private static byte[]? Apply(byte[] row, PurgeLimit limit)
     {

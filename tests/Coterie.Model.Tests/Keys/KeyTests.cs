@@ -19,7 +19,7 @@ public sealed class KeyTests
 
     [Fact]
     public void Escaped_bytes_sort_as_bytes_and_are_read_back() =>
-        Gen.Select(Bytes, Bytes).Sample(
+        Gen.Select(Bytes, Bytes).ForAll(
             (x, y) =>
             {
                 var (xKey, yKey) = (Written(to => OrderedBytes.WriteEscaped(x, to)), Written(to => OrderedBytes.WriteEscaped(y, to)));
@@ -30,13 +30,13 @@ public sealed class KeyTests
                 Assert.Equal(xKey.Length, OrderedBytes.LengthOfEscaped([.. xKey, .. yKey]));
                 Assert.Throws<MalformedDataException>(() => OrderedBytes.LengthOfEscaped(xKey.AsSpan(0, xKey.Length - 1)));
             },
-            iter: 20_000);
+            iterations: 20_000);
 
     [Fact]
     public void Data_keys_sort_by_table_then_token_then_partition_key_and_are_read_back()
     {
         var parts = Gen.Select(Gen.UInt[0, 2], Gen.OneOf(long.MinValue, -1, 0, 1, long.MaxValue), Bytes);
-        Gen.Select(parts, parts).Sample(
+        Gen.Select(parts, parts).ForAll(
             (x, y) =>
             {
                 var (xKey, yKey) = (Partition(x), Partition(y));
@@ -52,7 +52,7 @@ public sealed class KeyTests
                 var start = Written(to => DataKey.WriteTokenStart(table, token, to));
                 Assert.True(start.AsSpan().SequenceCompareTo(xKey) < 0 && xKey.AsSpan().StartsWith(start));
             },
-            iter: 20_000);
+            iterations: 20_000);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class KeyTests
         var type = CqlTypeParser.Parse(name);
         var values = TypeSamples.Ascending[name];
         var pairs = values.SelectMany(first => values.Select(second => (first, second))).ToArray();
-        Gen.Select(Gen.OneOf(pairs), Gen.OneOf(pairs), Gen.Bool, Gen.Bool).Sample(
+        Gen.Select(Gen.OneOf(pairs), Gen.OneOf(pairs), Gen.Bool, Gen.Bool).ForAll(
             (x, y, firstDescending, secondDescending) =>
             {
                 var (first, second) = (Column(type, firstDescending), Column(type, secondDescending));
@@ -101,7 +101,7 @@ public sealed class KeyTests
                 AssertBoundsHold(first, x.first, yKey, type.Compare(x.first, y.first) * (firstDescending ? -1 : 1));
                 AssertWholeKeyBoundsHold(xKey, yKey, order);
             },
-            iter: 3_000);
+            iterations: 3_000);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class KeyTests
 
     [Fact]
     public void Random_bytes_are_keys_or_refused() =>
-        Bytes.Sample(
+        Bytes.ForAll(
             key =>
             {
                 Refuse(() => DataKey.Read(key, out _, out _, new ArrayBufferWriter<byte>()));
@@ -139,7 +139,7 @@ public sealed class KeyTests
                     Refuse(() => EntryKey.ReadClustering(Column(type, true), key, new ArrayBufferWriter<byte>()));
                 }
             },
-            iter: 10_000);
+            iterations: 10_000);
 
     [Fact]
     public void Writing_a_key_allocates_nothing()

@@ -18,7 +18,7 @@ public sealed class MutationCodecTests
 
     [Fact]
     public void What_is_written_is_read_and_is_valid() =>
-        Gen.Select(Gen.Byte.Array[1, 40], Gen.Long[0, long.MaxValue], Entries.Array[1, 6]).Sample((key, formed, entries) =>
+        Gen.Select(Gen.Byte.Array[1, 40], Gen.Long[0, long.MaxValue], Entries.Array[1, 6]).ForAll((key, formed, entries) =>
         {
             var bytes = Encode(key, new FormationTime(formed), entries);
             MutationReader.Validate(bytes);

@@ -21,7 +21,7 @@ public sealed class MutationShiftTests
     private static readonly Gen<byte[]> Movable = RowGen.Encoded.Where(static row => NewestTimestamp.Of(row) != WriteTimestamp.None && AreWithin(row, long.MaxValue / 2));
 
     [Fact]
-    public void A_moved_row_is_valid_and_moved_back_is_what_it_was() => Movable.Sample(static row =>
+    public void A_moved_row_is_valid_and_moved_back_is_what_it_was() => Movable.ForAll(static row =>
     {
         var moved = Shifted(row, Difference);
         RowMerge.Validate(moved);
@@ -30,11 +30,11 @@ public sealed class MutationShiftTests
     });
 
     [Fact]
-    public void Rows_merge_alike_wherever_they_are_moved_together() => Gen.Select(Movable, Movable).Sample(static (left, right) =>
+    public void Rows_merge_alike_wherever_they_are_moved_together() => Gen.Select(Movable, Movable).ForAll(static (left, right) =>
         Assert.Equal(Shifted(Merged(left, right), Difference), Merged(Shifted(left, Difference), Shifted(right, Difference))));
 
     [Fact]
-    public void The_newest_of_a_mutation_gets_the_new_time_and_nothing_else_changes() => Movable.Array[1, 4].Sample(static rows =>
+    public void The_newest_of_a_mutation_gets_the_new_time_and_nothing_else_changes() => Movable.Array[1, 4].ForAll(static rows =>
     {
         var mutation = Mutation(rows);
         var newest = rows.Max(static row => NewestTimestamp.Of(row).Microseconds);

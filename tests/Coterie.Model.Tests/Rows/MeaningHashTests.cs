@@ -11,14 +11,14 @@ public sealed class MeaningHashTests
 
     [Fact]
     public void Rows_that_say_the_same_have_one_hash_and_others_have_not() =>
-        Gen.Select(RowGen.Encoded, RowGen.Encoded).Sample(
+        Gen.Select(RowGen.Encoded, RowGen.Encoded).ForAll(
             (x, y) => Assert.Equal(WithoutFlag(x).AsSpan().SequenceEqual(WithoutFlag(y)), Of(x) == Of(y)),
-            iter: Iterations);
+            Iterations);
 
     /// <summary>A later format may keep a row in several records, or several rows in one: the sum stays.</summary>
     [Fact]
     public void A_row_in_many_records_has_the_hash_of_the_row_in_one() =>
-        RowGen.Encoded.Sample(
+        RowGen.Encoded.ForAll(
             row =>
             {
                 UInt128 sum = 0;
@@ -29,7 +29,7 @@ public sealed class MeaningHashTests
 
                 Assert.Equal(Of(row), sum);
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void A_header_that_only_says_that_there_are_ranges_says_nothing()
@@ -41,13 +41,13 @@ public sealed class MeaningHashTests
 
     [Fact]
     public void The_same_row_under_another_key_is_another_entry() =>
-        RowGen.Encoded.Where(row => Of(row) != 0).Sample(
+        RowGen.Encoded.Where(row => Of(row) != 0).ForAll(
             row =>
             {
                 EntryHash.TryOf(DigestForm.Meaning, [.. Key, 0], row, out var other);
                 Assert.NotEqual(Of(row), other);
             },
-            iter: Iterations);
+            Iterations);
 
     private static UInt128 Of(byte[] row)
     {

@@ -17,7 +17,7 @@ public sealed class RowMalformedTests
     {
         var refused = 0;
         var accepted = 0;
-        Damaged.Sample(
+        Damaged.ForAll(
             row =>
             {
                 if (IsRefused(() => RowMerge.Validate(row)))
@@ -29,14 +29,13 @@ public sealed class RowMalformedTests
                 accepted++;
                 Assert.Equal(Convert.ToHexString(row), Convert.ToHexString(RowState.Decode(row).Encode()));
             },
-            iter: Iterations,
-            threads: 1);
+            Iterations);
         Assert.True(refused > 500 && accepted > 500, $"refused {refused}, accepted {accepted}");
     }
 
     [Fact]
     public void Random_bytes_are_refused_or_are_a_row() =>
-        Gen.Byte.Array[0, 40].Sample(
+        Gen.Byte.Array[0, 40].ForAll(
             row =>
             {
                 if (!IsRefused(() => RowMerge.Validate(row)))
@@ -44,11 +43,11 @@ public sealed class RowMalformedTests
                     Assert.Equal(row, RowState.Decode(row).Encode());
                 }
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void Merging_never_fails_on_rows_that_can_be_read() =>
-        Gen.Select(Damaged, Damaged, RowGen.Deletions).Sample(
+        Gen.Select(Damaged, Damaged, RowGen.Deletions).ForAll(
             (x, y, outer) =>
             {
                 var destination = new ArrayBufferWriter<byte>();
@@ -57,11 +56,11 @@ public sealed class RowMalformedTests
                 Assert.Equal(IsRefused(() => RowState.Decode(x)), IsRefused(() => RowMerge.Shadow(x, outer, destination)));
                 IsRefused(() => RowMerge.IsLive(x, 1));
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void Every_prefix_of_a_row_is_refused_or_ends_between_columns() =>
-        RowGen.Encoded.Sample(
+        RowGen.Encoded.ForAll(
             row =>
             {
                 for (var length = 0; length < row.Length; length++)
@@ -73,7 +72,7 @@ public sealed class RowMalformedTests
                     }
                 }
             },
-            iter: 2_000);
+            iterations: 2_000);
 
     [Theory]
     [InlineData("", "ends too early")]

@@ -11,16 +11,16 @@ public sealed class RowMergeTests
 
     [Fact]
     public void Merging_does_not_depend_on_the_order_of_two() =>
-        Gen.Select(RowGen.Encoded, RowGen.Encoded).Sample((x, y) => Same(Merge(x, y), Merge(y, x)), iter: Iterations);
+        Gen.Select(RowGen.Encoded, RowGen.Encoded).ForAll((x, y) => Same(Merge(x, y), Merge(y, x)), Iterations);
 
     [Fact]
     public void Merging_does_not_depend_on_how_three_are_grouped() =>
         Gen.Select(RowGen.Encoded, RowGen.Encoded, RowGen.Encoded)
-            .Sample((x, y, z) => Same(Merge(Merge(x, y), z), Merge(x, Merge(y, z))), iter: Iterations);
+            .ForAll((x, y, z) => Same(Merge(Merge(x, y), z), Merge(x, Merge(y, z))), Iterations);
 
     [Fact]
     public void Merging_a_row_with_itself_or_again_changes_nothing() =>
-        Gen.Select(RowGen.Encoded, RowGen.Encoded).Sample(
+        Gen.Select(RowGen.Encoded, RowGen.Encoded).ForAll(
             (x, y) =>
             {
                 Same(x, Merge(x, x));
@@ -28,11 +28,11 @@ public sealed class RowMergeTests
                 Same(both, Merge(both, y));
                 Same(both, Merge(x, both));
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void Merging_gives_what_joining_dictionaries_gives() =>
-        Gen.Select(RowGen.Rows, RowGen.Rows).Sample(
+        Gen.Select(RowGen.Rows, RowGen.Rows).ForAll(
             (x, y) =>
             {
                 var merged = Merge(x.Encode(), y.Encode());
@@ -41,25 +41,25 @@ public sealed class RowMergeTests
                 Assert.Equal(expected.ToString(), RowState.Decode(merged).ToString());
                 Same(expected.Encode(), merged);
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void What_merging_gives_is_canonical() =>
-        Gen.Select(RowGen.Encoded, RowGen.Encoded).Sample((x, y) => RowMerge.Validate(Merge(x, y)), iter: Iterations);
+        Gen.Select(RowGen.Encoded, RowGen.Encoded).ForAll((x, y) => RowMerge.Validate(Merge(x, y)), Iterations);
 
     [Fact]
     public void Equal_states_are_equal_bytes_and_others_are_not() =>
-        Gen.Select(RowGen.Rows, RowGen.Rows).Sample(
+        Gen.Select(RowGen.Rows, RowGen.Rows).ForAll(
             (x, y) =>
             {
                 var sameState = x.Normal().ToString() == y.Normal().ToString();
                 Assert.Equal(sameState, x.Encode().AsSpan().SequenceEqual(y.Encode()));
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void Shadowing_leaves_what_is_later_than_the_outer_deletion() =>
-        Gen.Select(RowGen.Rows, RowGen.Deletions).Sample(
+        Gen.Select(RowGen.Rows, RowGen.Deletions).ForAll(
             (x, outer) =>
             {
                 var kept = Shadow(x.Encode(), outer);
@@ -72,11 +72,11 @@ public sealed class RowMergeTests
                     Assert.Equal(expected.ToString(), RowState.Decode(kept).ToString());
                 }
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void Shadowing_before_or_after_merging_is_the_same() =>
-        Gen.Select(RowGen.Encoded, RowGen.Encoded, RowGen.Deletions).Sample(
+        Gen.Select(RowGen.Encoded, RowGen.Encoded, RowGen.Deletions).ForAll(
             (x, y, outer) =>
             {
                 var before = (Shadow(x, outer), Shadow(y, outer)) switch
@@ -87,18 +87,18 @@ public sealed class RowMergeTests
                 };
                 Assert.Equal(before, Shadow(Merge(x, y), outer));
             },
-            iter: Iterations);
+            Iterations);
 
     [Fact]
     public void A_row_is_live_when_its_marker_or_a_cell_is() =>
-        Gen.Select(RowGen.Rows, Gen.Long[-1, 3]).Sample(
-            (x, now) => Assert.Equal(x.Normal().IsLive(now), RowMerge.IsLive(x.Encode(), now)), iter: Iterations);
+        Gen.Select(RowGen.Rows, Gen.Long[-1, 3]).ForAll(
+            (x, now) => Assert.Equal(x.Normal().IsLive(now), RowMerge.IsLive(x.Encode(), now)), Iterations);
 
     [Fact]
     public void The_generated_rows_meet_in_every_way_that_matters()
     {
         var seen = new SortedSet<string>(StringComparer.Ordinal);
-        Gen.Select(RowGen.Rows, RowGen.Rows).Sample(
+        Gen.Select(RowGen.Rows, RowGen.Rows).ForAll(
             (x, y) =>
             {
                 foreach (var (id, cell) in x.Simple)
@@ -115,8 +115,7 @@ public sealed class RowMergeTests
                 seen.Add(x.Elements.Keys.Intersect(y.CollectionDeletions.Keys).Any() ? "a collection deleted by the other" : "none");
                 seen.Add(!x.Deletion.IsNone && x.Deletion.Timestamp == y.Deletion.Timestamp && x.Deletion != y.Deletion ? "deletions tie" : "deletions do not");
             },
-            iter: Iterations,
-            threads: 1);
+            Iterations);
 
         Assert.Superset(
             new SortedSet<string>(StringComparer.Ordinal)
@@ -129,7 +128,8 @@ public sealed class RowMergeTests
     [Fact]
     public void Merging_and_reading_allocate_nothing()
     {
-        var rows = Enumerable.Range(0, 200).Select(i => RowGen.Encoded.Single()).ToArray();
+        var random = new PCG(stream: 1, seed: 1);
+        var rows = Enumerable.Range(0, 200).Select(_ => RowGen.Encoded.Generate(random, null, out var _)).ToArray();
         var destination = new ArrayBufferWriter<byte>(1024 * 1024);
         long Run()
         {

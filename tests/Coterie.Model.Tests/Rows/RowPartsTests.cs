@@ -8,7 +8,7 @@ public sealed class RowPartsTests
 {
     [Fact]
     public void The_join_of_the_parts_is_the_row_and_every_part_is_a_row() =>
-        Gen.Select(RowGen.Encoded, Gen.Int[1, 60], Gen.Int[1, 4]).Sample(
+        Gen.Select(RowGen.Encoded, Gen.Int[1, 60], Gen.Int[1, 4]).ForAll(
             (row, bytesWanted, elementsMax) =>
             {
                 ReadOnlyMemory<byte> joined = default;
@@ -21,11 +21,11 @@ public sealed class RowPartsTests
 
                 Assert.True(joined.Span.SequenceEqual(row));
             },
-            iter: 20_000);
+            iterations: 20_000);
 
     [Fact]
     public void A_row_within_the_sizes_is_one_part_and_not_copied() =>
-        RowGen.Encoded.Sample(row => Assert.True(Assert.Single(RowParts.Of(row, int.MaxValue, int.MaxValue)).Span == row.AsSpan()));
+        RowGen.Encoded.ForAll(row => Assert.True(Assert.Single(RowParts.Of(row, int.MaxValue, int.MaxValue)).Span == row.AsSpan()));
 
     private static byte[] Merge(ReadOnlyMemory<byte> left, ReadOnlyMemory<byte> right)
     {

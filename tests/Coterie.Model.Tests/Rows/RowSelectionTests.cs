@@ -14,7 +14,7 @@ public sealed class RowSelectionTests
 
     [Fact]
     public void What_is_wanted_stays_and_of_the_rest_one_living_cell_if_nothing_else_is_alive() =>
-        Gen.Select(RowGen.Encoded, Columns).Sample(
+        Gen.Select(RowGen.Encoded, Columns).ForAll(
             static (row, columns) =>
             {
                 var whole = RowState.Decode(row);
@@ -31,14 +31,14 @@ public sealed class RowSelectionTests
                 Assert.Equal(Wanted(whole, columns).ToString(), Wanted(some, columns).ToString());
                 Assert.Equal(Wanted(whole, columns).IsLive(Now) ? 0 : 1, Cells(some) - Cells(Wanted(some, columns)));
             },
-            iter: Iterations);
+            Iterations);
 
     /// <summary>Replicas are held against each other by what they send: where that is equal, what a merge of their whole rows shows must be the same.</summary>
     [Fact]
     public void Rows_of_which_the_same_is_selected_show_the_same_when_they_are_merged()
     {
         var equal = 0;
-        Gen.Select(RowGen.Rows, RowGen.Rows, Columns).Sample(
+        Gen.Select(RowGen.Rows, RowGen.Rows, Columns).ForAll(
             (one, unwanted, columns) =>
             {
                 // The same wanted columns beside others.
@@ -56,7 +56,8 @@ public sealed class RowSelectionTests
                 Assert.True(TrySelect(merged.WrittenSpan, columns, out var both));
                 Assert.Equal(Wanted(RowState.Decode(selected), columns).ToString(), Wanted(RowState.Decode(both), columns).ToString());
             },
-            iter: Iterations);
+            Iterations,
+            inEveryTier: true);
         Assert.True(equal > Iterations / 20, $"only {equal} pairs were alike");
     }
 

@@ -98,7 +98,7 @@ public sealed class HybridClockTests
     public void No_stamp_is_given_twice_or_goes_back_whatever_happens()
     {
         var given = 0;
-        Gen.Select(Gen.Int[0, 4], Gen.Long[-20_000_000, 20_000_000]).Array[1, 60].Sample(
+        Gen.Select(Gen.Int[0, 4], Gen.Long[-20_000_000, 20_000_000]).Array[1, 60].ForAll(
             steps =>
             {
                 var time = new SettableTime();
@@ -130,8 +130,8 @@ public sealed class HybridClockTests
                     }
                 }
             },
-            iter: 5_000,
-            threads: 1);
+            iterations: 5_000,
+            inEveryTier: true);
         Assert.True(given > 5_000, $"{given}");
     }
 

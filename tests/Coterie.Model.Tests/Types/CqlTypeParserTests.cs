@@ -68,7 +68,7 @@ public sealed class CqlTypeParserTests
 
     [Fact]
     public void Random_names_are_types_or_refused() =>
-        Gen.OneOf("list<", "set<", "map<", "frozen<", "int", "text", ",", ">", " ", "x").Array[0, 12].Select(string.Concat).Sample(
+        Gen.OneOf("list<", "set<", "map<", "frozen<", "int", "text", ",", ">", " ", "x").Array[0, 12].Select(string.Concat).ForAll(
             name =>
             {
                 try
@@ -81,5 +81,5 @@ public sealed class CqlTypeParserTests
                     // As it should be.
                 }
             },
-            iter: 20_000);
+            iterations: 20_000);
 }

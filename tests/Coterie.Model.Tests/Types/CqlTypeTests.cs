@@ -64,7 +64,7 @@ public sealed class CqlTypeTests
     {
         var type = CqlTypeParser.Parse(name);
         var keys = TypeSamples.Ascending[name].Where(value => value.Length > 0).Select(value => Encode(type, value)).ToArray();
-        Gen.Select(Gen.Int[0, keys.Length - 1], Gen.Int[0, 10_000], Gen.Byte, Gen.Bool).Sample(
+        Gen.Select(Gen.Int[0, keys.Length - 1], Gen.Int[0, 10_000], Gen.Byte, Gen.Bool).ForAll(
             (which, where, with, cut) =>
             {
                 var key = keys[which].ToArray();
@@ -76,7 +76,7 @@ public sealed class CqlTypeTests
                     Assert.True(key.AsSpan().StartsWith(Encode(type, decoded.WrittenSpan.ToArray())));
                 }
             },
-            iter: 5_000);
+            iterations: 5_000);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class CqlTypeTests
     {
         foreach (var type in AllTypes())
         {
-            Gen.Byte.Array[0, 40].Sample(
+            Gen.Byte.Array[0, 40].ForAll(
                 value =>
                 {
                     if (!IsRefused(() => type.Validate(value)))
@@ -95,7 +95,7 @@ public sealed class CqlTypeTests
 
                     IsRefused(() => type.DecodeOrdered(value, new ArrayBufferWriter<byte>()));
                 },
-                iter: 3_000);
+                iterations: 3_000);
         }
     }
 
@@ -103,16 +103,16 @@ public sealed class CqlTypeTests
     public void Random_numbers_compare_as_numbers()
     {
         var integers = Gen.Byte.Array[1, 12].Select(bytes => new BigInteger(bytes));
-        Gen.Select(integers, integers).Sample(
-            (x, y) => AssertOrder(NativeType.Varint, TypeSamples.Varint(x), TypeSamples.Varint(y), x.CompareTo(y)), iter: 10_000);
-        Gen.Select(integers, integers, Gen.Int[-8, 8], Gen.Int[-8, 8]).Sample(
+        Gen.Select(integers, integers).ForAll(
+            (x, y) => AssertOrder(NativeType.Varint, TypeSamples.Varint(x), TypeSamples.Varint(y), x.CompareTo(y)), iterations: 10_000);
+        Gen.Select(integers, integers, Gen.Int[-8, 8], Gen.Int[-8, 8]).ForAll(
             (x, y, xScale, yScale) =>
             {
                 var byNumber = (x * BigInteger.Pow(10, 8 - xScale)).CompareTo(y * BigInteger.Pow(10, 8 - yScale));
                 AssertOrder(NativeType.Decimal, TypeSamples.Decimal(xScale, x), TypeSamples.Decimal(yScale, y), byNumber != 0 ? byNumber : xScale.CompareTo(yScale));
             },
-            iter: 10_000);
-        Gen.Select(Gen.Double, Gen.Double).Sample(
+            iterations: 10_000);
+        Gen.Select(Gen.Double, Gen.Double).ForAll(
             (x, y) =>
             {
                 // .NET puts NaN first and takes the zeros for equal; both are in the samples.
@@ -121,7 +121,7 @@ public sealed class CqlTypeTests
                     AssertOrder(NativeType.Double, TypeSamples.Double(x), TypeSamples.Double(y), x.CompareTo(y));
                 }
             },
-            iter: 10_000);
+            iterations: 10_000);
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class VarintTests
 
     [Fact]
     public void Numbers_are_read_back() =>
-        Gen.Select(Gen.ULong, Gen.Int[0, 63]).Sample(
+        Gen.Select(Gen.ULong, Gen.Int[0, 63]).ForAll(
             (wide, shift) =>
             {
                 var value = wide >> shift;
@@ -33,7 +33,7 @@ public sealed class VarintTests
                 Assert.Equal(bytes.Length - length, rest.Length);
                 Assert.Equal((long)value, Varint.UnZigZag(Varint.ZigZag((long)value)));
             },
-            iter: 20_000);
+            iterations: 20_000);
 
     [Theory]
     [InlineData("")]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using Coterie.Clients.Cql;
@@ -7,13 +6,10 @@ using Coterie.Processes.Fixtures;
 namespace Coterie.Processes.BadInput;
 
 /// <summary>Ten thousand clients that do nothing, and a process without file descriptors.</summary>
-/// <remarks>Measures times and memory, so it runs alone.</remarks>
-[Collection(nameof(ManyConnectionsTests))]
-[CollectionDefinition(nameof(ManyConnectionsTests), DisableParallelization = true)]
+/// <remarks>The benchmark <c>connections</c> bounds the memory and the latency that the idle clients cost.</remarks>
 public sealed class ManyConnectionsTests : IDisposable
 {
     private const int Idle = 10_000;
-    private const int BytesEachMax = 24 * 1024;
 
     /// <summary>The kernel's lower bound for one process that this test needs: ours and the node's are separate.</summary>
     private const int DescriptorsNeeded = Idle + 500;
@@ -23,29 +19,21 @@ public sealed class ManyConnectionsTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Ten_thousand_idle_clients_cost_a_fixed_amount_each_and_slow_nobody()
+    public async Task Ten_thousand_idle_clients_are_kept_while_another_is_served()
     {
         Assert.SkipUnless(HardLimit() >= DescriptorsNeeded + 5_000, $"needs a hard limit on open files of {DescriptorsNeeded + 5_000}; here it is {HardLimit()}");
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         await using var process = await node.StartUpAsync();
         await using var client = await Client.ConnectAsync(node.Cql);
         await client.CreateTableAsync(replicas: 1);
-        await LatencyAsync(client);
-        var before = await LatencyAsync(client);
-        var memory = ProcessFigures.Memory(process.Id);
         var idle = new List<RawConnection>(Idle);
         for (var i = 0; i < Idle; i += 50)
         {
             idle.AddRange(await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => RawConnection.StartedAsync(node.Cql))));
         }
 
-        var each = (ProcessFigures.Memory(process.Id) - memory) / Idle;
-        var during = await LatencyAsync(client);
-
+        await WriteAsync(client, rows: 10);
         Assert.True(ProcessFigures.OpenFiles(process.Id) > Idle);
-        TestContext.Current.SendDiagnosticMessage($"{each} bytes each; p99 {before.TotalMilliseconds:0.0} ms before, {during.TotalMilliseconds:0.0} ms with {Idle} idle");
-        Assert.True(each < BytesEachMax, $"{each} bytes for an idle connection");
-        Assert.True(during < (before * 3) + TimeSpan.FromMilliseconds(20), $"p99 {before.TotalMilliseconds} ms before, {during.TotalMilliseconds} ms with {Idle} idle connections");
         idle.ForEach(connection => connection.Dispose());
         await Until.TrueAsync("their descriptors are free again", () => ProcessFigures.OpenFiles(process.Id) < 1_000);
     }
@@ -118,20 +106,5 @@ public sealed class ManyConnectionsTests : IDisposable
         {
             await client.AskAsync($"INSERT INTO shop.cart (id, v) VALUES ({i}, '{new string('v', 1_000)}')");
         }
-    }
-
-    /// <summary>The 99th percentile of some reads, one after another.</summary>
-    private static async Task<TimeSpan> LatencyAsync(CqlClientConnection client)
-    {
-        var times = new List<TimeSpan>();
-        for (var i = 0; i < 1_000; i++)
-        {
-            var begun = Stopwatch.GetTimestamp();
-            await client.AskAsync("SELECT v FROM shop.cart WHERE id = 1");
-            times.Add(Stopwatch.GetElapsedTime(begun));
-        }
-
-        times.Sort();
-        return times[times.Count * 99 / 100];
     }
 }

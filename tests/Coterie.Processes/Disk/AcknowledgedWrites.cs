@@ -14,7 +14,7 @@ internal sealed class AcknowledgedWrites(IPEndPoint node, int firstId = 0)
 
     public int Count => _acknowledged.Count;
 
-    /// <summary>Writes rows of the table <c>shop.cart</c> one after another until one is refused.</summary>
+    /// <summary>Writes rows of the table <c>shop.cart</c> one after another until one is refused. Like a driver, it gives them timestamps: a node with a full disk runs out of its own.</summary>
     /// <returns>The refusal; null if the process went away.</returns>
     public async Task<CqlErrorException?> UntilRefusedAsync(int valueBytes, ConsistencyLevel level, int most = int.MaxValue)
     {
@@ -25,7 +25,7 @@ internal sealed class AcknowledgedWrites(IPEndPoint node, int firstId = 0)
             for (var i = 0; i < most; i++)
             {
                 var id = _next++;
-                await client.AskAsync($"INSERT INTO shop.cart (id, v) VALUES ({id}, '{value}')", level);
+                await client.AskAsync($"INSERT INTO shop.cart (id, v) VALUES ({id}, '{value}') USING TIMESTAMP {DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}000", level);
                 _acknowledged.Add(id);
             }
 

@@ -17,10 +17,21 @@ internal static class Client
         return await CqlClientConnection.ConnectAsync(node, patience.Token);
     }
 
+    /// <remarks>A node that waits a second for its disk has no timestamps to give. It has then done nothing, and is asked again.</remarks>
     public static async Task<CqlResult> AskAsync(this CqlClientConnection client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
         using var patience = new CancellationTokenSource(Patience);
-        return await client.QueryAsync(statement, level, patience.Token);
+        while (true)
+        {
+            try
+            {
+                return await client.QueryAsync(statement, level, patience.Token);
+            }
+            catch (CqlErrorException e) when (e.Message.StartsWith("The clock is waiting for its new ceiling", StringComparison.Ordinal))
+            {
+                await Task.Delay(Until.Pause, patience.Token);
+            }
+        }
     }
 
     /// <summary>All rows, page by page.</summary>
@@ -74,7 +85,8 @@ internal static class Client
 internal static class Until
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     public static Task TrueAsync(string what, Func<bool> condition) => TrueAsync(what, () => Task.FromResult(condition()));
 

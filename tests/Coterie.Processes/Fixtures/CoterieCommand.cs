@@ -21,7 +21,7 @@ internal static class CoterieCommand
     public static Task<CommandResult> RunAsync(params string[] arguments) => RunAsync(arguments, input: null, environment: []);
 
     public static async Task<CommandResult> RunAsync(
-        IEnumerable<string> arguments, string? input, IEnumerable<(string Name, string Value)> environment)
+        IEnumerable<string> arguments, string? input, IEnumerable<(string Name, string? Value)> environment)
     {
         var start = StartInfo(Path, arguments);
         foreach (var (name, value) in environment)

@@ -14,7 +14,7 @@ public sealed class SharedCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await CoterieCluster.StartAsync();
+        _cluster = await PatientCluster.StartAsync();
         await using var client = await _cluster.ConnectAsync();
         await client.AskAsync("CREATE KEYSPACE shared WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
         await client.AskAsync("CREATE TABLE shared.ready (id int PRIMARY KEY, at timestamp)");

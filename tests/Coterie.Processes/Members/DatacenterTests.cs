@@ -5,6 +5,7 @@ using Coterie.Processes.Fixtures;
 namespace Coterie.Processes.Members;
 
 /// <summary>A cluster comes to another data centre, and leaves the first, as clients of either see it.</summary>
+[Long]
 public sealed class DatacenterTests : IDisposable
 {
     private const int Rows = 500;

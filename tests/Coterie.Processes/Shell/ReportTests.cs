@@ -44,7 +44,7 @@ public sealed class ReportTests(SharedCluster shared)
     [Fact]
     public async Task A_node_that_is_down_is_shown_as_down_by_both()
     {
-        await using var cluster = await CoterieCluster.StartAsync();
+        await using var cluster = await PatientCluster.StartAsync();
         await cluster.Nodes[1].KillAsync();
         await Until.TrueAsync("both others see node 2 down", async () =>
             Row((await CoterieCommand.RunAsync("status", "--contact", cluster.Admin(1).ToString())).Output, cluster.Cql(2).ToString()) is var row
@@ -96,7 +96,7 @@ public sealed class ReportTests(SharedCluster shared)
     [Fact]
     public async Task Whether_a_node_is_ready_is_the_exit_status()
     {
-        await using var cluster = await CoterieCluster.StartAsync(2);
+        await using var cluster = await PatientCluster.StartAsync(2);
         string[] ask = ["status", "--ready", "--contact", cluster.Admin(1).ToString()];
 
         var ready = await CoterieCommand.RunAsync(ask);

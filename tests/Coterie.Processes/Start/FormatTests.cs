@@ -34,6 +34,7 @@ public sealed class FormatTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Version_0_1_0_which_knows_of_no_levels_refuses_newer_data_too_and_says_which_version_reads_it()
     {
         var node = await StoreAsync(FormatLevel.Newest);
@@ -91,13 +92,7 @@ public sealed class FormatTests : IDisposable
 
     private static async Task<string> ReleasedAsync(string version)
     {
-        var root = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(root.FullName, "Coterie.slnx")))
-        {
-            root = root.Parent!;
-        }
-
-        using var script = Process.Start(new ProcessStartInfo(Path.Combine(root.FullName, "tests", "released.sh"), [version]) { RedirectStandardOutput = true })!;
+        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Repository.Root, "tests", "released.sh"), [version]) { RedirectStandardOutput = true })!;
         var path = await script.StandardOutput.ReadToEndAsync();
         await script.WaitForExitAsync();
         Assert.Equal(0, script.ExitCode);

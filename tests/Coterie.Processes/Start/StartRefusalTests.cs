@@ -26,7 +26,7 @@ public sealed class StartRefusalTests : IDisposable
         node.Settings["Storage"] = new JsonObject { ["BlockCache"] = "64 ms" };
         node.Settings["InitialNodes"]!.AsArray().Add(node.Peer.ToString());
 
-        var refused = await CoterieCommand.RunAsync("start", "--config", node.Write(), "--Logging:Level=Loud");
+        var refused = await CoterieCommand.RunAsync(["start", "--config", node.Write(), "--Logging:Level=Loud"], input: null, PatientProcesses.Undone);
 
         Assert.Equal(Refused, refused.ExitCode);
         Assert.Empty(refused.Output);

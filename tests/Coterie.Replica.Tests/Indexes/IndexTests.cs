@@ -14,6 +14,7 @@ public sealed class IndexTests
     private static readonly string[] Words = ["", "new", "open", "done", new('x', 2_000), new string('x', 2_000) + "y"];
 
     [Fact]
+    [Integration]
     public async Task What_an_index_names_is_what_a_look_at_all_rows_finds()
     {
         var random = new Random(1);

@@ -1,8 +1,10 @@
+using System.Diagnostics;
 using Coterie.Model.Consistency;
 using Coterie.Server.Access;
 using Coterie.Server.Errors;
 using Coterie.Server.Protocol;
 using Coterie.Server.Tests.Fixtures;
+using Microsoft.Extensions.Time.Testing;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Access;
@@ -52,7 +54,7 @@ public sealed class LoginTests
     {
         await using var cluster = await GuardedCluster.StartAsync();
         var clients = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => cluster.ConnectAsync()));
-        Assert.InRange(cluster.Cluster.Passwords.Verified, 1, 3);
+        Assert.Equal(1, cluster.Cluster.Passwords.Verified);
         foreach (var client in clients)
         {
             await client.DisposeAsync();
@@ -90,12 +92,15 @@ public sealed class LoginTests
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var first = await cluster.ConnectRawAsync();
+        var clients = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => cluster.ConnectRawAsync()));
+        var began = Stopwatch.GetTimestamp();
         Assert.True((await first.LogInAsync("root", "wrong")).IsError);
         var before = cluster.Cluster.Passwords.Verified;
-        var clients = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => cluster.ConnectRawAsync()));
         var answers = clients.Select((client, i) => client.LogInAsync("root", $"wrong{i}")).ToList();
         Assert.True((await await Task.WhenAny(answers)).IsError);
-        Assert.InRange(cluster.Cluster.Passwords.Verified - before, 1, 3);
+
+        // At most one every 250 ms. Two of these have passed by now, or more on a busy machine.
+        Assert.InRange(cluster.Cluster.Passwords.Verified - before, 1, 1 + (int)(Stopwatch.GetElapsedTime(began).TotalMilliseconds / 250));
         foreach (var client in clients)
         {
             await client.DisposeAsync();
@@ -147,12 +152,16 @@ public sealed class LoginTests
     [Fact]
     public async Task One_password_at_a_time_is_looked_at_for_a_connection()
     {
-        await using var cluster = await GuardedCluster.StartAsync();
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var cluster = await GuardedCluster.StartAsync(time: time);
         await using var client = await cluster.ConnectRawAsync();
         var token = Body(w => w.WriteBytes(Text("\0root\0wrong")));
         await client.SendAsync(Opcode.AuthResponse, 1, token);
         await client.SendAsync(Opcode.AuthResponse, 2, token);
         Assert.Equal(ErrorCode.Protocol, (await client.ReceiveAsync()).Error().Code);
+
+        // A wrong password is answered after a pause.
+        time.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(ErrorCode.BadCredentials, (await client.ReceiveAsync()).Error().Code);
         Assert.Equal(Opcode.AuthSuccess, (await client.LogInAsync("root", "root")).Opcode);
     }

@@ -6,6 +6,7 @@ using Coterie.Server.Errors;
 using Coterie.Server.Protocol;
 using Coterie.Server.Tests.Fixtures;
 using K4os.Compression.LZ4;
+using Microsoft.Extensions.Time.Testing;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Connections;
@@ -101,35 +102,6 @@ public sealed class BadInputTests
             Assert.NotEqual(ErrorCode.Server, answer.Opcode == Opcode.Error ? answer.Error().Code : ErrorCode.Protocol);
         }
 
-        await ExpectUnhurtAsync(cluster);
-    }
-
-    [Fact]
-    public async Task A_frame_over_the_limit_is_refused_by_its_header_before_anything_is_allocated_and_the_next_is_answered()
-    {
-        await using var cluster = await TestCluster.StartAsync();
-        await using var client = await cluster.ConnectAsync();
-        const int Length = Limits.CqlFrameBytesMax + 1;
-        var header = new byte[FrameHeader.Size];
-        new FrameHeader(4, FrameFlags.None, 100, Opcode.Query, Length).Write(header);
-        var before = GC.GetTotalAllocatedBytes(precise: true);
-
-        await client.SendRawAsync(header);
-        var refused = await client.ReceiveAsync();
-        var allocated = GC.GetTotalAllocatedBytes(precise: true) - before;
-
-        Assert.Equal(100, refused.Header.Stream);
-        Assert.Equal(ErrorCode.Invalid, refused.Error().Code);
-        Assert.Contains($"{Length}", refused.Error().Message, StringComparison.Ordinal);
-        // The process allocates for other tests, too, but nothing as long as the frame.
-        Assert.True(allocated < Length / 4, $"{allocated} bytes were allocated for a frame that was refused");
-        var chunk = new byte[64 * 1024];
-        for (var left = Length; left > 0; left -= chunk.Length)
-        {
-            await client.SendRawAsync(chunk.AsMemory(0, Math.Min(left, chunk.Length)));
-        }
-
-        Assert.Equal(Opcode.Supported, (await client.AskAsync(Opcode.Options, [])).Opcode);
         await ExpectUnhurtAsync(cluster);
     }
 
@@ -319,17 +291,17 @@ public sealed class BadInputTests
     [Fact]
     public async Task A_client_that_does_not_begin_is_disconnected()
     {
-        await using var cluster = await TestCluster.StartAsync(configure: o => o with
-        {
-            Listener = new ListenerOptions { HandshakeDeadline = TimeSpan.FromSeconds(2), SweepPeriod = TimeSpan.FromMilliseconds(50) },
-        });
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var listener = new ListenerOptions { HandshakeDeadline = TimeSpan.FromSeconds(2), SweepPeriod = TimeSpan.FromMilliseconds(50) };
+        await using var cluster = await TestCluster.StartAsync(configure: o => o with { Listener = listener }, time: time);
         await using var begun = await cluster.ConnectAsync();
         await using var silent = await cluster.ConnectRawAsync();
         await using var asking = await cluster.ConnectRawAsync();
         await asking.AskAsync(Opcode.Options, []);
 
-        await silent.ExpectCloseAsync();
-        await asking.ExpectCloseAsync();
+        var closed = Task.WhenAll(silent.ExpectCloseAsync(), asking.ExpectCloseAsync());
+        time.Advance(listener.HandshakeDeadline + listener.SweepPeriod);
+        await closed;
         Assert.Equal(Opcode.Supported, (await begun.AskAsync(Opcode.Options, [])).Opcode);
         Assert.Equal(2, cluster.Nodes[0].Counters.Server.ConnectionsDropped.Value);
     }
@@ -346,27 +318,6 @@ public sealed class BadInputTests
         Assert.Equal(1, cluster.Nodes[0].Counters.Server.ConnectionsRefused.Value);
         Assert.Equal(Opcode.Supported, (await first.AskAsync(Opcode.Options, [])).Opcode);
         Assert.Equal(Opcode.Supported, (await second.AskAsync(Opcode.Options, [])).Opcode);
-    }
-
-    [Fact]
-    public async Task Ten_thousand_idle_connections_cost_little_and_slow_nobody()
-    {
-        await using var cluster = await TestCluster.StartAsync();
-        var before = GC.GetTotalMemory(forceFullCollection: true);
-        var idle = new List<TestClient>();
-        for (var i = 0; i < 10_000; i++)
-        {
-            idle.Add(await cluster.ConnectAsync());
-        }
-
-        var each = (GC.GetTotalMemory(forceFullCollection: true) - before) / idle.Count;
-        Assert.Equal(10_000, cluster.Nodes[0].Counters.Server.ConnectionsOpen.Value);
-        Assert.True(each < 20_000, $"{each} bytes for an idle connection, both its ends and its pipes");
-        await ExpectUnhurtAsync(cluster);
-        foreach (var client in idle)
-        {
-            await client.DisposeAsync();
-        }
     }
 
     [Fact]
@@ -388,7 +339,7 @@ public sealed class BadInputTests
         return body;
     }
 
-    private static async Task ExpectUnhurtAsync(TestCluster cluster)
+    internal static async Task ExpectUnhurtAsync(TestCluster cluster)
     {
         await using var other = await cluster.ConnectAsync();
         Assert.Single((await other.QueryAsync("SELECT key FROM system.local")).Rows().Rows);

@@ -41,7 +41,7 @@ public sealed class LargeTransactionTests
 
     private static async Task<TestCluster> StartAsync(string kind, int items)
     {
-        var cluster = await TestCluster.StartAsync(1, static options => options with { Timeouts = options.Timeouts with { Write = TimeSpan.FromSeconds(30), Read = TimeSpan.FromSeconds(30) } });
+        var cluster = await TestCluster.StartAsync(1);
         await cluster.CreateTableAsync("large", kind);
         for (var i = 0; i < items; i++)
         {

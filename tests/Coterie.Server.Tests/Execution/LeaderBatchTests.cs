@@ -108,7 +108,7 @@ public sealed class LeaderBatchTests
 
     private static async Task<TestCluster> StartAsync(int nodes)
     {
-        var cluster = await TestCluster.StartAsync(nodes, static options => options with { Timeouts = options.Timeouts with { Write = TimeSpan.FromSeconds(30), Read = TimeSpan.FromSeconds(30) } });
+        var cluster = await TestCluster.StartAsync(nodes);
         await using var client = await cluster.ConnectAsync();
         await client.QueryAsync($"CREATE KEYSPACE g WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {nodes}}} AND consistency = 'global'");
         await client.QueryAsync("CREATE TABLE g.t (p int, c int, s int STATIC, l list<int>, PRIMARY KEY (p, c))");

@@ -12,9 +12,9 @@ internal sealed class GuardedCluster : IAsyncDisposable
 
     public TestCluster Cluster { get; }
 
-    public static async Task<GuardedCluster> StartAsync(int nodes = 1)
+    public static async Task<GuardedCluster> StartAsync(int nodes = 1, TimeProvider? time = null)
     {
-        var guarded = new GuardedCluster(await TestCluster.StartAsync(nodes, static options => options with { NeedsLogin = true }));
+        var guarded = new GuardedCluster(await TestCluster.StartAsync(nodes, static options => options with { NeedsLogin = true }, time));
         var settings = new RoleSettings(CanLogin: true, IsSuperuser: true, await guarded.Cluster.Passwords.HashAsync(Superuser), DateTimeOffset.UnixEpoch);
         await guarded.Cluster.Nodes[0].MetadataChanger!.ChangeAsync(new CreateRole(Superuser, Guid.NewGuid(), settings, IfNotExists: false), CancellationToken.None);
         return guarded;

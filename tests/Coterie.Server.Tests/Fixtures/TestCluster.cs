@@ -9,6 +9,8 @@ namespace Coterie.Server.Tests.Fixtures;
 /// <summary>Real nodes in this process: real clock, real thread pool, memory engine, memory network.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
+
     private readonly List<CoterieNode> _nodes = [];
     private readonly List<MemoryEngine> _engines = [];
 
@@ -96,6 +98,11 @@ internal sealed class TestCluster : IAsyncDisposable
                 CqlAddress = CqlAddress(index),
                 AdminAddress = new IPEndPoint(IPAddress.Parse($"127.0.0.{index + 1}"), 9180),
                 InitialNodes = [.. Enumerable.Range(0, count).Select(PeerAddress)],
+
+                // A busy machine must not end a request or convict a node. Tests that are about time set their own.
+                Timeouts = new() { Write = Patience, Read = Patience, Range = Patience },
+                FirstRoundTimeout = Patience,
+                FailureDetection = new() { DeviationMin = TimeSpan.FromSeconds(2) },
             }),
         });
     }

@@ -4,7 +4,7 @@ using Coterie.Model.Metadata;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
-using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Addresses;
@@ -15,8 +15,9 @@ public sealed class AddressTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     [Fact]
+    [Quick]
     public void Nodes_come_back_at_new_addresses_one_after_the_other() =>
-        SeedRuns.All(nameof(Nodes_come_back_at_new_addresses_one_after_the_other), 6, static seed =>
+        Seeds.Run(6, static seed =>
         {
             var run = new Running(seed, nodes: 3);
             foreach (var node in run.Cluster.Nodes)
@@ -34,7 +35,7 @@ public sealed class AddressTests
     /// <summary>Nobody is where the metadata of the others has it: they find each other by the configured initial nodes.</summary>
     [Fact]
     public void A_whole_cluster_comes_back_at_new_addresses() =>
-        SeedRuns.All(nameof(A_whole_cluster_comes_back_at_new_addresses), 6, static seed =>
+        Seeds.Run(6, static seed =>
         {
             var run = new Running(seed, nodes: 3);
             foreach (var node in run.Cluster.Nodes)
@@ -54,7 +55,7 @@ public sealed class AddressTests
     /// <summary>Each takes an address that another had: whose old one is free goes first.</summary>
     [Fact]
     public void A_whole_cluster_comes_back_one_address_further() =>
-        SeedRuns.All(nameof(A_whole_cluster_comes_back_one_address_further), 4, static seed =>
+        Seeds.Run(4, static seed =>
         {
             var run = new Running(seed, nodes: 3);
             foreach (var node in run.Cluster.Nodes)
@@ -76,7 +77,7 @@ public sealed class AddressTests
     /// <summary>Neither can go first. Where they were they are welcome.</summary>
     [Fact]
     public void Two_nodes_that_have_changed_places_are_refused() =>
-        SeedRuns.All(nameof(Two_nodes_that_have_changed_places_are_refused), 4, static seed =>
+        Seeds.Run(4, static seed =>
         {
             var run = new Running(seed, nodes: 3);
             SimulatedNode[] two = [run.Cluster.Nodes[0], run.Cluster.Nodes[1]];
@@ -100,7 +101,7 @@ public sealed class AddressTests
     /// <summary>Members of an older program know voters by address alone, and cannot read the change.</summary>
     [Fact]
     public void Before_all_can_read_the_change_a_node_stays_where_it_was() =>
-        SeedRuns.All(nameof(Before_all_can_read_the_change_a_node_stays_where_it_was), 4, static seed =>
+        Seeds.Run(4, static seed =>
         {
             var run = new Running(seed, nodes: 3, ChangeAddresses.Since.LeastWritten);
             var node = run.Cluster.Nodes[0];
@@ -119,7 +120,7 @@ public sealed class AddressTests
     /// <summary>What a node knows of the metadata may be older than the addresses of all others; they tell it where they are.</summary>
     [Fact]
     public void A_node_that_was_away_while_all_others_moved_finds_them() =>
-        SeedRuns.All(nameof(A_node_that_was_away_while_all_others_moved_finds_them), 6, static seed =>
+        Seeds.Run(6, static seed =>
         {
             var run = new Running(seed, nodes: 3);
             var away = run.Cluster.Nodes[(int)(seed % 3)];
@@ -139,7 +140,7 @@ public sealed class AddressTests
     /// <summary>Too few voters are there to decide that the member has moved, and an empty node is started where it was: it must not become that member, too.</summary>
     [Fact]
     public void An_empty_node_is_refused_where_a_member_was_that_answers_elsewhere() =>
-        SeedRuns.All(nameof(An_empty_node_is_refused_where_a_member_was_that_answers_elsewhere), 6, static seed =>
+        Seeds.Run(6, static seed =>
         {
             var run = new Running(seed, nodes: 5);
             var nodes = run.Cluster.Nodes;
@@ -172,7 +173,7 @@ public sealed class AddressTests
     /// <summary>An old copy of a member's data, started where that member was before it moved, believes to be in its place.</summary>
     [Fact]
     public void A_copy_of_a_members_data_is_refused_at_the_address_that_it_had() =>
-        SeedRuns.All(nameof(A_copy_of_a_members_data_is_refused_at_the_address_that_it_had), 6, static seed =>
+        Seeds.Run(6, static seed =>
         {
             var run = new Running(seed, nodes: 4);
             var nodes = run.Cluster.Nodes;

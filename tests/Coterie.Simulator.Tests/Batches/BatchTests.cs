@@ -23,16 +23,16 @@ public sealed class BatchTests
 
     [Fact]
     public void With_one_replica_for_each_partition_and_without_hints_batches_are_whole() =>
-        OneReplicaEach.MustHold(nameof(With_one_replica_for_each_partition_and_without_hints_batches_are_whole), 5, "batch replayed");
+        OneReplicaEach.MustHold(5, "batch replayed");
 
     [Fact]
+    [Quick]
     public void A_logged_batch_is_there_whole_or_not_at_all() =>
-        Faulty.MustHold(
-            nameof(A_logged_batch_is_there_whole_or_not_at_all), 15, "batch stored", "batch refused", "batch replayed", "batch of unknown end is there whole");
+        Faulty.MustHold(15, "batch stored", "batch refused", "batch replayed", "batch of unknown end is there whole");
 
     [Fact]
     public void Five_nodes_with_three_replicas_keep_batches_whole() =>
-        (Faulty with { Cluster = new() { Nodes = 5 } }).MustHold(nameof(Five_nodes_with_three_replicas_keep_batches_whole), 5, "batch replayed");
+        (Faulty with { Cluster = new() { Nodes = 5 } }).MustHold(5, "batch replayed");
 
     [Fact]
     public void A_batch_that_is_not_kept_is_found() =>
@@ -40,6 +40,7 @@ public sealed class BatchTests
             .MustBeFound(OneReplicaEach, 10, "in part");
 
     [Fact]
+    [Quick]
     public void The_check_finds_a_batch_in_part_one_that_is_gone_and_one_that_should_not_be()
     {
         Assert.Null(After(CqlOutcome.Broken, 1, 2));

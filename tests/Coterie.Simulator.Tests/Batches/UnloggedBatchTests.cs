@@ -10,8 +10,9 @@ public sealed class UnloggedBatchTests
     private static readonly UnloggedBatchRun Unlogged = new();
 
     [Fact]
+    [Quick]
     public void An_unlogged_batch_is_an_atom_in_each_partition_and_is_whole_once_acknowledged() =>
-        Unlogged.MustHold(nameof(An_unlogged_batch_is_an_atom_in_each_partition_and_is_whole_once_acknowledged), 15, "batch with unknown outcome");
+        Unlogged.MustHold(15, "batch with unknown outcome");
 
     [Fact]
     public void A_commit_that_is_torn_is_found() =>

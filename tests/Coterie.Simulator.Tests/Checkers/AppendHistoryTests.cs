@@ -3,6 +3,7 @@ using Coterie.Simulator.Checkers;
 namespace Coterie.Simulator.Tests.Checkers;
 
 /// <summary>Histories of lists that the checker must refuse, and one that it must let pass.</summary>
+[Quick]
 public sealed class AppendHistoryTests
 {
     private readonly AppendHistory _history = new();

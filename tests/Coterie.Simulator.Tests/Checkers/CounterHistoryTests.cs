@@ -2,6 +2,7 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
+[Quick]
 public sealed class CounterHistoryTests
 {
     /// <summary>At the time of the read 5 is acknowledged, 3 and −2 are not answered, 100 is added after it.</summary>

@@ -4,6 +4,7 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Tests.Checkers;
 
 /// <summary>What one data centre is promised of what was acknowledged in it, and of what was acknowledged in another.</summary>
+[Quick]
 public sealed class DatacenterViewTests
 {
     private readonly RegisterHistory _history = new();

@@ -4,6 +4,7 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
+[Quick]
 public sealed class GroupWatchTests
 {
     private static readonly GroupId Group = new(7);

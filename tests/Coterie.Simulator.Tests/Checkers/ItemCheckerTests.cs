@@ -2,6 +2,7 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
+[Quick]
 public sealed class ItemCheckerTests
 {
     private const string NoOrder = "no order of the operations";

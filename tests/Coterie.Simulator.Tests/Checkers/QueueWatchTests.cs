@@ -2,6 +2,7 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
+[Quick]
 public sealed class QueueWatchTests
 {
     private readonly QueueWatch _watch = new(static _ => []);

@@ -3,6 +3,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
+[Quick]
 public class RegisterCheckerTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Coterie.Simulator.Checkers;
 namespace Coterie.Simulator.Tests.Checkers;
 
 /// <summary>Histories of rows that the checker must refuse, and those that it must let pass.</summary>
+[Quick]
 public sealed class RowHistoryTests
 {
     private static readonly RowKey Row = new(1, 2);

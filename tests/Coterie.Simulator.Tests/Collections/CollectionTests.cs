@@ -12,11 +12,12 @@ public sealed class CollectionTests
 
     [Fact]
     public void Without_faults_collections_hold_what_was_put_there() =>
-        new CollectionRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(8) }.MustHold(nameof(Without_faults_collections_hold_what_was_put_there), 4);
+        new CollectionRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(8) }.MustHold(4);
 
     [Fact]
+    [Quick]
     public void Under_faults_no_element_is_lost_and_none_comes_back() =>
-        Faulty.MustHold(nameof(Under_faults_no_element_is_lost_and_none_comes_back), 15, "repair sent", "crash lost unsynced batches");
+        Faulty.MustHold(15, "repair sent", "crash lost unsynced batches");
 
     [Fact]
     public void A_merge_that_forgets_the_deletion_of_a_collection_is_found() =>

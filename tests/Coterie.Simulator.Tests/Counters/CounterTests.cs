@@ -22,23 +22,24 @@ public sealed class CounterTests
 
     [Fact]
     public void Without_faults_counters_are_exact() =>
-        new CounterRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(8) }.MustHold(nameof(Without_faults_counters_are_exact), 4);
+        new CounterRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(8) }.MustHold(4);
 
     [Fact]
+    [Quick]
     public void Under_faults_nothing_is_lost_and_nothing_counted_twice() =>
-        Faulty.MustHold(nameof(Under_faults_nothing_is_lost_and_nothing_counted_twice), 15, "crash lost unsynced batches");
+        Faulty.MustHold(15, "crash lost unsynced batches");
 
     [Fact]
-    public void Nodes_that_are_no_replicas_have_others_count() => FiveNodes.MustHold(nameof(Nodes_that_are_no_replicas_have_others_count), 8);
+    public void Nodes_that_are_no_replicas_have_others_count() => FiveNodes.MustHold(8);
 
     [Fact]
-    public void Lost_stores_lose_no_count() => CounterRun.LostStores.MustHold(nameof(Lost_stores_lose_no_count), 5, "fault: emptied");
+    public void Lost_stores_lose_no_count() => CounterRun.LostStores.MustHold(5, "fault: emptied");
 
     [Fact]
-    public void Lost_writes_lose_no_count() => CounterRun.Unsynced.MustHold(nameof(Lost_writes_lose_no_count), 5);
+    public void Lost_writes_lose_no_count() => CounterRun.Unsynced.MustHold(5);
 
     [Fact]
-    public void What_is_asked_for_again_counts_once() => CounterRun.Insisting.MustHold(nameof(What_is_asked_for_again_counts_once), 8);
+    public void What_is_asked_for_again_counts_once() => CounterRun.Insisting.MustHold(8);
 
     [Fact]
     public void Ids_that_are_forgotten_while_clients_still_ask_are_found() =>

@@ -14,19 +14,20 @@ public sealed class DeleteTests
 
     [Fact]
     public void Rows_that_were_deleted_stay_deleted() =>
-        DeleteRuns.Rows.MustHold(nameof(Rows_that_were_deleted_stay_deleted), 6, "fault: took", "repair sent");
+        DeleteRuns.Rows.MustHold(6, "fault: took", "repair sent");
 
     [Fact]
     public void Elements_that_were_deleted_stay_deleted() =>
-        DeleteRuns.Elements.MustHold(nameof(Elements_that_were_deleted_stay_deleted), 6, "fault: took", "repair sent");
+        DeleteRuns.Elements.MustHold(6, "fault: took", "repair sent");
 
     [Fact]
     public void Tombstones_that_are_swept_while_a_replica_is_away_are_found() =>
         (DeleteRuns.Rows with { Cluster = new() { Engine = static engine => new EarlySweep(engine) } }).MustBeFound(DeleteRuns.Rows, 10, Back, "replicas differ after a read at ALL");
 
     [Fact]
+    [Quick]
     public void Rows_whose_deletions_are_swept_stay_deleted() =>
-        DeleteRuns.SweptRows.MustHold(nameof(Rows_whose_deletions_are_swept_stay_deleted), 4, "fault: took", "horizon within the run", "mutation too old");
+        DeleteRuns.SweptRows.MustHold(4, "fault: took", "horizon within the run", "mutation too old");
 
     [Fact]
     public void A_sweep_that_does_not_wait_for_the_slowest_pair_is_found() =>

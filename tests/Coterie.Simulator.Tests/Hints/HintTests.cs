@@ -11,15 +11,16 @@ public sealed class HintTests
     private static readonly HintRun OneDown = new();
 
     [Fact]
+    [Quick]
     public void A_node_that_was_down_becomes_equal_by_hints_alone() =>
-        OneDown.MustHold(
-            nameof(A_node_that_was_down_becomes_equal_by_hints_alone), 15, "hint stored", "hint replayed", "hint replay unanswered", "mutation missed");
+        OneDown.MustHold(15, "hint stored", "hint replayed", "hint replay unanswered", "mutation missed");
 
     [Fact]
     public void At_ANY_what_was_acknowledged_is_there_in_the_end() =>
-        HintRun.Any.MustHold(nameof(At_ANY_what_was_acknowledged_is_there_in_the_end), 15, "hint stored", "hint replayed");
+        HintRun.Any.MustHold(15, "hint stored", "hint replayed");
 
     [Fact]
+    [Quick]
     public void A_hint_that_is_forgotten_is_found() =>
         (OneDown with { Cluster = new() { Engine = static engine => new ForgottenHints(engine, losesHints: true) } })
             .MustBeFound(OneDown, 5, "replicas differ", "still wait");

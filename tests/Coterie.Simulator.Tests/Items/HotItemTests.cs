@@ -13,7 +13,7 @@ public sealed class HotItemTests
     [InlineData(TableMode.Global)]
     [InlineData(TableMode.Agreed)]
     public void No_rival_runs_out_of_time_on_slow_machines(TableMode mode) =>
-        new HotItemRun { Mode = mode, DelayMax = TimeSpan.FromMilliseconds(25) }.MustSucceed(nameof(No_rival_runs_out_of_time_on_slow_machines), 3, 250);
+        new HotItemRun { Mode = mode, DelayMax = TimeSpan.FromMilliseconds(25) }.MustSucceed(3, 250);
 
     /// <summary>A loser pauses while the winner goes on, until the replicas have forgotten what became of its write.</summary>
     [Fact]

@@ -14,48 +14,51 @@ public sealed class ItemTests
     private const string Swept = "dead entries were left to sweep";
 
     [Fact]
-    public void Items_are_linearizable() => ItemRuns.Items.MustHold(nameof(Items_are_linearizable), 2, "PutItem: ConditionalCheckFailedException", "UpdateItem: no answer");
+    public void Items_are_linearizable() => ItemRuns.Items.MustHold(2, "PutItem: ConditionalCheckFailedException", "UpdateItem: no answer");
 
     [Fact]
-    public void Agreed_items_are_linearizable() => ItemRuns.AgreedItems.MustHold(nameof(Agreed_items_are_linearizable), 2, "PutItem: ConditionalCheckFailedException");
+    public void Agreed_items_are_linearizable() => ItemRuns.AgreedItems.MustHold(2, "PutItem: ConditionalCheckFailedException");
 
     [Fact]
+    [Quick]
     public void Transactions_are_serializable_and_a_token_counts_once() =>
-        ItemRuns.FiveNodeTransactions.MustHold(nameof(Transactions_are_serializable_and_a_token_counts_once), 3, Repeated, "UpdateItem: TransactionConflictException");
+        ItemRuns.FiveNodeTransactions.MustHold(3, Repeated, "UpdateItem: TransactionConflictException");
 
     [Fact]
-    public void Agreed_transactions_are_serializable() => ItemRuns.AgreedTransactions.MustHold(nameof(Agreed_transactions_are_serializable), 2, Repeated);
+    public void Agreed_transactions_are_serializable() => ItemRuns.AgreedTransactions.MustHold(2, Repeated);
 
     /// <summary>A node whose clock is ahead finds pending records overdue, and by the time that it sets out to end them they are finished.</summary>
     [Fact]
     public void A_transaction_that_is_ended_twice_keeps_its_token() => WithDelays(static (node, own) => new LateAnswers(node, own).All)
-        .MustHold(nameof(A_transaction_that_is_ended_twice_keeps_its_token), 2);
+        .MustHold(2);
 
     [Fact]
     public void A_hold_that_comes_after_its_transaction_has_ended_is_removed() => WithDelays(static (node, own) => new LateHolds(node, own).All)
-        .MustHold(nameof(A_hold_that_comes_after_its_transaction_has_ended_is_removed), 1, "hold outlived its record");
+        .MustHold(1, "hold outlived its record");
 
     [Fact]
-    public void A_consistent_query_has_each_moving_item_once() => ItemRuns.CrowdedIndexes.MustHold(nameof(A_consistent_query_has_each_moving_item_once), 1, "query of by_pr");
+    public void A_consistent_query_has_each_moving_item_once() => ItemRuns.CrowdedIndexes.MustHold(1, "query of by_pr");
 
     [Fact]
-    public void Indexes_end_up_equal_to_their_table() => ItemRuns.Indexes.MustHold(nameof(Indexes_end_up_equal_to_their_table), 3, "index added", "query of by_gr", Swept);
+    [Quick]
+    public void Indexes_end_up_equal_to_their_table() => ItemRuns.Indexes.MustHold(3, "index added", "query of by_gr", Swept);
 
     [Fact]
-    public void An_index_ends_up_equal_to_its_agreed_table() => ItemRuns.AgreedIndexes.MustHold(nameof(An_index_ends_up_equal_to_its_agreed_table), 2, Swept);
+    public void An_index_ends_up_equal_to_its_agreed_table() => ItemRuns.AgreedIndexes.MustHold(2, Swept);
 
     [Fact]
-    public void An_index_ends_up_equal_to_its_eventual_table() => ItemRuns.EventualIndexes.MustHold(nameof(An_index_ends_up_equal_to_its_eventual_table), 2, Swept);
+    public void An_index_ends_up_equal_to_its_eventual_table() => ItemRuns.EventualIndexes.MustHold(2, Swept);
 
     [Fact]
-    public void Items_keep_their_promises_while_members_come_and_go() => MemberRuns.Items.MustHold(nameof(Items_keep_their_promises_while_members_come_and_go), 1);
+    public void Items_keep_their_promises_while_members_come_and_go() => MemberRuns.Items.MustHold(1);
 
     [Theory]
+    [Quick]
     [InlineData(TableMode.Global)]
     [InlineData(TableMode.Agreed)]
     [InlineData(TableMode.Eventual)]
     public void Items_expire_unless_their_time_is_moved_on(TableMode mode) =>
-        new ExpiryRun { Mode = mode }.MustHold(nameof(Items_expire_unless_their_time_is_moved_on), 1, "item expired", "time moved on");
+        new ExpiryRun { Mode = mode }.MustHold(1, "item expired", "time moved on");
 
     private static ItemRun WithDelays(Func<SimulatedNode, ItemCoordinators, ItemCoordinators> delays) => ItemRuns.Transactions with
     {

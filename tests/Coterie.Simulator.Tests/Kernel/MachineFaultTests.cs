@@ -5,6 +5,7 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Tests.Kernel;
 
 /// <summary>What can be wrong with a clock, with a link and with a connection: each does what it says, and ends when it is mended.</summary>
+[Quick]
 public sealed class MachineFaultTests
 {
     private static readonly IPEndPoint Server = new(IPAddress.Parse("10.0.0.2"), 7000);

@@ -5,6 +5,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Tests.Kernel;
 
+[Quick]
 public class SimulationTests
 {
     private static readonly IPEndPoint Server = new(IPAddress.Parse("10.0.0.2"), 7000);

@@ -1,6 +1,6 @@
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 using Coterie.Storage.Memory;
 
@@ -17,7 +17,7 @@ public sealed class ForeignDataTests
     /// <summary>Two claim one identity: the node whose data was copied runs on.</summary>
     [Fact]
     public void A_node_with_a_copy_of_another_nodes_data_is_refused_and_harms_nobody() =>
-        SeedRuns.All(nameof(A_node_with_a_copy_of_another_nodes_data_is_refused_and_harms_nobody), 6, static seed => Run(seed, run =>
+        Seeds.Run(6, static seed => Run(seed, run =>
         {
             var own = run.First.ChangeDisk(run.Cluster.Nodes[1].Disk.Copy());
             run.First.Start();
@@ -29,7 +29,7 @@ public sealed class ForeignDataTests
 
     [Fact]
     public void A_node_with_the_data_of_a_cluster_of_the_same_name_acknowledges_nothing() =>
-        SeedRuns.All(nameof(A_node_with_the_data_of_a_cluster_of_the_same_name_acknowledges_nothing), 6, static seed => Run(seed, run =>
+        Seeds.Run(6, static seed => Run(seed, run =>
         {
             var own = run.First.ChangeDisk(DiskOfAnotherCluster(run.Cluster.Simulation.Seed + 1_000));
             run.First.Start();
@@ -42,7 +42,7 @@ public sealed class ForeignDataTests
     /// <summary>As nodes are configured by default. Without the bound they go on together: see <see cref="LeaderTests"/>.</summary>
     [Fact]
     public void A_node_whose_clock_is_an_hour_off_is_kept_out_until_it_is_set() =>
-        SeedRuns.All(nameof(A_node_whose_clock_is_an_hour_off_is_kept_out_until_it_is_set), 6, static seed => Run(seed, run =>
+        Seeds.Run(6, static seed => Run(seed, run =>
         {
             var off = seed % 2 == 0 ? TimeSpan.FromHours(1) : TimeSpan.FromHours(-1);
             run.First.Crash(silent: true);

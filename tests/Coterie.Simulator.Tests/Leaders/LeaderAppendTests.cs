@@ -9,8 +9,9 @@ namespace Coterie.Simulator.Tests.Leaders;
 public sealed class LeaderAppendTests
 {
     [Fact]
+    [Quick]
     public void Every_read_of_a_list_is_a_prefix_of_what_it_becomes() =>
-        new LeaderAppendRun().MustHold(nameof(Every_read_of_a_list_is_a_prefix_of_what_it_becomes), 16, "crash lost unsynced batches", "leader of a group", "fault: stepped");
+        new LeaderAppendRun().MustHold(16, "crash lost unsynced batches", "leader of a group", "fault: stepped");
 
     [Fact]
     public void Reads_of_any_replica_are_found()

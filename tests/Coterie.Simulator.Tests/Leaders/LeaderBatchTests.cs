@@ -9,16 +9,17 @@ namespace Coterie.Simulator.Tests.Leaders;
 public sealed class LeaderBatchTests
 {
     [Fact]
+    [Quick]
     public void Under_faults_a_batch_is_in_all_its_partitions_or_in_none_and_in_one_order() =>
-        Unlucky(new LeaderBatchRun()).MustHold(nameof(Under_faults_a_batch_is_in_all_its_partitions_or_in_none_and_in_one_order), 8, "batch timed out after its commit");
+        Unlucky(new LeaderBatchRun()).MustHold(8, "batch timed out after its commit");
 
     [Fact]
     public void The_same_holds_where_partitions_have_different_leaders() =>
-        Unlucky(LeaderBatchRun.FiveNodes).MustHold(nameof(The_same_holds_where_partitions_have_different_leaders), 6, "batch timed out after its commit");
+        Unlucky(LeaderBatchRun.FiveNodes).MustHold(6, "batch timed out after its commit");
 
     [Fact]
     public void Without_faults_no_batch_fails() =>
-        (LeaderBatchRun.FiveNodes with { Faults = FaultOptions.None }).MustSucceed(nameof(Without_faults_no_batch_fails), 2, requestsMin: 200);
+        (LeaderBatchRun.FiveNodes with { Faults = FaultOptions.None }).MustSucceed(2, requestsMin: 200);
 
     [Fact]
     public void A_leader_that_gives_a_held_partition_to_another_batch_is_found()

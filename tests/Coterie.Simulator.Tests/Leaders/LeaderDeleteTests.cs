@@ -8,8 +8,9 @@ namespace Coterie.Simulator.Tests.Leaders;
 public sealed class LeaderDeleteTests
 {
     [Fact]
+    [Quick]
     public void Deletions_are_swept_and_what_was_deleted_never_comes_back() =>
-        new LeaderDeleteRun().MustHold(nameof(Deletions_are_swept_and_what_was_deleted_never_comes_back), 6, "deleted rows", "entry swept", "log Fetched", "log Counts", "fault: emptied");
+        new LeaderDeleteRun().MustHold(6, "deleted rows", "entry swept", "log Fetched", "log Counts", "fault: emptied");
 
     [Fact]
     public void A_restore_that_leaves_the_old_rows_is_found()

@@ -23,6 +23,7 @@ public sealed class LeaderMistakeTests
     private static readonly LeaderRun Elections = new() { Faults = new() { Kill = 8, KillAll = 4, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0, PauseMax = TimeSpan.FromSeconds(1) } };
 
     [Fact]
+    [Quick]
     public void A_strong_read_that_any_member_answers_is_found()
     {
         var asItShouldBe = new LeaderRun();

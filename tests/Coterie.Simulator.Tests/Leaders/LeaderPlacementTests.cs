@@ -1,7 +1,7 @@
 using Coterie.Model.Ids;
 using Coterie.Raft;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Leaders;
@@ -12,7 +12,7 @@ public sealed class LeaderPlacementTests
 
     [Fact]
     public void Leaders_are_spread_over_the_nodes_and_again_after_some_were_away() =>
-        SeedRuns.All(nameof(Leaders_are_spread_over_the_nodes_and_again_after_some_were_away), 3, static seed =>
+        Seeds.Run(3, static seed =>
         {
             var cluster = new SimulatedCluster(seed, new SimulatedClusterOptions { Nodes = 5 });
             cluster.Start(Limit);

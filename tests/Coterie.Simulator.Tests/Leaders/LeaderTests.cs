@@ -26,26 +26,27 @@ public sealed class LeaderTests
     public void Without_faults_every_request_succeeds()
     {
         var run = new LeaderRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(10) };
-        run.MustSucceed(nameof(Without_faults_every_request_succeeds), 5, 500);
+        run.MustSucceed(5, 500);
     }
 
     [Fact]
+    [Quick]
     public void Under_faults_and_with_clocks_an_hour_apart_cells_are_linearizable() =>
-        new LeaderRun().MustHold(nameof(Under_faults_and_with_clocks_an_hour_apart_cells_are_linearizable), 20, Situations);
+        new LeaderRun().MustHold(20, Situations);
 
     [Fact]
     public void Members_that_are_behind_the_log_fetch_the_state() =>
-        LeaderRun.ShortLogs.MustHold(nameof(Members_that_are_behind_the_log_fetch_the_state), 12, "log Fetched", "crash lost unsynced batches");
+        LeaderRun.ShortLogs.MustHold(12, "log Fetched", "crash lost unsynced batches");
 
     [Fact]
     public void Members_that_lost_their_disks_come_back_without_a_promise_broken() =>
-        LeaderRun.LostDisks.MustHold(nameof(Members_that_lost_their_disks_come_back_without_a_promise_broken), 8, "fault: emptied", "log Counts");
+        LeaderRun.LostDisks.MustHold(8, "fault: emptied", "log Counts");
 
     [Fact]
     public void Members_that_lost_their_disks_fetch_what_the_logs_lack() =>
-        LeaderRun.LostDisksShortLogs.MustHold(nameof(Members_that_lost_their_disks_fetch_what_the_logs_lack), 8, "fault: emptied", "log Fetched", "log Counts");
+        LeaderRun.LostDisksShortLogs.MustHold(8, "fault: emptied", "log Fetched", "log Counts");
 
     [Fact]
     public void Five_nodes_with_many_groups_are_linearizable() =>
-        LeaderRun.FiveNodes.MustHold(nameof(Five_nodes_with_many_groups_are_linearizable), 10);
+        LeaderRun.FiveNodes.MustHold(10);
 }

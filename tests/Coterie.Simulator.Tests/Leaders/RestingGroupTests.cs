@@ -6,7 +6,7 @@ using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Mistakes;
-using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Leaders;
@@ -18,7 +18,7 @@ public sealed class RestingGroupTests
     /// <summary>One that was away for a while must come to rest too, though the others have nothing to say to it any more.</summary>
     [Fact]
     public void Members_say_nothing_while_nobody_writes_and_take_the_next_write() =>
-        SeedRuns.All(nameof(Members_say_nothing_while_nobody_writes_and_take_the_next_write), 6, static seed =>
+        Seeds.Run(6, static seed =>
         {
             var running = new Running(seed);
             running.Ask("INSERT INTO a.t (k, v) VALUES (1, 1)");
@@ -39,7 +39,7 @@ public sealed class RestingGroupTests
     /// <summary>Nobody hears that the leader is gone but the failure detector.</summary>
     [Fact]
     public void A_leader_that_dies_at_rest_is_replaced_for_the_next_write() =>
-        SeedRuns.All(nameof(A_leader_that_dies_at_rest_is_replaced_for_the_next_write), 6, static seed =>
+        Seeds.Run(6, static seed =>
         {
             var running = new Running(seed);
             running.Ask("INSERT INTO a.t (k, v) VALUES (1, 1)");
@@ -53,7 +53,7 @@ public sealed class RestingGroupTests
     /// <summary>They would elect another leader, and that one hands back, for ever.</summary>
     [Fact]
     public void Nobody_rests_while_members_of_0_1_0_may_be_there() =>
-        SeedRuns.All(nameof(Nobody_rests_while_members_of_0_1_0_may_be_there), 1, static seed =>
+        Seeds.Run(1, static seed =>
         {
             var running = new Running(seed, FormatLevel.Zero);
             running.Simulation.RunFor(TimeSpan.FromSeconds(60));

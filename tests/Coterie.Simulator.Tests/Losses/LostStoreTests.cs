@@ -12,18 +12,19 @@ public sealed class LostStoreTests
 
     [Fact]
     public void Registers_stay_linearizable_while_nodes_lose_their_stores() =>
-        RegisterRuns.LostStores.MustHold(
-            nameof(Registers_stay_linearizable_while_nodes_lose_their_stores), 5, "fault: emptied", "read refused by an incomplete replica");
+        RegisterRuns.LostStores.MustHold(5, "fault: emptied", "read refused by an incomplete replica");
 
     [Fact]
     public void Voters_that_lose_their_stores_lose_no_acknowledged_change() =>
-        SchemaRun.LostStores.MustHold(nameof(Voters_that_lose_their_stores_lose_no_acknowledged_change), 5, "fault: emptied");
+        SchemaRun.LostStores.MustHold(5, "fault: emptied");
 
     [Fact]
+    [Quick]
     public void Who_lost_its_store_and_who_was_never_told_are_no_quorum() =>
-        OfAQuorum.MustHold(nameof(Who_lost_its_store_and_who_was_never_told_are_no_quorum), 10, "quorum without the witness refused");
+        OfAQuorum.MustHold(10, "quorum without the witness refused");
 
     [Fact]
+    [Quick]
     public void An_incomplete_node_that_answers_reads_is_found() =>
         (OfAQuorum with { Cluster = OfAQuorum.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } })
             .MustBeFound(OfAQuorum, 10, Lies);

@@ -2,7 +2,7 @@ using System.Net;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
-using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Members;
@@ -16,7 +16,7 @@ public sealed class LeavingHolderTests
 
     /// <summary>The only replica of some partitions is down, and no hints are kept: the batch is all that there is of these writes.</summary>
     [Fact]
-    public void A_batch_outlives_the_nodes_that_keep_it() => SeedRuns.All(nameof(A_batch_outlives_the_nodes_that_keep_it), 2, seed =>
+    public void A_batch_outlives_the_nodes_that_keep_it() => Seeds.Run(2, seed =>
     {
         var cluster = new SimulatedCluster(seed, new() { Nodes = 5, Configure = static options => options with { Hints = options.Hints with { Window = TimeSpan.Zero } } });
         var simulation = cluster.Simulation;

@@ -10,71 +10,73 @@ public sealed class MemberTests
 
     /// <summary>Nothing else is done to the cluster, so nobody has a reason to fail.</summary>
     [Fact]
-    public void No_request_fails_because_ranges_move() => MemberRuns.Steady.MustSucceed(nameof(No_request_fails_because_ranges_move), 3, 500);
+    public void No_request_fails_because_ranges_move() => MemberRuns.Steady.MustSucceed(3, 500);
 
     [Fact]
     public void Reads_meet_the_latest_write_while_ranges_move() =>
-        MemberRuns.Registers.MustHold(nameof(Reads_meet_the_latest_write_while_ranges_move), 3, "fault: joined", "fault: asked", "fault: killed");
+        MemberRuns.Registers.MustHold(3, "fault: joined", "fault: asked", "fault: killed");
 
     [Fact]
     public void Reads_meet_the_latest_write_while_nodes_are_carried_to_other_racks() =>
-        MemberRuns.Racks.MustHold(nameof(Reads_meet_the_latest_write_while_nodes_are_carried_to_other_racks), 3, "fault: carried");
+        MemberRuns.Racks.MustHold(3, "fault: carried");
 
     [Fact]
+    [Quick]
     public void Reads_meet_the_latest_write_while_dead_nodes_are_removed_and_replaced() =>
-        MemberRuns.Removals.MustHold(nameof(Reads_meet_the_latest_write_while_dead_nodes_are_removed_and_replaced), 3, "fault: replaced", "given up while ranges move", "given up while another is down");
+        MemberRuns.Removals.MustHold(3, "fault: replaced", "given up while ranges move", "given up while another is down");
 
     [Fact]
     public void Reads_meet_the_latest_write_while_two_of_five_replicas_are_removed() =>
-        (MemberRuns.DoubleRemovals with { Span = Short }).MustHold(nameof(Reads_meet_the_latest_write_while_two_of_five_replicas_are_removed), 1, "given up as the second replica of a range");
+        (MemberRuns.DoubleRemovals with { Span = Short }).MustHold(1, "given up as the second replica of a range");
 
     [Fact]
     public void Scans_see_every_stable_row_once_while_dead_nodes_are_removed() =>
-        MemberRuns.RowRemovals.MustHold(nameof(Scans_see_every_stable_row_once_while_dead_nodes_are_removed), 1, "given up while ranges move", "scan of several pages");
+        MemberRuns.RowRemovals.MustHold(1, "given up while ranges move", "scan of several pages");
 
     [Fact]
     public void Batches_are_whole_while_dead_nodes_are_removed() =>
-        MemberRuns.BatchRemovals.MustHold(nameof(Batches_are_whole_while_dead_nodes_are_removed), 2, "given up while ranges move", "batch replayed");
+        MemberRuns.BatchRemovals.MustHold(2, "given up while ranges move", "batch replayed");
 
     [Fact]
     public void Groups_with_a_leader_go_on_while_dead_members_are_removed() =>
         (MemberRuns.LeaderRemovals with { Span = Short, Faults = MemberRuns.LeaderRemovals.Faults with { Remove = 24 } })
-            .MustHold(nameof(Groups_with_a_leader_go_on_while_dead_members_are_removed), 1, "given up while another is removed", "given up while another joins", "log Seated");
+            .MustHold(1, "given up while another is removed", "given up while another joins", "log Seated");
 
     [Fact]
     public void Who_was_removed_and_who_was_never_told_are_no_quorum() =>
-        new RemovedNodeRun().MustHold(nameof(Who_was_removed_and_who_was_never_told_are_no_quorum), 10, "quorum without the witness refused");
+        new RemovedNodeRun().MustHold(10, "quorum without the witness refused");
 
     [Fact]
-    public void Hints_outlive_the_node_that_keeps_them() => MemberRuns.Hints.MustHold(nameof(Hints_outlive_the_node_that_keeps_them), 3, "fault: joined", "fault: asked");
+    public void Hints_outlive_the_node_that_keeps_them() => MemberRuns.Hints.MustHold(3, "fault: joined", "fault: asked");
 
     [Fact]
     public void Rows_that_were_deleted_stay_deleted_while_ranges_move() =>
-        MemberRuns.DeletedRows.MustHold(nameof(Rows_that_were_deleted_stay_deleted_while_ranges_move), 2, "fault: joined", "fault: asked");
+        MemberRuns.DeletedRows.MustHold(2, "fault: joined", "fault: asked");
 
     [Fact]
+    [Quick]
     public void Dropped_tables_come_back_whole_though_ranges_have_moved() =>
-        MemberRuns.Undrops.MustHold(nameof(Dropped_tables_come_back_whole_though_ranges_have_moved), 2, "fault: joined", "fault: asked");
+        MemberRuns.Undrops.MustHold(2, "fault: joined", "fault: asked");
 
     [Fact]
     public void Conditional_writes_are_in_one_order_while_ranges_move() =>
-        MemberRuns.Agreements.MustHold(nameof(Conditional_writes_are_in_one_order_while_ranges_move), 2, "fault: joined", "fault: asked");
+        MemberRuns.Agreements.MustHold(2, "fault: joined", "fault: asked");
 
     [Fact]
     public void Groups_with_a_leader_go_on_while_their_members_change() =>
-        MemberRuns.Leaders.MustHold(nameof(Groups_with_a_leader_go_on_while_their_members_change), 3, "fault: joined", "fault: asked", "log Seated", "log Left");
+        MemberRuns.Leaders.MustHold(3, "fault: joined", "fault: asked", "log Seated", "log Left");
 
     [Fact]
     public void Groups_with_a_leader_go_on_while_they_are_divided() =>
-        MemberRuns.DividedLeaders.MustHold(nameof(Groups_with_a_leader_go_on_while_they_are_divided), 3, "fault: joined", "log Divided", "log Seated");
+        MemberRuns.DividedLeaders.MustHold(3, "fault: joined", "log Divided", "log Seated");
 
     [Fact]
     public void No_write_fails_or_waits_for_half_a_second_while_groups_are_divided_and_move() =>
-        MemberRuns.SteadyLeaders.MustSucceed(nameof(No_write_fails_or_waits_for_half_a_second_while_groups_are_divided_and_move), 2, 500);
+        MemberRuns.SteadyLeaders.MustSucceed(2, 500);
 
     [Fact]
-    public void Counters_count_once_while_ranges_move() => MemberRuns.Counters.MustHold(nameof(Counters_count_once_while_ranges_move), 2, "fault: joined");
+    public void Counters_count_once_while_ranges_move() => MemberRuns.Counters.MustHold(2, "fault: joined");
 
     [Fact]
-    public void Batches_are_whole_while_ranges_move() => MemberRuns.Batches.MustHold(nameof(Batches_are_whole_while_ranges_move), 2, "fault: joined");
+    public void Batches_are_whole_while_ranges_move() => MemberRuns.Batches.MustHold(2, "fault: joined");
 }

@@ -7,26 +7,26 @@ namespace Coterie.Simulator.Tests.Members;
 public sealed class SteadyMemberTests
 {
     [Fact]
-    public void No_increment_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Counters, nameof(No_increment_fails_because_ranges_move), seeds: 2);
+    public void No_increment_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Counters, seeds: 2);
 
     [Fact]
-    public void No_scan_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Rows, nameof(No_scan_fails_because_ranges_move), seeds: 2);
+    public void No_scan_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Rows, seeds: 2);
 
     [Fact]
-    public void No_search_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Searches, nameof(No_search_fails_because_ranges_move));
+    public void No_search_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Searches);
 
     [Fact]
-    public void No_logged_batch_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Batches, nameof(No_logged_batch_fails_because_ranges_move));
+    public void No_logged_batch_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Batches);
 
     [Fact]
-    public void No_unlogged_batch_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.UnloggedBatches, nameof(No_unlogged_batch_fails_because_ranges_move));
+    public void No_unlogged_batch_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.UnloggedBatches);
 
     [Fact]
-    public void No_change_of_a_collection_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Collections, nameof(No_change_of_a_collection_fails_because_ranges_move));
+    public void No_change_of_a_collection_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Collections);
 
     [Fact]
-    public void No_conditional_write_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Agreements, nameof(No_conditional_write_fails_because_ranges_move));
+    public void No_conditional_write_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Agreements);
 
     /// <summary>Shorter than in a campaign.</summary>
-    private static void MustSucceed(ClusterRun run, string test, int seeds = 1) => (run with { Span = TimeSpan.FromSeconds(25) }).MustSucceed(test, seeds, 200);
+    private static void MustSucceed(ClusterRun run, int seeds = 1) => (run with { Span = TimeSpan.FromSeconds(25) }).MustSucceed(seeds, 200);
 }

@@ -16,11 +16,11 @@ public sealed class ManyNodesTests
 
     [Fact]
     public void All_know_in_time_who_is_dead_and_who_is_back_and_it_costs_little() =>
-        new ManyNodesRun { Cluster = ManyNodesRun.Of(100) }.MustHold(nameof(All_know_in_time_who_is_dead_and_who_is_back_and_it_costs_little), 2);
+        new ManyNodesRun { Cluster = ManyNodesRun.Of(100) }.MustHold(2);
 
     [Fact]
     public void Ten_that_join_get_even_shares_in_time_and_it_costs_little() =>
-        new ManyNodesJoinRun { Cluster = ManyNodesRun.Of(100) with { Datacenters = 1 } }.MustHold(nameof(Ten_that_join_get_even_shares_in_time_and_it_costs_little), 1);
+        new ManyNodesJoinRun { Cluster = ManyNodesRun.Of(100) with { Datacenters = 1 } }.MustHold(1);
 
     [Fact]
     public void Whoever_is_cut_off_from_one_node_alone_finds_out_by_itself_and_tells_nobody_wrong()
@@ -46,6 +46,7 @@ public sealed class ManyNodesTests
     }
 
     [Fact]
+    [Quick]
     public void A_node_that_was_stopped_for_twenty_seconds_comes_back_and_blames_nobody()
     {
         var cluster = Formed(ManyNodesRun.Of(Nodes));

@@ -2,7 +2,7 @@ using System.Net;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
-using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Registers;
@@ -37,7 +37,7 @@ public sealed class OwnWriteTests
     public void A_quorum_of_one_copy_meets_every_write(string kind) => Expect(kind, copies: 1, RegisterWorkloadOptions.Quorum, RegisterWorkloadOptions.Quorum, reader: 1);
 
     private static void Expect(string kind, int copies, ushort write, ushort read, int reader) =>
-        SeedRuns.All($"{nameof(OwnWriteTests)} {kind} {copies} {write} {read}", 2, seed =>
+        Seeds.Run(2, seed =>
         {
             var cluster = new SimulatedCluster(seed, new SimulatedClusterOptions { SyncLatencyMax = SlowSync });
             cluster.Start(Limit);

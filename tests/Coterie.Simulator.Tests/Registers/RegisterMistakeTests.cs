@@ -27,10 +27,12 @@ public sealed class RegisterMistakeTests
         (RegisterRuns.InOrder with { Workload = new() { WriteRequired = 1 } }).MustBeFound(RegisterRuns.InOrder, 40, TooOld, Gone);
 
     [Fact]
+    [Quick]
     public void A_read_answered_one_replica_early_is_found() =>
         (RegisterRuns.InOrder with { Workload = new() { ReadRequired = 1 } }).MustBeFound(RegisterRuns.InOrder, 10, TooOld);
 
     [Fact]
+    [Quick]
     public void An_acknowledgement_before_the_sync_is_found() =>
         (RegisterRuns.InOrder with { Cluster = new() { Engine = static engine => new EarlyAcknowledgement(engine) } })
             .MustBeFound(RegisterRuns.InOrder, 10, TooOld, Gone, Differ);
@@ -46,6 +48,7 @@ public sealed class RegisterMistakeTests
             .MustBeFound(RegisterRuns.InOrder, 40, TooOld, Gone);
 
     [Fact]
+    [Quick]
     public void A_merge_that_keeps_what_came_last_is_found() =>
         (RegisterRuns.InOrder with { Cluster = new() { Merge = WrongMerge.LaterArrivalWins } }).MustBeFound(RegisterRuns.InOrder, 10, TooOld, Differ);
 

@@ -8,11 +8,12 @@ public sealed class FilterTests
 {
     [Fact]
     public void Rows_are_filtered_by_what_they_are_and_not_by_what_a_replica_still_has() =>
-        new FilterRun().MustHold(nameof(Rows_are_filtered_by_what_they_are_and_not_by_what_a_replica_still_has), 8, "digest mismatch");
+        new FilterRun().MustHold(8, "digest mismatch");
 
     [Fact]
+    [Quick]
     public void An_index_names_every_row_that_has_the_value_now() =>
-        FilterRun.Indexed.MustHold(nameof(An_index_names_every_row_that_has_the_value_now), 8, "digest mismatch");
+        FilterRun.Indexed.MustHold(8, "digest mismatch");
 
     [Fact]
     public void Entries_that_are_removed_after_they_have_come_back_are_found() =>

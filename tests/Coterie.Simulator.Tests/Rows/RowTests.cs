@@ -16,20 +16,20 @@ public sealed class RowTests
 
     [Fact]
     public void Without_faults_scans_see_every_stable_row_once() =>
-        new RowRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(8) }.MustHold(nameof(Without_faults_scans_see_every_stable_row_once), 4);
+        new RowRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(8) }.MustHold(4);
 
     [Fact]
+    [Quick]
     public void Under_faults_scans_see_every_stable_row_once() =>
-        Faulty.MustHold(
-            nameof(Under_faults_scans_see_every_stable_row_once), 20, "short read continued", "scan of several pages", "repair sent", "speculative read");
+        Faulty.MustHold(20, "short read continued", "scan of several pages", "repair sent", "speculative read");
 
     [Fact]
     public void Without_read_repair_scans_see_what_was_acknowledged() =>
-        new RowRun { Workload = new() { ReadRepair = "NONE" } }.MustHold(nameof(Without_read_repair_scans_see_what_was_acknowledged), 5);
+        new RowRun { Workload = new() { ReadRepair = "NONE" } }.MustHold(5);
 
     [Fact]
     public void Five_nodes_with_three_replicas_scan_the_whole_ring() =>
-        new RowRun { Cluster = new() { Nodes = 5 } }.MustHold(nameof(Five_nodes_with_three_replicas_scan_the_whole_ring), 5);
+        new RowRun { Cluster = new() { Nodes = 5 } }.MustHold(5);
 
     [Fact]
     public void A_scan_that_ends_early_is_found() =>
@@ -44,6 +44,7 @@ public sealed class RowTests
         (Faulty with { Cluster = new() { Tampering = static _ => FrameMistakes.BriefAnswersAreMerged() } }).MustBeFound(Faulty, 30, Misses, Back, Differ);
 
     [Fact]
+    [Quick]
     public void A_merge_that_forgets_deletions_is_found() =>
         (Faulty with { Cluster = new() { Merge = WrongMerge.DeletionsAreForgotten } }).MustBeFound(Faulty, 10, Misses, Back, Differ);
 }

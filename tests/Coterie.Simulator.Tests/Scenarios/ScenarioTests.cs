@@ -7,6 +7,7 @@ namespace Coterie.Simulator.Tests.Scenarios;
 /// Every file beside this one, replayed: it must come out as it is recorded. <c>COTERIE_REWRITE=1</c> writes it anew instead; whoever does that explains the
 /// difference.
 /// </summary>
+[Quick]
 public sealed class ScenarioTests
 {
     public static TheoryData<string> Files => [.. Directory.EnumerateFiles(Here(), "*.txt").Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];

@@ -13,40 +13,42 @@ public sealed class SchemaTests
     [Fact]
     public void While_nothing_is_wrong_all_changes_succeed_and_tables_can_be_written_at_once_through_other_nodes() =>
         new SchemaRun { Faults = FaultOptions.None, WritesAtOnce = true, Span = TimeSpan.FromSeconds(10) }
-            .MustHold(nameof(While_nothing_is_wrong_all_changes_succeed_and_tables_can_be_written_at_once_through_other_nodes), 5);
+            .MustHold(5);
 
     [Fact]
+    [Quick]
     public void Under_faults_no_acknowledged_change_is_lost_and_all_nodes_agree() =>
-        Faulty.MustHold(
-            nameof(Under_faults_no_acknowledged_change_is_lost_and_all_nodes_agree), 20, "name fought for and lost", "request held for an epoch");
+        Faulty.MustHold(20, "name fought for and lost", "request held for an epoch");
 
     [Fact]
     public void Who_is_further_behind_than_the_log_reaches_takes_a_snapshot_and_proposes_nothing_twice() =>
-        SchemaRun.ShortLogs.MustHold(nameof(Who_is_further_behind_than_the_log_reaches_takes_a_snapshot_and_proposes_nothing_twice), 15, "log SnapshotTaken");
+        SchemaRun.ShortLogs.MustHold(15, "log SnapshotTaken");
 
     [Fact]
     public void Five_nodes_agree_under_faults() =>
-        new SchemaRun { Cluster = new() { Nodes = 5 } }.MustHold(nameof(Five_nodes_agree_under_faults), 10);
+        new SchemaRun { Cluster = new() { Nodes = 5 } }.MustHold(10);
 
     [Fact]
     public void A_node_without_a_majority_of_voters_refuses_changes_in_time_and_serves_what_it_can() =>
-        new CutOffRun(IsDown: false).MustHold(nameof(A_node_without_a_majority_of_voters_refuses_changes_in_time_and_serves_what_it_can), 10);
+        new CutOffRun(IsDown: false).MustHold(10);
 
     [Fact]
+    [Quick]
     public void Members_that_take_over_from_voters_that_are_gone_agree_and_lose_no_acknowledged_change() =>
-        new TakeOverRun().MustHold(nameof(Members_that_take_over_from_voters_that_are_gone_agree_and_lose_no_acknowledged_change), 10, "fault: killed while others took over");
+        new TakeOverRun().MustHold(10, "fault: killed while others took over");
 
     [Fact]
     public void Voters_that_come_back_while_others_take_over_do_not_make_two_clusters_of_one() =>
-        new TakeOverRun { TheyReturn = true }.MustHold(nameof(Voters_that_come_back_while_others_take_over_do_not_make_two_clusters_of_one), 10, "fault: back while others took over");
+        new TakeOverRun { TheyReturn = true }.MustHold(10, "fault: back while others took over");
 
     [Fact]
     public void A_node_that_was_down_catches_up() =>
-        new CutOffRun(IsDown: true).MustHold(nameof(A_node_that_was_down_catches_up), 10);
+        new CutOffRun(IsDown: true).MustHold(10);
 
     [Fact]
+    [Quick]
     public void What_was_in_a_column_that_was_dropped_is_never_seen_again() =>
-        new DroppedColumnRun().MustHold(nameof(What_was_in_a_column_that_was_dropped_is_never_seen_again), 10);
+        new DroppedColumnRun().MustHold(10);
 
     [Fact]
     public void An_acceptor_that_forgets_its_promise_is_found() =>

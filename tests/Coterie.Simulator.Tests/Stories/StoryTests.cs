@@ -14,6 +14,7 @@ public sealed class StoryTests
         from n in Enumerable.Range(1, StoryRecorder.CopiesMax) from w in Enumerable.Range(1, n) from r in Enumerable.Range(1, n) select (n, w, r);
 
     [Fact]
+    [Quick]
     public void Every_setting_has_recordings_that_show_what_it_promises()
     {
         if (Environment.GetEnvironmentVariable("COTERIE_REWRITE") is { Length: > 0 })

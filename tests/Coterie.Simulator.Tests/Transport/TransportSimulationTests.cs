@@ -9,6 +9,7 @@ public sealed class TransportSimulationTests
     private const int Seeds = 20;
 
     [Fact]
+    [Quick]
     public void Every_request_is_answered_exactly_once_whatever_breaks()
     {
         var seen = new SortedDictionary<ReplyStatus, int>();

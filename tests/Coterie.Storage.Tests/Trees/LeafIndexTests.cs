@@ -11,7 +11,7 @@ public sealed class LeafIndexTests
     private const uint Table = 7;
 
     [Fact]
-    public void It_finds_what_a_sorted_list_finds_whatever_was_cut_and_joined() => Gen.Int.Sample(Check, iter: 60);
+    public void It_finds_what_a_sorted_list_finds_whatever_was_cut_and_joined() => Gen.Int.ForAll(Check, iterations: 60);
 
     [Fact]
     public void A_table_without_records_is_one_leaf()

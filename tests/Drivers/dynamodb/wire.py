@@ -17,11 +17,11 @@ class Wire:
     def __exit__(self, *_):
         self.http.close()
 
-    def send(self, operation, request, headers=None):
-        """The request is bytes, or what becomes JSON. A header without a value is left out."""
-        all_headers = {"content-type": "application/x-amz-json-1.0", "x-amz-target": f"DynamoDB_20120810.{operation}", **(headers or {})}
+    def send(self, operation, request):
+        """The request is bytes, or what becomes JSON."""
+        headers = {"content-type": "application/x-amz-json-1.0", "x-amz-target": f"DynamoDB_20120810.{operation}"}
         body = request if isinstance(request, bytes) else json.dumps(request, ensure_ascii=False).encode()
-        self.http.request("POST", "/", body, {name: value for name, value in all_headers.items() if value})
+        self.http.request("POST", "/", body, headers)
         return self.receive()
 
     def begin(self, operation, length):

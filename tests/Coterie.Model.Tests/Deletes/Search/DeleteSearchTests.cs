@@ -20,7 +20,8 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         new("a loss, a read repair") { Losses = 1, ReadRepairs = 1, Hours = [0, 5, 6] },
     ];
 
-    public static TheoryData<string> SceneNames => [.. Scenes.Select(scene => scene.Name)];
+    /// <summary>The exhaustive searches take minutes. One of them, and all with a rule left out, also run outside the long tier.</summary>
+    public static TheoryData<string> SceneNames => [.. Scenes.Select(scene => scene.Name).Take(Tier.Count(1, Scenes.Count))];
 
     /// <summary>Each rule, and where it is missed. Every rule is here.</summary>
     public static TheoryData<Rule, string> Rules => new()
@@ -61,6 +62,7 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [Integration]
     [MemberData(nameof(Rules))]
     public void Each_rule_is_missed(Rule rule, string name)
     {

@@ -3,84 +3,82 @@ using Coterie.Clients.LoadGenerator;
 using Coterie.Model.Consistency;
 using Coterie.Testing;
 
-namespace Coterie.Host.Tests;
+namespace Coterie.Bench;
 
 /// <summary>
 /// What one operation may allocate, from the client's socket to the disks of three nodes and back: everything that this process allocates under
 /// load, divided by the operations. The load generator allocates next to nothing.
 /// </summary>
-[Collection(nameof(AllocationTests))]
-[CollectionDefinition(nameof(AllocationTests), DisableParallelization = true)]
-public sealed class AllocationTests
+internal static class AllocationCase
 {
     private const int BytesPerOperationMax = 2 * 1024;
     private const int RunsMax = 5;
     private const int Rows = 20_000;
 
-    [Fact]
-    public async Task An_operation_at_QUORUM_allocates_at_most_two_kilobytes_on_all_three_nodes_together()
+    /// <returns>1 if a write or a read at QUORUM allocates more than two kilobytes.</returns>
+    public static async Task<int> RunAsync()
     {
-        var cancellation = TestContext.Current.CancellationToken;
-        await using var cluster = await PatientCluster.StartAsync(cancellation);
-        var write = await PrepareAsync(cluster, "INSERT INTO k.t (id, value) VALUES (?, ?)", cancellation);
-        var read = await PrepareAsync(cluster, "SELECT value FROM k.t WHERE id = ?", cancellation);
+        await using var cluster = await CoterieCluster.StartAsync();
+        var write = await PrepareAsync(cluster, "INSERT INTO k.t (id, value) VALUES (?, ?)");
+        var read = await PrepareAsync(cluster, "SELECT value FROM k.t WHERE id = ?");
         var fill = Load(cluster, LoadWorkload.Write, write, read);
-        AssertClean(new LoadLoop(fill).Fill(cancellation));
-        var perWrite = Measure(fill, cancellation);
-        var perRead = Measure(fill with { Workload = LoadWorkload.Read }, cancellation);
-        TestContext.Current.TestOutputHelper?.WriteLine($"{perWrite:N0} bytes for each write, {perRead:N0} for each read");
-        Assert.True(perWrite <= BytesPerOperationMax, $"{perWrite:N0} bytes for each write");
-        Assert.True(perRead <= BytesPerOperationMax, $"{perRead:N0} bytes for each read");
+        CheckClean(new LoadLoop(fill).Fill(CancellationToken.None));
+        var perWrite = Measure(fill);
+        var perRead = Measure(fill with { Workload = LoadWorkload.Read });
+        Console.WriteLine($"{perWrite:N0} bytes for each write, {perRead:N0} for each read; the aim is at most {BytesPerOperationMax:N0}");
+        return Math.Max(perWrite, perRead) <= BytesPerOperationMax ? 0 : 1;
     }
 
     /// <summary>
     /// The least of some runs, as soon as one is within the limit: what nodes do by the clock is divided by fewer operations on a machine that does much else, and
     /// only ever adds.
     /// </summary>
-    private static double Measure(LoadOptions load, CancellationToken cancellation)
+    private static double Measure(LoadOptions load)
     {
         // Once for what is made once: pools, compiled methods, state machines.
-        AssertClean(new LoadLoop(load).Run(cancellation));
+        CheckClean(new LoadLoop(load).Run(CancellationToken.None));
         var least = double.MaxValue;
         for (var run = 0; run < RunsMax && least > BytesPerOperationMax; run++)
         {
-            least = Math.Min(least, MeasureOnce(load, cancellation));
+            least = Math.Min(least, MeasureOnce(load));
         }
 
         return least;
     }
 
-    private static double MeasureOnce(LoadOptions load, CancellationToken cancellation)
+    private static double MeasureOnce(LoadOptions load)
     {
         var before = GC.GetTotalAllocatedBytes(precise: true);
-        var report = new LoadLoop(load).Run(cancellation);
+        var report = new LoadLoop(load).Run(CancellationToken.None);
         var allocated = GC.GetTotalAllocatedBytes(precise: true) - before;
-        AssertClean(report);
+        CheckClean(report);
         return (double)allocated / report.Operations;
     }
 
-    private static void AssertClean(LoadReport report)
+    private static void CheckClean(LoadReport report)
     {
-        Assert.Empty(report.Errors);
-        Assert.True(report.Operations > 0);
+        if (report.Errors.Count > 0 || report.Operations == 0)
+        {
+            throw new InvalidOperationException($"{report.Operations} operations, and these errors: {string.Join(", ", report.Errors)}");
+        }
     }
 
-    private static async Task<ReadOnlyMemory<byte>> PrepareAsync(CoterieCluster cluster, string statement, CancellationToken cancellation)
+    private static async Task<ReadOnlyMemory<byte>> PrepareAsync(CoterieCluster cluster, string statement)
     {
         ReadOnlyMemory<byte> id = default;
         foreach (var server in cluster.ContactPoints)
         {
-            await using var client = await CqlClientConnection.ConnectAsync(server, cancellation);
+            await using var client = await CqlClientConnection.ConnectAsync(server, CancellationToken.None);
             foreach (var schema in new[]
             {
                 "CREATE KEYSPACE IF NOT EXISTS k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",
                 "CREATE TABLE IF NOT EXISTS k.t (id bigint PRIMARY KEY, value blob)",
             })
             {
-                await client.QueryAsync(schema, ConsistencyLevel.Quorum, cancellation);
+                await client.QueryAsync(schema, ConsistencyLevel.Quorum, CancellationToken.None);
             }
 
-            id = await client.PrepareAsync(statement, cancellation);
+            id = await client.PrepareAsync(statement, CancellationToken.None);
         }
 
         return id;

@@ -1,17 +1,18 @@
 using System.Net;
 using Coterie.Simulator.Kernel;
-using Coterie.Simulator.Runs;
+using Xunit.Sdk;
 
 namespace Coterie.Simulator.Tests.Runs;
 
-public sealed class SeedRunsTests
+[Quick]
+public sealed class SeedsTests
 {
     [Fact]
     public void A_seed_that_fails_says_the_command_that_repeats_it()
     {
-        var failure = Assert.Throws<SeedFailedException>(() => SeedRuns.All("Some_test", 1, static _ => throw new InvalidOperationException("no quorum")));
+        var failure = Assert.Throws<FailException>(() => Seeds.Run(1, static _ => throw new InvalidOperationException("no quorum")));
         Assert.Contains("COTERIE_SEED=", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("dotnet run --configuration Release --project tests/Coterie.Simulator.Tests -- -method \"*Some_test\"", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("dotnet run --configuration Release --project tests/Coterie.Simulator.Tests -- -method \"*A_seed_that_fails_says_the_command_that_repeats_it\"", failure.Message, StringComparison.Ordinal);
         Assert.Contains("no quorum", failure.Message, StringComparison.Ordinal);
     }
 
@@ -19,19 +20,35 @@ public sealed class SeedRunsTests
     public void Two_runs_of_a_seed_that_differ_are_caught_with_the_place_where_they_part()
     {
         var runs = 0;
-        var failure = Assert.Throws<SeedFailedException>(() => SeedRuns.All("Some_test", 1, seed => Ticking(seed, ++runs == 2)));
+        var failure = Assert.Throws<FailException>(() => Seeds.Run(1, seed => Ticking(seed, ++runs % 2 == 0), twice: true));
         Assert.Contains("they part before step", failure.Message, StringComparison.Ordinal);
         Assert.Contains("00:00:0", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Two_runs_of_a_seed_that_agree_pass() => SeedRuns.All("Some_test", 1, static seed => Ticking(seed, false));
+    public void Two_runs_of_a_seed_that_agree_pass() => Seeds.Run(1, static seed => Ticking(seed, false), twice: true);
 
     [Fact]
     public void The_first_seed_that_finds_something_is_told()
     {
-        Assert.Equal(7UL, SeedRuns.FirstWhere(10, static seed => seed == 7));
-        Assert.Null(SeedRuns.FirstWhere(5, static seed => seed == 7));
+        Assert.Equal(7UL, KnownSeeds.Search(known: 1, 10, static seed => seed == 7));
+        Assert.Null(KnownSeeds.Search(known: 1, 5, static seed => seed == 7));
+    }
+
+    [Theory]
+    [InlineData(4UL, new ulong[] { 4 })]
+    [InlineData(2UL, new ulong[] { 2, 1, 3 })]
+    [InlineData(9UL, new ulong[] { 1, 2, 3 })]
+    public void The_search_begins_with_the_known_seed_if_that_is_within_the_limit(ulong known, ulong[] expected)
+    {
+        var tried = new List<ulong>();
+        var found = KnownSeeds.Search(known, 5, seed =>
+        {
+            tried.Add(seed);
+            return seed >= 3;
+        });
+        Assert.Equal(expected, tried);
+        Assert.Equal(expected[^1], found);
     }
 
     /// <summary>A process that waits again and again; if asked to, once a little longer, after a while.</summary>

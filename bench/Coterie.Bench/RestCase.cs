@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Globalization;
 using Coterie.Processes.Fixtures;
 
-namespace Coterie.Processes.Dev;
+namespace Coterie.Bench;
 
 /// <summary>A cluster that nobody asks for anything leaves the machine alone. <c>docs/performance.md</c> has what it really takes; this is two to three times as much, for machines that are busy with something else.</summary>
-public sealed class RestTests
+internal static class RestCase
 {
     private const int Tables = 20;
     private const double SwitchesPerSecondMax = 200;
@@ -14,8 +14,8 @@ public sealed class RestTests
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    [Fact]
-    public async Task Nodes_that_have_nothing_to_do_hardly_wake()
+    /// <returns>1 if the nodes do not come to rest.</returns>
+    public static async Task<int> RunAsync()
     {
         // Comparing each table every second is as much as comparing sixty times as many at the pace that is the default.
         await using var cluster = await DevCluster.StartAsync(new Dictionary<string, string> { ["COTERIE__Repair__Interval"] = "1s" });
@@ -34,20 +34,23 @@ public sealed class RestTests
         }
 
         var started = Stopwatch.GetTimestamp();
-        var usage = await UsageAsync(cluster);
-        while (!usage.TrueForAll(static node => node.SwitchesPerSecond <= SwitchesPerSecondMax && node.Core <= CoreMax))
+        while (Stopwatch.GetElapsedTime(started) < Patience)
         {
-            Assert.True(Stopwatch.GetElapsedTime(started) < Patience, $"still at work after {Patience}: {string.Join(", ", usage)}");
-            usage = await UsageAsync(cluster);
+            var usage = await UsageAsync(cluster);
+            Console.WriteLine($"after {Stopwatch.GetElapsedTime(started).TotalSeconds:F0} s: {string.Join(", ", usage)}");
+            if (usage.TrueForAll(static node => node.SwitchesPerSecond <= SwitchesPerSecondMax && node.Core <= CoreMax))
+            {
+                return 0;
+            }
         }
 
-        TestContext.Current.TestOutputHelper?.WriteLine($"at rest after {Stopwatch.GetElapsedTime(started)}: {string.Join(", ", usage)}");
+        return 1;
     }
 
     /// <summary>Of each node, in a window that begins now.</summary>
     private static async Task<List<Usage>> UsageAsync(DevCluster cluster)
     {
-        var nodes = new[] { 1, 2, 3 }.Select(node => Process.GetProcessById(cluster.ProcessId(node))).ToList();
+        var nodes = Enumerable.Range(1, 3).Select(node => Process.GetProcessById(cluster.ProcessId(node))).ToList();
         try
         {
             var began = Stopwatch.GetTimestamp();

@@ -1,21 +1,25 @@
+using Coterie.Cluster.Tests.Transport;
 using Coterie.Cluster.Transport;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Coterie.Cluster.Tests.Transport;
+namespace Coterie.Bench;
 
 /// <summary>What a message may cost. The budget of a client's operation, three nodes summed, is 2 KB: messages must take next to nothing of it.</summary>
-[Collection(nameof(MessengerCostTests))]
-[CollectionDefinition(nameof(MessengerCostTests), DisableParallelization = true)]
-public sealed class MessengerCostTests
+internal static class MessagesCase
 {
     private const int InFlight = 64;
     private const int Requests = 50_000;
     private const int BytesPerRequestMax = 48;
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_request_and_its_answer_allocate_next_to_nothing(int target)
+    /// <returns>1 if a request and its answer allocate more than they may.</returns>
+    public static async Task<int> RunAsync()
+    {
+        var (local, remote) = (await BytesPerRequestAsync(target: 1), await BytesPerRequestAsync(target: 2));
+        Console.WriteLine($"a request and its answer allocate {local:F1} bytes within a node, and {remote:F1} between two; the aim is under {BytesPerRequestMax}");
+        return Math.Max(local, remote) < BytesPerRequestMax ? 0 : 1;
+    }
+
+    private static async Task<double> BytesPerRequestAsync(int target)
     {
         var network = new PipeNetwork();
         var time = new FakeTimeProvider();
@@ -30,8 +34,7 @@ public sealed class MessengerCostTests
         await new Loop(one.Messenger, target, Requests).RunAsync();
         var before = GC.GetTotalAllocatedBytes(precise: true);
         await new Loop(one.Messenger, target, Requests).RunAsync();
-        var perRequest = (GC.GetTotalAllocatedBytes(precise: true) - before) / (double)Requests;
-        Assert.True(perRequest < BytesPerRequestMax, $"{perRequest:F1} bytes for each request");
+        return (GC.GetTotalAllocatedBytes(precise: true) - before) / (double)Requests;
     }
 
     /// <summary>So many requests, each sent when the one in its slot is answered.</summary>

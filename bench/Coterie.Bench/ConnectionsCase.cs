@@ -1,0 +1,55 @@
+using System.Diagnostics;
+using Coterie.Clients.Cql;
+using Coterie.Processes.Fixtures;
+
+namespace Coterie.Bench;
+
+/// <summary>What ten thousand idle clients cost a node in memory, and another client in latency.</summary>
+internal static class ConnectionsCase
+{
+    private const int Idle = 10_000;
+    private const int BytesEachMax = 24 * 1024;
+
+    /// <returns>1 if one takes 24 KiB, or if the other client's p99 rises to three times what it was plus 20 ms.</returns>
+    public static async Task<int> RunAsync()
+    {
+        using var directory = new TemporaryDirectory();
+        var node = NodeConfiguration.Cluster(directory.Path, 1)[0];
+        await using var process = await node.StartUpAsync();
+        await using var client = await Client.ConnectAsync(node.Cql);
+        await client.CreateTableAsync(replicas: 1);
+        await LatencyAsync(client);
+        var before = await LatencyAsync(client);
+        var memory = ProcessFigures.Memory(process.Id);
+        var idle = new List<CqlClientConnection>(Idle);
+        for (var i = 0; i < Idle; i += 50)
+        {
+            idle.AddRange(await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => Client.ConnectAsync(node.Cql))));
+        }
+
+        var each = (ProcessFigures.Memory(process.Id) - memory) / Idle;
+        var during = await LatencyAsync(client);
+        foreach (var connection in idle)
+        {
+            await connection.DisposeAsync();
+        }
+
+        Console.WriteLine($"{each:N0} bytes for each idle connection; p99 {before:0.0} ms before, {during:0.0} ms with {Idle:N0} of them");
+        return each < BytesEachMax && during < (before * 3) + 20 ? 0 : 1;
+    }
+
+    /// <summary>The 99th percentile of some reads, one after another, in milliseconds.</summary>
+    private static async Task<double> LatencyAsync(CqlClientConnection client)
+    {
+        var times = new List<double>();
+        for (var i = 0; i < 1_000; i++)
+        {
+            var begun = Stopwatch.GetTimestamp();
+            await client.AskAsync("SELECT v FROM shop.cart WHERE id = 1");
+            times.Add(Stopwatch.GetElapsedTime(begun).TotalMilliseconds);
+        }
+
+        times.Sort();
+        return times[times.Count * 99 / 100];
+    }
+}

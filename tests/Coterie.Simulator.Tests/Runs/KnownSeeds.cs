@@ -1,0 +1,38 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+
+namespace Coterie.Simulator.Tests.Runs;
+
+/// <summary>
+/// The seed that last found each planted mistake, in <c>known-seeds.txt</c>. A change to the product's timing can outdate one. Its test then searches, which takes
+/// longer but does not fail. <c>COTERIE_REWRITE=1</c> records the seeds that are found.
+/// </summary>
+internal static class KnownSeeds
+{
+    private static readonly string FilePath = Beside("known-seeds.txt");
+
+    private static string Test => TestContext.Current.Test!.TestDisplayName["Coterie.Simulator.Tests.".Length..];
+
+    /// <summary>The first of the seeds 1 to <paramref name="count"/> that finds the current test's mistake, beginning with the known one; or null.</summary>
+    public static ulong? Find(int count, Func<ulong, bool> finds)
+    {
+        var known = Read();
+        var found = Search(known.GetValueOrDefault(Test, 1UL), count, finds);
+        if (found is { } seed && Environment.GetEnvironmentVariable("COTERIE_REWRITE") is { Length: > 0 })
+        {
+            known[Test] = seed;
+            File.WriteAllLines(FilePath, known.Select(static pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Value} {pair.Key}")));
+        }
+
+        return found;
+    }
+
+    public static ulong? Search(ulong known, int count, Func<ulong, bool> finds) =>
+        Enumerable.Range(1, count).Select(static seed => (ulong?)seed).OrderBy(seed => seed != known).FirstOrDefault(seed => finds(seed!.Value));
+
+    private static SortedDictionary<string, ulong> Read() => new(
+        File.ReadLines(FilePath).Select(static line => line.Split(' ', 2)).ToDictionary(static parts => parts[1], static parts => ulong.Parse(parts[0], CultureInfo.InvariantCulture)),
+        StringComparer.Ordinal);
+
+    private static string Beside(string name, [CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, name);
+}
