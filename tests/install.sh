@@ -1,32 +1,87 @@
-# To be sourced: say, and install PACKAGES... of the system, which says why it cannot.
+#!/usr/bin/env bash
+# Installs what the named suites need and this machine lacks, after saying what that is.
+# usage: install.sh SUITE...
+set -uo pipefail
+root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)"
 
 say() { printf '%s\n' "$*"; }
+has() { command -v "$@" >/dev/null; }
 
-install() {
-    local as_root=()
-    if [[ $EUID -ne 0 ]]; then
-        as_root=(sudo)
-    fi
+# The system's own Python: the distribution's packages belong to it, whatever else is first in the path.
+imports() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
-    if ! command -v apt-get >/dev/null || { [[ $EUID -ne 0 ]] && ! command -v sudo >/dev/null; }; then
-        say "these packages are needed and cannot be installed from here: $*"
-        return 1
-    fi
-
-    # One at a time: suites that run side by side may lack the same.
-    local lock
-    exec {lock}>"${TMPDIR:-/tmp}/coterie-install.lock"
-    flock "$lock"
-    say "installing $*"
-    local log
-    log="$(mktemp)"
-    if ! { "${as_root[@]}" apt-get update && "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install --yes "$@"; } >"$log" 2>&1; then
-        tail -n 20 "$log"
-        rm -f "$log"
-        say "these packages are needed and could not be installed: $*"
-        return 1
-    fi
-
-    rm -f "$log"
-    exec {lock}>&-
+# Prints the Debian packages that suite $1 lacks. Only root can use those for file systems and containers; other users skip their tests.
+lacking() {
+    case "$1" in
+        Coterie.Browser) has chromium chromium-browser google-chrome || say chromium ;;
+        Coterie.Processes) [[ $EUID -ne 0 ]] || has mkfs.btrfs || say btrfs-progs ;;
+        Drivers*)
+            lacking Stored
+            imports pytest || say python3-pytest
+            imports lz4.block || say python3-lz4
+            imports boto3 || say python3-boto3
+            imports awscli || say awscli
+            has node || say nodejs
+            has npm || say npm
+            has go || say golang-go
+            [[ -d /usr/share/gocode/src/github.com/gocql/gocql ]] || say golang-github-gocql-gocql-dev
+            ;;
+        Stored) imports cassandra || say python3-cassandra ;;
+        Packages*)
+            has curl || say curl
+            [[ $EUID -eq 0 ]] || return
+            lacking Stored
+            has ip || say iproute2
+            has systemd-analyze || say systemd
+            has podman && has crun && has iptables || printf '%s\n' podman crun netavark iptables
+            ;;
+        Lint)
+            has shellcheck || say shellcheck
+            has node || say nodejs
+            has npm || say npm
+            ;;
+    esac
 }
+
+# Prints the output of a command only if it fails.
+quietly() {
+    local output
+    output="$("$@" 2>&1)" && return
+    tail -n 20 <<<"$output"
+    return 1
+}
+
+install_packages() {
+    local as_root=()
+    if [[ $EUID -ne 0 ]]; then as_root=(sudo); fi
+    quietly "${as_root[@]}" apt-get update && quietly "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"
+}
+
+# Of Prometheus only the program that checks rules; nothing is installed.
+fetch_promtool() (
+    mkdir -p "$root/artifacts" && cd "$(mktemp -d)" || exit
+    trap 'rm -rf "$PWD"' EXIT
+    { apt-get download prometheus || { apt-get update && apt-get download prometheus; }; } && dpkg-deb --extract prometheus_*.deb . && mv usr/bin/promtool "$root/artifacts/"
+)
+
+mapfile -t packages < <(for suite in "$@"; do lacking "$suite"; done | sort -u)
+modules=()
+for suite in Drivers/node Lint; do
+    if [[ " $* " == *" ${suite%/*}"* && ! "$root/tests/$suite/node_modules/.package-lock.json" -nt "$root/tests/$suite/package-lock.json" ]]; then modules+=("tests/$suite"); fi
+done
+
+promtool=()
+if [[ " $* " == *" Packages "* ]] && ! has promtool "$root/artifacts/promtool"; then promtool=(promtool); fi
+
+[[ ${#packages[@]} -eq 0 ]] || say "installing on this system, with apt-get as root: ${packages[*]}"
+[[ ${#modules[@]} -eq 0 ]] || say "installing with npm ci, in: ${modules[*]}"
+[[ ${#promtool[@]} -eq 0 ]] || say "fetching promtool from Debian's package prometheus, into artifacts/"
+
+status=0
+[[ ${#packages[@]} -eq 0 ]] || install_packages "${packages[@]}" || { say "these packages are needed and could not be installed: ${packages[*]}"; status=1; }
+for folder in "${modules[@]}"; do
+    (cd "$root/$folder" && quietly npm ci) || { say "npm ci failed in $folder"; status=1; }
+done
+
+[[ ${#promtool[@]} -eq 0 ]] || quietly fetch_promtool || say "promtool could not be fetched"
+exit "$status"

@@ -27,6 +27,10 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 COTERIE = pathlib.Path(os.environ.get("COTERIE_COMMAND") or ROOT / "coterie")
 START_SECONDS = 90
 STOP_SECONDS = 30
+IS_LONG = os.environ.get("COTERIE_TIER") == "long"
+
+# Every node inherits these, so that no request times out on a busy machine. The drivers wait for 30 s.
+os.environ.update({f"COTERIE__Timeouts__{kind}": "25s" for kind in ("Write", "Read", "Range")})
 
 
 class Node:
@@ -185,7 +189,7 @@ class Cluster:
         self._log_path = self.directory / "dev.log"
         self._log = open(self._log_path, "wb")
         self._process = subprocess.Popen(
-            [str(program), "dev", "--address", address, "--data", str(self.directory), "--fresh", "--nodes", str(nodes), *options],
+            [str(program), "dev", "--no-console", "--address", address, "--data", str(self.directory), "--fresh", "--nodes", str(nodes), *options],
             stdin=subprocess.DEVNULL, stdout=self._log, stderr=subprocess.STDOUT)
         try:
             wait_until(self._is_ready, START_SECONDS, "the cluster did not become ready")

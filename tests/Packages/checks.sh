@@ -1,21 +1,13 @@
-# To be sourced: check, which counts what works in passed and failed beside what is skipped, and the code in a guide.
+# To be sourced: what ../results.sh has, waiting, refusals, and the code in a guide.
 
-passed=0 failed=0 skipped=0
+source "$(dirname "${BASH_SOURCE[0]}")/../results.sh"
 
-say() { printf '%s\n' "$*"; }
-
-# $1: what is to be true; the rest is a command that says whether it is.
-check() {
-    local what="$1" output
-    shift
-    if output="$("$@" 2>&1)"; then
-        passed=$((passed + 1))
-        say "ok $what"
-    else
-        failed=$((failed + 1))
-        say "FAILED $what"
-        say "$output"
-    fi
+# A command must fail, and say what the regular expression $1 matches: any other failure is no refusal.
+refuses() {
+    local said
+    said="$("${@:2}" 2>&1)" && return 1
+    say "$said"
+    grep -qE -- "$1" <<<"$said"
 }
 
 # Runs a command again and again until it succeeds, for so many seconds at most ($1). The last try says why it does not.

@@ -9,7 +9,6 @@ source "$root/tests/Packages/checks.sh"
 told() { awk -v wanted="$1" '/^    \$ / { n++; quotes = 0; inside = 1; sub(/^    \$ /, "") } inside && n == wanted { print; quotes += gsub(/"/, "\"") } quotes % 2 == 0 { inside = 0 }' README.md; }
 does() { bash -c "$(told "$1")"; }
 answers() { does "$1" | grep -w "$2"; }
-refuses() { ! does "$1"; }
 has_ended() { ! kill -0 "$1" 2>/dev/null; }
 
 cd "$work" || exit 1
@@ -21,11 +20,11 @@ check "it builds itself, and starts three nodes" within 900 grep '^ready in ' de
 check "they take a write" does 2
 check "one is killed" does 3
 check "the others go on" answers 4 coffee
-check "they say what cannot be had" refuses 5
+check "they say what cannot be had" within 60 refuses '^Unavailable: Cannot achieve consistency level ALL: 3 replicas are required, 2 are alive' does 5
 bash -c "$(told 6)" >node2.log 2>&1
 check "it is started again" timeout 60 bash -c "$(told 7)"
 check "and knows what was written meanwhile" answers 8 coffee
 kill "$dev"
 check "all stop in order" within 60 has_ended "$dev"
 
-say "$passed passed, $failed failed, 0 skipped"
+finish

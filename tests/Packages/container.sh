@@ -39,7 +39,6 @@ END
     chown -R 10001 "$work/server"
 }
 asks() { echo "$1" | coterie cql --contact 10.0.0.1 --authority authority.pem --user root -e "SELECT * FROM k.t"; }
-refuses() { ! "$@"; }
 
 cd "$root/artifacts/packages" || exit 1
 check "the image is loaded, and a container starts" bash -e -c "$(block 6 | head -n 2)"
@@ -61,7 +60,7 @@ check "a server is set up" is_set_up
 check "it starts with the same data" podman run --detach --name server --network host --volume coterie:/var/lib/coterie --volume "$work/server:/etc/coterie:ro" localhost/coterie
 check "it becomes healthy, too" within 60 podman healthcheck run server
 check "it serves over TLS, and with a password" within 60 reads asks "a secret"
-check "with a wrong one it does not" refuses asks "a guess"
+check "with a wrong one it does not" refuses 'password are incorrect' asks "a guess"
 check "it stops in order, as all others" stops server
 
-say "$passed passed, $failed failed, 0 skipped"
+finish

@@ -1,42 +1,50 @@
 #!/usr/bin/env bash
-# Builds the packages and uses them as people do: installs, upgrades and removes the one for Debian in a copy of this system that nobody else sees, and uses the archive, the .NET tool, the libraries, the image and a clone of this repository from empty folders.
-# Ends with one line: N passed, N failed, N skipped.
+# Builds the packages and uses them as people do: installs, upgrades and removes the one for Debian in a copy of this system that nobody else sees, and uses the archive, the .NET tool, the libraries and the image from empty folders.
+# usage: run.sh [clone]          with clone: follows the README in a fresh clone of this repository instead
 set -uo pipefail
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)"
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/checks.sh"
 
-# The output of a part: its last line counts as the last one here does.
-add() {
-    local good bad left
-    say "$1"
-    read -r good _ bad _ left _ < <(tail -n 1 <<<"$1")
-    [[ "$good $bad $left" =~ ^[0-9]+\ [0-9]+\ [0-9]+$ ]] || { good=0 bad=1 left=0; }
-    passed=$((passed + good)) failed=$((failed + bad)) skipped=$((skipped + left))
+can_hide() { [[ $(id -u) -eq 0 ]] && unshare --mount --net true 2>/dev/null; }
+no_namespaces="needs root, and namespaces for mounts and networks"
+
+# Runs the script $1 with a network of its own, and an empty folder in memory.
+apart() {
+    local folder
+    folder="$(mktemp -d)"
+    unshare --mount --net --pid --fork --kill-child --mount-proc bash -c "
+        mount -t tmpfs tmpfs /run
+        mount -t tmpfs tmpfs '$folder'
+        ip link set lo up
+        '$root/tests/Packages/$1' '$root' '$folder'" || failed=1
+    rmdir "$folder"
 }
 
-finish() {
-    say "$passed passed, $failed failed, $skipped skipped"
-    [[ $failed -eq 0 ]]
-    exit
-}
+if [[ "${1:-}" == clone ]]; then
+    if can_hide; then apart clone.sh; else skip "the README in a fresh clone" "$no_namespaces"; fi
+    finish
+fi
 
 if [[ "${1:-}" != --inside ]]; then
     if promtool="$(command -v promtool || command -v "$root/artifacts/promtool")"; then
         check "Prometheus takes the alerts" "$promtool" check rules "$root/packaging/monitoring/coterie-alerts.yml"
     else
-        skipped=$((skipped + 1))
+        skip "Prometheus takes the alerts" "promtool could not be fetched"
     fi
 
-    "$root/package" linux-x64 image tool libraries || { failed=1; finish; }
+    check "the packages are built" "$root/package" linux-x64 image tool libraries
+    [[ $failed -eq 0 ]] || finish
     folder="$(mktemp -d)"
     tar -xzf "$root"/artifacts/packages/coterie-*-linux-x64.tar.gz -C "$folder"
     version="$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' "$root/Directory.Build.props")"
     check "the archive runs from an empty folder, without .NET" env -i PATH=/usr/bin:/bin HOME="$folder" bash -c "cd '$folder'/coterie-* && ./coterie --version | grep -F '$version'"
     rm -rf "$folder"
 
-    # Not by the user's cache of packages, which may hold another build of this version. The cluster is out of the way of one at 127.0.0.1.
+    # The user's cache of packages may hold another build of this version, so only its other packages are used. The cluster is out of the way of one at 127.0.0.1.
     folder="$(mktemp -d)"
     cd "$folder" || exit
+    mkdir cache
+    find "${NUGET_PACKAGES:-$HOME/.nuget/packages}/" -mindepth 1 -maxdepth 1 ! -name 'coterie*' -exec ln -s -t cache {} +
     install_tool() { NUGET_PACKAGES="$folder/cache" dotnet tool install Coterie --version "$version" --tool-path "$folder/tool" --source "$root/artifacts/packages"; }
     start_dev() {
         for _ in $(seq 1200); do
@@ -125,14 +133,13 @@ END
     rm -rf "$folder"
 
     # A copy of this system in memory over the real one, with a network of its own. Where that cannot be had the rest is skipped.
-    copy="$(mktemp -d)"
-    if [[ $(id -u) -ne 0 ]] || ! unshare --mount --net true 2>/dev/null; then
-        rmdir "$copy"
-        skipped=$((skipped + 1))
+    if ! can_hide; then
+        skip "the package for Debian, three servers, and containers" "$no_namespaces"
         finish
     fi
 
-    output="$(unshare --mount --net --pid --fork --kill-child bash -c "
+    copy="$(mktemp -d)"
+    unshare --mount --net --pid --fork --kill-child bash -c "
         set -e
         mount -t tmpfs tmpfs '$copy'
         mkdir '$copy'/upper '$copy'/work '$copy'/root
@@ -141,23 +148,13 @@ END
         mount --rbind /dev '$copy'/root/dev
         mount -t tmpfs tmpfs '$copy'/root/run
         ip link set lo up
-        mkdir '$copy'/root/packages
-        cp '$root'/artifacts/packages/coterie_*_amd64.deb '$copy'/root/packages/
-        cp '$root'/tests/Packages/{run,checks}.sh '$copy'/root/packages/
-        chroot '$copy'/root /bin/bash /packages/run.sh --inside" 2>&1)"
-    add "$output"
-    apart() {
-        add "$(unshare --mount --net --pid --fork --kill-child --mount-proc bash -c "
-            mount -t tmpfs tmpfs /run
-            mount -t tmpfs tmpfs '$copy'
-            ip link set lo up
-            '$root/tests/Packages/$1' '$root' '$copy'" 2>&1)"
-    }
+        mkdir -p '$copy'/root/packages/Packages
+        cp '$root'/artifacts/packages/coterie_*_amd64.deb '$root'/tests/results.sh '$copy'/root/packages/
+        cp '$root'/tests/Packages/{run,checks}.sh '$copy'/root/packages/Packages/
+        chroot '$copy'/root /bin/bash /packages/Packages/run.sh --inside" || failed=1
+    rmdir "$copy"
     apart three-servers.sh
-    if git -C "$root" rev-parse --verify --quiet HEAD >/dev/null; then apart clone.sh; else skipped=$((skipped + 1)); fi
-    # Where there is no podman there is no image.
-    if compgen -G "$root/artifacts/packages/*-image.tar" >/dev/null && command -v podman >/dev/null; then apart container.sh; else skipped=$((skipped + 1)); fi
-    rmdir "$copy" 2>/dev/null
+    if command -v podman >/dev/null; then apart container.sh; else skip "containers" "podman is not installed"; fi
     finish
 fi
 
@@ -194,9 +191,15 @@ check "it has a user of its own, who alone reads the data" owner_is /var/lib/cot
 check "there is a place for the audit log" owner_is /var/log/coterie "coterie 750"
 check "which its user may write" setpriv --reuid coterie --regid coterie --init-groups coterie check-config /etc/coterie/coterie.json --Audit:File=/var/log/coterie/audit.log
 check "others do not read its configuration" owner_is /etc/coterie/coterie.json "root 640"
-if command -v systemd-analyze >/dev/null; then
-    check "systemd takes the unit" bash -c '! systemd-analyze verify /lib/systemd/system/coterie.service 2>&1 | grep coterie'
-fi
+# It must succeed, and have no warning about this unit. Warnings about the system's other units do not count.
+is_verified() {
+    local said status
+    said="$(systemd-analyze verify /lib/systemd/system/coterie.service 2>&1)"
+    status=$?
+    say "$said"
+    [[ $status -eq 0 && "$said" != *coterie* ]]
+}
+if command -v systemd-analyze >/dev/null; then check "systemd takes the unit" is_verified; else skip "systemd takes the unit" "systemd is not installed"; fi
 
 check "it runs as it is" start
 check "the first role is made" bash -c 'echo "a secret" | coterie role create root --data /var/lib/coterie'

@@ -59,7 +59,6 @@ forms() {
 }
 says() { printf 'a secret\n' | bash -e -c "$1"; }
 query() { printf 'change me\n' | bash -c "coterie cql --authority authority.pem --user app --contact 10.0.0.$1 --consistency $2 -e \"$3\""; }
-refuses() { ! bash -c "$1"; }
 check "they form a cluster" forms
 check "the first role is made" on 1 "set -e; printf 'a secret\n' | ($(block 3))"
 check "a write goes in, over TLS and with a password" says "$(block 4)"
@@ -67,10 +66,9 @@ check "the application reads it" bash -c "$(declare -f query); query 2 QUORUM 'S
 driver() { /usr/bin/python3 "$root/tests/Packages/driver.py" "$@" | grep -x '3 servers'; }
 if /usr/bin/python3 -c 'import cassandra.cluster' 2>/dev/null; then
     check "so does one with the stock driver for Python, through all three" driver 10.0.0.1 "change me"
-    refuses_driver() { ! driver 10.0.0.1 "a guess"; }
-    check "with another password it does not" refuses_driver
+    check "with another password it does not" refuses 'password are incorrect' driver 10.0.0.1 "a guess"
 else
-    skipped=$((skipped + 1))
+    skip "three servers with the stock driver for Python" "python3-cassandra is not installed"
 fi
 # The curl options of a request to an admin address or a console from another machine; the last argument is what must come back.
 answers() { [[ "$(curl --silent --cacert authority.pem --output /dev/null --write-out '%{http_code}' "${@:1:$#-1}")" == "${*: -1}" ]]; }
@@ -79,8 +77,8 @@ check "and nobody does without a password" answers https://10.0.0.1:9180/api/sta
 check "the console lets a role in" answers --user "app:change me" https://10.0.0.2:9080/api/cluster 200
 check "and nobody else" answers https://10.0.0.2:9080/api/cluster 401
 check "a user's certificate reads the metrics" bash -e -c "$(declare -f answers); coterie cert user prometheus; answers --cert prometheus.pem --key prometheus.key https://10.0.0.1:9180/metrics 200"
-check "nobody gets in without a password" refuses "coterie cql --authority authority.pem --contact 10.0.0.1 -e 'SELECT * FROM shop.carts'"
-check "nobody gets in without TLS" refuses "echo change me | coterie cql --user app --contact 10.0.0.1 -e 'SELECT * FROM shop.carts'"
+check "nobody gets in without a password" refuses 'the cluster requires a login' coterie cql --authority authority.pem --contact 10.0.0.1 -e 'SELECT * FROM shop.carts'
+check "nobody gets in without TLS" refuses 'This server requires TLS' bash -c "echo change me | coterie cql --user app --contact 10.0.0.1 -e 'SELECT * FROM shop.carts'"
 measured() {
     local metrics name
     metrics="$(on 1 "curl --silent --fail http://127.0.0.1:9180/metrics")" || return 1
@@ -88,7 +86,7 @@ measured() {
         grep -q "^$name[ {]" <<<"$metrics" || { echo "$name is not measured"; return 1; }
     done
 }
-check "what was not granted is refused" refuses "$(declare -f query); query 1 ONE 'DROP TABLE shop.carts'"
+check "what was not granted is refused" refuses 'has no DROP permission' query 1 ONE 'DROP TABLE shop.carts'
 kill -9 "$(cat "$work/server3/root/var/lib/coterie/coterie.pid")"
 check "one server dies, and the others take writes" query 1 QUORUM "INSERT INTO shop.carts (id, items) VALUES ('ben', {'milk': 1})"
 check "alerts and the dashboard look at what is measured" measured
@@ -106,14 +104,9 @@ check "one is cut off, and the others take writes" query 1 QUORUM "INSERT INTO s
 # Asked from its own side.
 alone() { on 2 "printf 'change me\n' | coterie cql --authority /root/authority.pem --user app --contact 10.0.0.2 --consistency $1 -e 'SELECT id FROM shop.carts' 2>&1"; }
 knows() { alone ONE | grep -w ben; }
-admits() {
-    local said
-    said="$(alone QUORUM)" && return 1
-    say "$said"
-    # Before it has noticed that the others are gone, and after.
-    grep -E '^ReadTimeout: .* received only 1 responses of 2|^Unavailable: .* QUORUM' <<<"$said"
-}
+# Before it has noticed that the others are gone, and after.
+admits() { refuses '^ReadTimeout: .* received only 1 responses of 2|^Unavailable: .* QUORUM' alone QUORUM; }
 check "the one that is cut off answers at ONE" knows
 check "and says at QUORUM that it cannot" admits
 ip link set cable2 up
-say "$passed passed, $failed failed, $skipped skipped"
+finish

@@ -3,10 +3,10 @@
 # usage: make.sh VERSION_OR_COMMIT          as ../released.sh takes it
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")"
-source ../Drivers/python.sh
+python=/usr/bin/python3
 
-[[ $# -eq 1 ]] || { say "make.sh: which version?" >&2; exit 64; }
+[[ $# -eq 1 ]] || { echo "make.sh: which version?" >&2; exit 64; }
 coterie="$(../released.sh "$1")"
-prepare_python
+../install.sh Stored
 "$python" -W ignore stored.py make "$coterie" "$1"
 "$python" -W ignore stored.py check "$coterie" "$1"

@@ -129,10 +129,10 @@ def main(task, coterie, *versions):
         failed = 0
         versions = versions or sorted(path.stem for path in HERE.glob("*.json"))
         for version in versions:
+            began = time.monotonic()
             difference = check(coterie, version)
             failed += bool(difference)
-            print("\n".join([f"{'FAILED' if difference else 'ok'} what {version} stored", *difference[:60]]), flush=True)
-        print(f"{len(versions) - failed} passed, {failed} failed, 0 skipped")
+            print("\n".join([*difference[:60], f"[{'failed' if difference else 'passed'}] {time.monotonic() - began:.1f} what {version} stored"]), flush=True)
         return 1 if failed else 0
 
 

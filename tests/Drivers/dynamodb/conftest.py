@@ -20,6 +20,6 @@ os.environ.update(
 @pytest.fixture(scope="session")
 def cluster(request):
     """Three nodes that no test harms."""
-    with Cluster("--no-console") as running:
+    with Cluster() as running:
         yield running
         running.keep_directory = request.session.testsfailed > 0

@@ -22,7 +22,7 @@ CANCELLED = object()
 
 @pytest.fixture(scope="module")
 def cluster():
-    with Cluster("--no-console") as running:
+    with Cluster() as running:
         yield running
 
 

@@ -11,7 +11,7 @@ def test_tables_of_items_are_named_and_left_out_and_the_target_can_still_create_
     for name, kind in kinds.items():
         create_table(cluster.nodes[0], name, kind)
 
-    with Cluster("--no-console", nodes=1) as target:
+    with Cluster(nodes=1) as target:
         told = subprocess.run(
             [COTERIE, "migrate", "--from", cluster.contact, "--to", target.contact, "--keyspace", "dynamodb", "--keyspace", "dynamodb_leaderless"],
             cwd=tmp_path, stdout=subprocess.PIPE, text=True, check=True).stdout

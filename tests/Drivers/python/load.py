@@ -13,12 +13,14 @@ import figures
 from cassandra import ConsistencyLevel
 from cassandra.cluster import Cluster, EXEC_PROFILE_DEFAULT, ExecutionProfile
 from cassandra.policies import ConstantReconnectionPolicy, RetryPolicy, RoundRobinPolicy
+from coterie_cluster import IS_LONG
 
 REGISTERS_OF_A_THREAD = 20
 RETRIES_MAX = 5
+REQUESTS_MIN = 100
 
 # From one write of a thread to its next. A load that goes as fast as it can takes the processor from the nodes that it watches, and from the tests beside it.
-PACE_SECONDS = 0.025
+PACE_SECONDS = 0.025 if IS_LONG else 0.05
 
 
 class NextHost(RetryPolicy):
@@ -83,6 +85,10 @@ class Load:
         self.driver.shutdown()
 
     def stop(self):
+        """A busy machine gets the time that it needs to make this a load."""
+        deadline = time.monotonic() + 60
+        while self.requests <= REQUESTS_MIN and time.monotonic() < deadline and not self._stopping.wait(PACE_SECONDS):
+            pass
         self._stopping.set()
         for thread in self._threads:
             thread.join()
@@ -103,7 +109,7 @@ class Load:
 
     def check_nothing_wrong(self):
         assert not self.wrong, f"{len(self.wrong)} wrong answers, the first: {self.wrong[0]}"
-        assert self.requests > 100, "that was no load"
+        assert self.requests > REQUESTS_MIN, "that was no load"
 
     def check_everything_acknowledged_is_there(self, session):
         """At QUORUM, through whatever session."""

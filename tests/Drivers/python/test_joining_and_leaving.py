@@ -27,6 +27,7 @@ def test_three_nodes_join_and_the_first_three_leave_and_no_request_fails(connect
                 load.check_everything_acknowledged_is_there(connect(node.address).connect())
 
 
+@pytest.mark.long
 def test_a_leader_based_keyspace_is_spread_over_the_nodes_that_join_and_no_request_fails(connect):
     with Cluster() as cluster, Load([node.address for node in cluster.nodes], consistency="global") as load:
         joined = cluster.join(3)
@@ -37,7 +38,7 @@ def test_a_leader_based_keyspace_is_spread_over_the_nodes_that_join_and_no_reque
         load.check_everything_acknowledged_is_there(connect(joined[0].address).connect())
 
 
-@pytest.mark.parametrize("consistency", ["eventual", "global"])
+@pytest.mark.parametrize("consistency", [pytest.param("eventual", marks=pytest.mark.long), "global"])
 def test_a_keyspace_gets_fewer_copies_and_more_and_no_request_fails(connect, consistency):
     with Cluster() as cluster, Load([node.address for node in cluster.nodes], consistency=consistency) as load:
         for copies in (1, 3):
@@ -54,6 +55,7 @@ def test_a_keyspace_gets_fewer_copies_and_more_and_no_request_fails(connect, con
         load.check_everything_acknowledged_is_there(connect(cluster.nodes[1].address).connect())
 
 
+@pytest.mark.long
 def test_one_dead_node_is_removed_and_another_replaced_and_no_request_fails(connect):
     with Cluster(nodes=4) as cluster, Load([node.address for node in cluster.nodes]) as load:
         removed, replaced = cluster.nodes[2:]
@@ -69,6 +71,7 @@ def test_one_dead_node_is_removed_and_another_replaced_and_no_request_fails(conn
         load.check_everything_acknowledged_is_there(connect(joined[0].address).connect())
 
 
+@pytest.mark.long
 def test_a_second_data_centre_gets_copies_and_a_node_goes_to_another_rack_and_no_request_fails(connect):
     with Cluster() as cluster, Load([node.address for node in cluster.nodes]) as load:
         joined = cluster.join(2, Datacenter="new")

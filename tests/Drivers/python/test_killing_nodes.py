@@ -2,10 +2,10 @@
 
 import time
 
-from coterie_cluster import Cluster, wait_until
+from coterie_cluster import IS_LONG, Cluster, wait_until
 from load import Load
 
-LOAD_SECONDS = 60
+LOAD_SECONDS = 60 if IS_LONG else 15
 
 
 def test_each_node_is_killed_in_turn_and_no_request_fails(connect):
@@ -51,7 +51,8 @@ def start_together(nodes):
 
 def run_until(load, moment):
     """The load runs in its own threads; this only lets it, and looks on."""
-    wait_until(lambda: time.monotonic() >= moment or load.wrong, LOAD_SECONDS, "time stands still")
+    requests = load.requests
+    wait_until(lambda: (time.monotonic() >= moment and load.requests > requests + 100) or load.wrong, 120, "no load")
 
 
 def see_all_alive(cluster):

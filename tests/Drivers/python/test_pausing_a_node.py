@@ -5,10 +5,10 @@ import time
 import figures
 from cassandra import ConsistencyLevel
 from cassandra.policies import ConstantReconnectionPolicy, WhiteListRoundRobinPolicy
-from coterie_cluster import Cluster, wait_until
+from coterie_cluster import IS_LONG, Cluster, wait_until
 from load import Load
 
-PAUSE_SECONDS = 20
+PAUSE_SECONDS = 20 if IS_LONG else 8
 READS_OF_A_REGISTER = 3
 
 

@@ -12,14 +12,12 @@ from load import Load
 
 REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 
-
-@pytest.fixture(scope="module")
-def released():
-    """The command of the version before, built from the repository's history."""
-    return subprocess.run([str(ROOT / "tests/released.sh"), "0.8.0"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+NEWEST_LEVEL = 8
 
 
-def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, released):
+@pytest.mark.parametrize("version, level", [("0.9.0", 8), pytest.param("0.8.0", 7, marks=pytest.mark.long)])
+def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, version, level):
+    released = subprocess.run([str(ROOT / "tests/released.sh"), version], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     with Cluster(program=released) as cluster:
         session = connect(cluster.contact).connect()
         session.execute(f"CREATE KEYSPACE agreed WITH replication = {REPLICATION} AND consistency = 'global'")
@@ -27,12 +25,13 @@ def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, re
         with Load([node.address for node in cluster.nodes]) as load:
             replace_one_by_one(cluster, COTERIE, load)
             schema_agrees(cluster, connect)
-            assert format_of(cluster)["level"] == 7
+            assert format_of(cluster)["level"] == level
             replace_one_by_one(cluster, released, load)
             replace_one_by_one(cluster, COTERIE, load)
-            raised = coterie(cluster, "raise")
-            assert raised.returncode == 0, raised.stderr
-            assert all(format_of(cluster, node)["level"] == format_of(cluster, node)["storeLevel"] == 8 for node in cluster.nodes)
+            if level < NEWEST_LEVEL:
+                raised = coterie(cluster, "raise")
+                assert raised.returncode == 0, raised.stderr
+            assert all(format_of(cluster, node)["level"] == format_of(cluster, node)["storeLevel"] == NEWEST_LEVEL for node in cluster.nodes)
             schema_agrees(cluster, connect)
             for node in cluster.nodes:
                 node.replace(COTERIE)
@@ -42,14 +41,15 @@ def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, re
             load.check_nothing_failed()
             for node in cluster.nodes:
                 load.check_everything_acknowledged_is_there(connect(node.address).connect())
-        the_version_before_is_refused(cluster, released, connect, load)
+        if level < NEWEST_LEVEL:
+            the_version_before_is_refused(cluster, released, level, connect, load)
 
 
-def the_version_before_is_refused(cluster, released, connect, load):
+def the_version_before_is_refused(cluster, released, level, connect, load):
     node = cluster.nodes[0]
     node.kill()
     refused = subprocess.run([released, "start", "--config", str(node.directory / "coterie.json")], capture_output=True, text=True, timeout=60)
-    assert refused.returncode != 0 and "has the format level 8, and this program reads none above 7" in refused.stderr, refused.stderr
+    assert refused.returncode != 0 and f"has the format level {NEWEST_LEVEL}, and this program reads none above {level}" in refused.stderr, refused.stderr
     node.start()
     load.check_everything_acknowledged_is_there(connect(node.address).connect())
 

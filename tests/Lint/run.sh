@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# Runs ShellCheck, Ruff and ESLint on the shell, Python and JavaScript files that are not in exempt.txt. That list holds the files from before these linters, and only gets shorter.
+set -uo pipefail
+root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)"
+cd "$root" || exit
+source tests/results.sh
+
+sources() {
+    find . \( -name .git -o -name artifacts -o -name node_modules -o -name .coterie -o -name bin -o -name obj \) -prune -o -type f "$@" -printf '%P\n'
+}
+
+# $1: the linter's name; $2: the file endings, as a regular expression; $3: the same for the interpreter in a first line. The rest is the linter's command.
+lint() {
+    local files
+    mapfile -t files < <(
+        {
+            sources | grep -E "\.($2)$"
+            sources ! -name '*.*' | while read -r file; do head -n 1 "$file" | grep -qE "^#!.*[/ ]($3)( |$)" && say "$file"; done
+        } | grep -vxFf tests/Lint/exempt.txt
+    )
+    if [[ ${#files[@]} -gt 0 ]]; then check "$1 finds nothing in ${#files[@]} files" "${@:4}" "${files[@]}"; fi
+}
+
+# Debian 12 has no Ruff, so it is fetched from conda-forge if it is missing.
+# shellcheck disable=SC2317 # Called through lint.
+run_ruff() {
+    local PATH="$PATH:$root/artifacts/ruff/bin"
+    if ! command -v ruff >/dev/null && command -v micromamba >/dev/null; then
+        micromamba create --yes --quiet --prefix "$root/artifacts/ruff" --channel conda-forge ruff
+    fi
+
+    command -v ruff >/dev/null || { say "Ruff is needed on the path, or micromamba to fetch it"; return 1; }
+    ruff check --no-cache --extend-select ANN --per-file-ignores 'tests/**:ANN' "$@"
+}
+
+lint ShellCheck 'sh|bash' 'sh|bash' shellcheck --external-sources --source-path=SCRIPTDIR:.
+lint Ruff py 'python3?' run_ruff
+lint ESLint 'js|mjs|cjs' node tests/Lint/node_modules/.bin/eslint --config tests/Lint/eslint.config.mjs --max-warnings 0
+finish

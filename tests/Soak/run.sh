@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# What finds more the longer it runs. COTERIE_HOURS says how long the simulator tries fresh seeds.
+# usage: run.sh seeds | day | crashes | lab
+set -uo pipefail
+cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." || exit
+source tests/results.sh
+
+# Other seeds at every run. A run can be repeated with the number of its first.
+first=$(($(date +%s) * 1000))
+
+case "${1:-}" in
+    seeds) check_aloud "simulated clusters, seeds from $first" ./coterie-sim --seeds "$first-$((first + 100000000))" --hours "${COTERIE_HOURS:-1}" ;;
+    day) check_aloud "a simulated day of carts, events and queues, seeds from $first" ./coterie-sim --workload day --seeds "$first-$((first + 3))" ;;
+    crashes) check_aloud "images of killed stores" ./coterie-sim --crash-images 10000 ;;
+    lab) for fault in failover pause partition; do check_aloud "lab $fault" ./coterie lab "$fault" --rounds 20; done ;;
+    *) say "usage: run.sh seeds | day | crashes | lab" >&2; exit 64 ;;
+esac
+finish
