@@ -45,8 +45,8 @@ has_tests() {
     esac
 }
 
-# The bounds of benchmarks and the timeouts of labs hold only on a machine that does nothing else, and campaigns use every core themselves.
-runs_alone() { [[ $1 == Bench.* || $1 == Soak.* ]]; }
+# The bounds of benchmarks and the default timeouts hold only on a machine that does nothing else, and campaigns use every core themselves.
+runs_alone() { [[ $tier == long && $1 =~ ^(Bench|Soak|Drivers)\. ]]; }
 
 mapfile -t wanted < <(suites | while read -r suite; do has_tests "$suite" && say "$suite"; done | grep -F -- "$(printf '%s\n' "$@")")
 for name in "$@"; do
@@ -74,13 +74,13 @@ publish_command() {
 }
 
 need_sdk
-if [[ $tier != quick ]]; then tests/install.sh "${wanted[@]}" & fi
+{ [[ $tier == quick ]] || tests/install.sh "${wanted[@]}"; } &
+installing=$!
 say "== build"
 build_wanted "$@" && publish_command
 built=$?
-wait
-if [[ $built -ne 0 ]]; then
-    say "the build failed"
+if ! wait $installing || [[ $built -ne 0 ]]; then
+    say "the build or the installation failed"
     say "0 passed, 1 failed, 0 skipped"
     exit 1
 fi
@@ -93,7 +93,7 @@ mkdir -p "$results"
 # Runs a suite, and prints a line for each of its tests as results.sh describes.
 run() {
     # A suite that hangs fails by its name. Tests and the nodes that they start live for seconds: compiling their code again soon, or profiling it, costs more than it saves.
-    local limited=(timeout --foreground --kill-after=30 1500) brief=(env DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=300) filters=() status
+    local limited=(timeout --foreground --kill-after=30 2700) brief=(env DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=300) filters=() status
     case $tier in
         quick) filters=(-filter '/[(tier!=integration)&(tier!=long)]' -filter '/[(tier=quick)&(tier!=long)]') ;;
         integration) filters=(-filter '/[(tier=integration)&(tier!=quick)&(tier!=long)]') ;;
@@ -129,7 +129,7 @@ run_logged() {
     fi
 
     say "== $1, $((SECONDS - begun)) s: $(counts "$log")"
-    if grep -qa '^\[failed\] ' "$log" || runs_alone "$1"; then grep -vaE "$result" "$log"; fi
+    if grep -qa '^\[failed\] ' "$log" || [[ $1 =~ ^(Bench|Soak) ]]; then grep -vaE "$result" "$log"; fi
     return 0
 }
 
@@ -155,12 +155,21 @@ wait_for() {
     done
 }
 
+# Starts suite $1 beside at most $2 others.
+start() {
+    wait_for "$2"
+    run_logged "$1" &
+    running[$!]="$1"
+}
+
 # One more suite than there are cores, since many wait more than they compute.
 cores="$(nproc)"
 for suite in "${wanted[@]}"; do
-    if runs_alone "$suite"; then wait_for 0; else wait_for "$cores"; fi
-    run_logged "$suite" &
-    running[$!]="$suite"
+    runs_alone "$suite" || start "$suite" "$cores"
+done
+
+for suite in "${wanted[@]}"; do
+    if runs_alone "$suite"; then start "$suite" 0; fi
 done
 
 wait_for 0

@@ -73,6 +73,11 @@ done
 promtool=()
 if [[ " $* " == *" Packages "* ]] && ! has promtool "$root/artifacts/promtool"; then promtool=(promtool); fi
 
+# Debian 12 has no Ruff. Without it, the linters fail only if there is a Python file to check.
+ruff=()
+if [[ " $* " == *" Lint "* ]] && ! has ruff "$root/artifacts/ruff/bin/ruff" && has micromamba; then ruff=(ruff); fi
+
+[[ ${#ruff[@]} -eq 0 ]] || say "fetching Ruff from conda-forge, into artifacts/"
 [[ ${#packages[@]} -eq 0 ]] || say "installing on this system, with apt-get as root: ${packages[*]}"
 [[ ${#modules[@]} -eq 0 ]] || say "installing with npm ci, in: ${modules[*]}"
 [[ ${#promtool[@]} -eq 0 ]] || say "fetching promtool from Debian's package prometheus, into artifacts/"
@@ -84,4 +89,5 @@ for folder in "${modules[@]}"; do
 done
 
 [[ ${#promtool[@]} -eq 0 ]] || quietly fetch_promtool || say "promtool could not be fetched"
+[[ ${#ruff[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/ruff" --channel conda-forge ruff || say "Ruff could not be fetched"
 exit "$status"

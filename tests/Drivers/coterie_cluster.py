@@ -30,7 +30,9 @@ STOP_SECONDS = 30
 IS_LONG = os.environ.get("COTERIE_TIER") == "long"
 
 # Every node inherits these, so that no request times out on a busy machine. The drivers wait for 30 s.
-os.environ.update({f"COTERIE__Timeouts__{kind}": "25s" for kind in ("Write", "Read", "Range")})
+# The long tier runs these tests alone, and holds them to the default timeouts.
+if not IS_LONG:
+    os.environ.update({f"COTERIE__Timeouts__{kind}": "25s" for kind in ("Write", "Read", "Range")})
 
 
 class Node:

@@ -21,19 +21,8 @@ lint() {
     if [[ ${#files[@]} -gt 0 ]]; then check "$1 finds nothing in ${#files[@]} files" "${@:4}" "${files[@]}"; fi
 }
 
-# Debian 12 has no Ruff, so it is fetched from conda-forge if it is missing.
-# shellcheck disable=SC2317 # Called through lint.
-run_ruff() {
-    local PATH="$PATH:$root/artifacts/ruff/bin"
-    if ! command -v ruff >/dev/null && command -v micromamba >/dev/null; then
-        micromamba create --yes --quiet --prefix "$root/artifacts/ruff" --channel conda-forge ruff
-    fi
-
-    command -v ruff >/dev/null || { say "Ruff is needed on the path, or micromamba to fetch it"; return 1; }
-    ruff check --no-cache --extend-select ANN --per-file-ignores 'tests/**:ANN' "$@"
-}
-
+PATH="$PATH:$root/artifacts/ruff/bin"
 lint ShellCheck 'sh|bash' 'sh|bash' shellcheck --external-sources --source-path=SCRIPTDIR:.
-lint Ruff py 'python3?' run_ruff
+lint Ruff py 'python3?' ruff check --no-cache --extend-select ANN --per-file-ignores 'tests/**:ANN'
 lint ESLint 'js|mjs|cjs' node tests/Lint/node_modules/.bin/eslint --config tests/Lint/eslint.config.mjs --max-warnings 0
 finish

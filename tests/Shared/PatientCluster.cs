@@ -11,5 +11,5 @@ internal static class PatientCluster
     public static Task<CoterieCluster> StartAsync(int nodes = 3) => StartAsync(new CoterieClusterOptions { Nodes = nodes });
 
     public static Task<CoterieCluster> StartAsync(CoterieClusterOptions options) =>
-        CoterieCluster.StartAsync(options with { Settings = options.Settings.Concat(Timeouts).ToDictionary() }, TestContext.Current.CancellationToken);
+        CoterieCluster.StartAsync(options with { Settings = options.Settings.UnionBy(Timeouts, static setting => setting.Key).ToDictionary() }, TestContext.Current.CancellationToken);
 }

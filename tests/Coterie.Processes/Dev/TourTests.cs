@@ -7,7 +7,7 @@ namespace Coterie.Processes.Dev;
 
 /// <summary>
 /// The tour of README.md, with the commands that are printed there. Only the addresses differ, so that it can run beside a user's own cluster.
-/// <c>./test.sh --long Clone</c> follows it word for word, in a fresh clone with a network of its own.
+/// <c>./test.sh --long Packages.clone</c> follows it word for word, in a fresh clone with a network of its own.
 /// </summary>
 [Quick]
 public sealed partial class TourTests : IDisposable

@@ -4,6 +4,7 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Deletes;
 
+[Quick]
 public sealed class SteadyTests
 {
     [Fact]

@@ -10,6 +10,7 @@ public sealed class HotItemTests
     private static readonly HotItemRun Agreed = new() { Mode = TableMode.Agreed };
 
     [Theory]
+    [Quick]
     [InlineData(TableMode.Global)]
     [InlineData(TableMode.Agreed)]
     public void No_rival_runs_out_of_time_on_slow_machines(TableMode mode) =>

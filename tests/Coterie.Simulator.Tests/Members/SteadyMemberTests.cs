@@ -13,6 +13,7 @@ public sealed class SteadyMemberTests
     public void No_scan_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Rows, seeds: 2);
 
     [Fact]
+    [Quick]
     public void No_search_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Searches);
 
     [Fact]

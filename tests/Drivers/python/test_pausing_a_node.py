@@ -26,6 +26,8 @@ def test_load_goes_on_and_the_node_that_wakes_says_nothing_stale(connect):
             paused.pause()
             end = time.monotonic() + PAUSE_SECONDS
             wait_until(lambda: time.monotonic() >= end, PAUSE_SECONDS + 5, "time stands still")
+            requests = load.requests
+            wait_until(lambda: load.requests > requests + 200, 60, "the load does not go on while a node is stopped")
 
             # These lie in its socket when it wakes: every acknowledgement before this line must be seen by them.
             expected = dict(load.acknowledged)
