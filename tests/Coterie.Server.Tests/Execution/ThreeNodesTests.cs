@@ -46,18 +46,11 @@ public sealed class ThreeNodesTests
     [Fact]
     public async Task A_node_that_has_not_heard_of_a_change_asks_before_it_refuses_and_is_not_said_to_agree()
     {
-        // No heartbeat may tell it.
-        await using var cluster = await TestCluster.StartAsync(nodes: 3, options => options with { FailureDetection = new FailureDetectionOptions { HeartbeatInterval = TimeSpan.FromHours(1) } });
+        await using var cluster = await StartQuietAsync();
         await using var first = await cluster.ConnectAsync(0);
         await using var third = await cluster.ConnectAsync(2);
         await first.QueryAsync("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
-        while (!cluster.Nodes[0].Liveness!.IsAlive(cluster.Nodes[2].Id))
-        {
-            // Of one that is down nothing is expected, and the answer to its greeting may be on its way still.
-            await Task.Yield();
-        }
-
-        cluster.Network.Hold(TestCluster.PeerAddress(2));
+        cluster.Network.Isolate(TestCluster.PeerAddress(2));
         var created = first.QueryAsync("CREATE TABLE k.t (id int PRIMARY KEY, v text)");
         while (cluster.Nodes[0].Metadata.Table("k", "t") is null)
         {
@@ -67,6 +60,7 @@ public sealed class ThreeNodesTests
         await using var second = await cluster.ConnectAsync(0);
         Assert.Equal(2, await VersionsAsync(second));
 
+        cluster.Network.LetRepliesGo(TestCluster.PeerAddress(2));
         Assert.Equal("id", (await third.QueryAsync("SELECT id FROM k.t", ConsistencyLevel.One)).Rows().Columns[0].Name);
 
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
@@ -82,19 +76,19 @@ public sealed class ThreeNodesTests
     [InlineData(" AND consistency = 'global'")]
     public async Task What_meets_a_TRUNCATE_is_done_again_on_the_emptied_table(string leaders)
     {
-        // A node that compares with another learns its epoch from the answer, as it would from a heartbeat.
-        await using var cluster = await TestCluster.StartAsync(nodes: 3, options => options with
-        {
-            FailureDetection = new FailureDetectionOptions { HeartbeatInterval = TimeSpan.FromHours(1) },
-            Repair = options.Repair with { Enabled = false },
-        });
+        await using var cluster = await StartQuietAsync();
         await using var first = await cluster.ConnectAsync(0);
         await using var third = await cluster.ConnectAsync(2);
         await first.QueryAsync($"CREATE KEYSPACE k WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 3}}{leaders}");
         await first.QueryAsync("CREATE TABLE k.t (id int PRIMARY KEY, v text)");
         await first.QueryAsync("INSERT INTO k.t (id, v) VALUES (0, 'old')", ConsistencyLevel.Quorum);
         var before = cluster.Nodes[0].Metadata.Epoch;
-        cluster.Network.Hold(TestCluster.PeerAddress(2));
+        while (cluster.Nodes.Any(node => node.Metadata.Epoch < before))
+        {
+            await Task.Yield();
+        }
+
+        cluster.Network.Isolate(TestCluster.PeerAddress(2));
         var truncated = first.QueryAsync("TRUNCATE k.t");
         while (cluster.Nodes[0].Metadata.Epoch == before || cluster.Nodes[1].Metadata.Epoch == before)
         {
@@ -103,6 +97,7 @@ public sealed class ThreeNodesTests
 
         // The third node has not heard of it, and the others refuse what it sends for the old rows.
         Assert.Equal(before, cluster.Nodes[2].Metadata.Epoch);
+        cluster.Network.LetRepliesGo(TestCluster.PeerAddress(2));
         (await third.QueryAsync("INSERT INTO k.t (id, v) VALUES (1, 'new')", ConsistencyLevel.Quorum)).ExpectVoid();
         Assert.Equal(before.Next, cluster.Nodes[2].Metadata.Epoch);
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
@@ -115,7 +110,7 @@ public sealed class ThreeNodesTests
     [Fact]
     public async Task A_conditional_write_is_not_refused_for_what_one_replica_lacks()
     {
-        await using var cluster = await TestCluster.StartAsync(nodes: 3, options => options with { FailureDetection = new FailureDetectionOptions { HeartbeatInterval = TimeSpan.FromHours(1) } });
+        await using var cluster = await StartQuietAsync();
         await using var first = await cluster.ConnectAsync(0);
         await using var third = await cluster.ConnectAsync(2);
         await first.QueryAsync("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
@@ -125,6 +120,22 @@ public sealed class ThreeNodesTests
         var answer = await third.QueryAsync("UPDATE k.t SET l[0] = 98 WHERE id = 1 IF v != 5", ConsistencyLevel.Quorum);
         Assert.False(answer.IsError);
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
+    }
+
+    /// <summary>Three nodes that see one another, and from which no heartbeat and no comparison of replicas brings news.</summary>
+    private static async Task<TestCluster> StartQuietAsync()
+    {
+        var cluster = await TestCluster.StartAsync(nodes: 3, options => options with
+        {
+            FailureDetection = new FailureDetectionOptions { HeartbeatInterval = TimeSpan.FromHours(1) },
+            Repair = options.Repair with { Enabled = false },
+        });
+        while (!cluster.Nodes.All(node => cluster.Nodes.All(other => node.Liveness!.IsAlive(other.Id))))
+        {
+            await Task.Yield();
+        }
+
+        return cluster;
     }
 
     /// <summary>How many versions of the schema the nodes have, as one of them says.</summary>

@@ -23,6 +23,15 @@ internal sealed class MemoryNetwork : INetwork
         }
     }
 
+    /// <summary>Holds the replies to the requests that the node at this address sends, too, until <see cref="LetRepliesGo"/>. They would tell it the epoch.</summary>
+    public void Isolate(IPEndPoint listener)
+    {
+        Hold(listener);
+        Hold(RepliesTo(listener));
+    }
+
+    public void LetRepliesGo(IPEndPoint listener) => LetGo(RepliesTo(listener));
+
     /// <summary>All of them: nodes that are stopped wait for who listens.</summary>
     public void LetGo()
     {
@@ -43,7 +52,7 @@ internal sealed class MemoryNetwork : INetwork
         var out1 = new Pipe();
         var back = new Pipe();
         listener.Accept(new MemoryConnection(remote, from, new HeldReader(this, remote, out1.Reader), back.Writer, out1, back));
-        return new ValueTask<INetworkConnection>(new MemoryConnection(from, remote, back.Reader, out1.Writer, out1, back));
+        return new ValueTask<INetworkConnection>(new MemoryConnection(from, remote, remote.Port == TestCluster.PeerPort ? new HeldReader(this, RepliesTo(local), back.Reader) : back.Reader, out1.Writer, out1, back));
     }
 
     public ValueTask<IAsyncDisposable> ListenAsync(IPEndPoint local, Func<INetworkConnection, Task> handler, CancellationToken cancellationToken)
@@ -56,6 +65,8 @@ internal sealed class MemoryNetwork : INetwork
 
         return new ValueTask<IAsyncDisposable>(listener);
     }
+
+    private static IPEndPoint RepliesTo(IPEndPoint node) => new(node.Address, 0);
 
     private sealed class Listener(MemoryNetwork network, IPEndPoint local, Func<INetworkConnection, Task> handler) : IAsyncDisposable
     {

@@ -96,14 +96,24 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
         return frame;
     }
 
+    /// <remarks>A node that gets no CPU for a second runs out of timestamps. It has then done nothing, and is asked again.</remarks>
     public async Task<Frame> AskAsync(Opcode opcode, byte[] body, FrameFlags flags = FrameFlags.None)
     {
-        var stream = _stream;
-        _stream = (short)((_stream + 1) & short.MaxValue);
-        await SendAsync(opcode, stream, body, flags);
-        var answer = await ReceiveAsync();
-        Assert.Equal(stream, answer.Header.Stream);
-        return answer;
+        using var patience = new CancellationTokenSource(Patience);
+        while (true)
+        {
+            var stream = _stream;
+            _stream = (short)((_stream + 1) & short.MaxValue);
+            await SendAsync(opcode, stream, body, flags);
+            var answer = await ReceiveAsync();
+            Assert.Equal(stream, answer.Header.Stream);
+            if (!answer.IsError || !answer.Error().Message.StartsWith("The clock is waiting for its new ceiling", StringComparison.Ordinal) || patience.IsCancellationRequested)
+            {
+                return answer;
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(50));
+        }
     }
 
     public Task<Frame> QueryAsync(string text, params byte[]?[] values) => QueryAsync(text, ConsistencyLevel.Quorum, values);

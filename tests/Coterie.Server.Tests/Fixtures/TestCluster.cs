@@ -9,6 +9,8 @@ namespace Coterie.Server.Tests.Fixtures;
 /// <summary>Real nodes in this process: real clock, real thread pool, memory engine, memory network.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
+    public const int PeerPort = 7000;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
 
     private readonly List<CoterieNode> _nodes = [];
@@ -43,7 +45,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public static IPEndPoint CqlAddress(int node) => new(IPAddress.Parse($"127.0.0.{node + 1}"), 9042);
 
-    public static IPEndPoint PeerAddress(int node) => new(IPAddress.Parse($"127.0.0.{node + 1}"), 7000);
+    public static IPEndPoint PeerAddress(int node) => new(IPAddress.Parse($"127.0.0.{node + 1}"), PeerPort);
 
     /// <summary>A client that has been through STARTUP.</summary>
     public async Task<TestClient> ConnectAsync(int node = 0, bool compresses = false, byte version = ProtocolVersions.V4)
