@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 namespace Coterie.Processes.Lab;
 
 /// <summary><c>coterie lab</c>, with real processes that are really killed. The benchmark <c>failover</c> bounds the gaps, with the default timeouts.</summary>
-/// <remarks>Its writes come at a fixed rate, so it does not share the cores with this project's other clusters.</remarks>
+/// <remarks>Its writes come at a fixed rate. Nodes that get too little CPU while one of them restarts let writes time out, so it does not share the cores with this project's other clusters.</remarks>
 [Collection(nameof(Alone))]
 public sealed class LabTests
 {
