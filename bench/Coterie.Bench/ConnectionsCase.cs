@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>What ten thousand idle clients cost a node in memory, and another client in latency.</summary>
+/// <summary>Measures a node's memory for each of ten thousand idle connections, and their effect on another client's latency.</summary>
 internal static class ConnectionsCase
 {
     private const int Idle = 10_000;

@@ -6,7 +6,7 @@ using static Coterie.Server.Tests.Connections.BadInputTests;
 
 namespace Coterie.Server.Tests.Connections;
 
-/// <summary>What clients can make a node allocate. The figures are those of the whole process.</summary>
+/// <summary>Bounds the memory that oversized frames and idle connections make a node allocate. It measures the whole process, so it runs alone.</summary>
 [Collection(nameof(Alone))]
 public sealed class ConnectionMemoryTests
 {

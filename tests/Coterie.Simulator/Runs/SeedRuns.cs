@@ -7,7 +7,7 @@ public static class SeedRuns
 {
     private const ulong DoubleRunEvery = 20;
 
-    /// <summary>Of many seeds, these run twice.</summary>
+    /// <summary>Whether this is one of the seeds, one in twenty, that run twice to check determinism.</summary>
     public static bool IsDoubled(ulong seed) => seed % DoubleRunEvery == 1;
 
     /// <param name="twice">Runs it again, which must leave the same trace.</param>
