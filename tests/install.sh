@@ -4,6 +4,8 @@
 set -uo pipefail
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)"
 
+containers=(podman crun netavark iptables)
+
 say() { printf '%s\n' "$*"; }
 has() { command -v "$@" >/dev/null; }
 
@@ -33,7 +35,7 @@ lacking() {
             lacking Stored
             has ip || say iproute2
             has systemd-analyze || say systemd
-            has podman && has crun && has iptables || printf '%s\n' podman crun netavark iptables
+            has podman && has crun && has iptables || printf '%s\n' "${containers[@]}"
             ;;
         Lint)
             has shellcheck || say shellcheck
@@ -51,10 +53,15 @@ quietly() {
     return 1
 }
 
+# With what the packages recommend, such as the browser's fonts. The tools for containers recommend much that no test needs.
 install_packages() {
-    local as_root=()
-    if [[ $EUID -ne 0 ]]; then as_root=(sudo); fi
-    quietly "${as_root[@]}" apt-get update && quietly "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"
+    local apt=(env DEBIAN_FRONTEND=noninteractive apt-get)
+    if [[ $EUID -ne 0 ]]; then apt=(sudo "${apt[@]}"); fi
+    quietly "${apt[@]}" update || return
+    if [[ " $* " == *" podman "* ]]; then quietly "${apt[@]}" install --yes --no-install-recommends "${containers[@]}" || return; fi
+    local others
+    mapfile -t others < <(printf '%s\n' "$@" | grep -vxF "$(printf '%s\n' "${containers[@]}")")
+    quietly "${apt[@]}" install --yes "${others[@]}"
 }
 
 # Of Prometheus only the program that checks rules; nothing is installed.
