@@ -22,6 +22,9 @@ public sealed class CoordinatorCounters
 
     public Counter RepairsSent { get; } = new();
 
+    /// <summary>Background read repairs that were left out because too many were under way.</summary>
+    public Counter RepairsDropped { get; } = new();
+
     /// <summary>Repair mutations that were not acknowledged.</summary>
     public Counter RepairsFailed { get; } = new();
 

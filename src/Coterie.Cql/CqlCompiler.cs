@@ -42,6 +42,7 @@ public static class CqlCompiler
             UseStatement use => BindUse(use, scope),
             _ => throw new CqlInvalidException("The statement is not supported"),
         };
+        plan.DependsOnUse = scope.UsesKeyspace;
         return ItemTableRules.Check(plan, metadata);
     }
 

@@ -15,6 +15,12 @@ public sealed record DynamoScope(DynamoCatalog Catalog, DateTimeOffset Now, IdSo
     private const string ArnTable = ":table/";
     private const int NameLengthMin = 3;
 
+    /// <summary>For requests that name no region.</summary>
+    public const string LocalRegion = "local";
+
+    /// <summary>The region that the request was signed for. It appears in ARNs, and means nothing else.</summary>
+    public string Region { get; init; } = LocalRegion;
+
     /// <summary>Of a table or an index.</summary>
     internal static string CheckName(string name) =>
         name.Length is >= NameLengthMin and <= DynamoLimits.NameLengthMax && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.')

@@ -14,8 +14,8 @@ public static class Limits
     /// <summary>Bytes of one entry key: ordered encodings may double the bytes of a clustering key, and a range tombstone has two bounds.</summary>
     public const int EntryKeyBytesMax = 4 * ClusteringKeyBytesMax;
 
-    /// <summary>Slices of rows that one read of a partition may name.</summary>
-    public const int ReadSlicesMax = 10_000;
+    /// <summary>Slices of rows that one read of a partition may name. Nodes before 0.10.0 refuse more than 10,000.</summary>
+    public const int ReadSlicesMax = InValuesMax;
 
     /// <summary>Entries that a replica looks at for one page, whatever it finds: a queue of tombstones must not hold it up or blow its memory.</summary>
     public const int PageScannedEntriesMax = 100_000;
@@ -44,6 +44,9 @@ public static class Limits
     /// <summary>Bytes of them, over which one may go.</summary>
     public const int CountedBytesMax = 1024 * 1024;
 
+    /// <summary>Partitions in which one node folds old ids at a time; the others wait for a later increment.</summary>
+    public const int CounterFoldsMax = 256;
+
     /// <summary>Reads that one coordinator has under way; more are refused.</summary>
     public const int CoordinatedReadsMax = 32_768;
 
@@ -55,6 +58,9 @@ public static class Limits
 
     /// <summary>Columns that replicas look at for one read, to send only rows that are wanted.</summary>
     public const int RowTestsMax = 16;
+
+    /// <summary>Values or ranges of one such test. The coordinator alone evaluates a longer IN.</summary>
+    public const int TestedRangesMax = 1_000;
 
     /// <summary>Bytes of one value that they are held against.</summary>
     public const int TestedValueBytesMax = 64 * 1024;
@@ -150,7 +156,13 @@ public static class Limits
     public const int OperatorsMax = 1_000;
 
     /// <summary>Values of one IN, and partitions that one statement may ask for by IN.</summary>
-    public const int InValuesMax = 1_000;
+    public const int InValuesMax = 65_535;
+
+    /// <summary>Bytes of all keys that the IN restrictions of one statement combine into.</summary>
+    public const int InKeyBytesMax = 64 * 1024 * 1024;
+
+    /// <summary>Bytes of all mutations of one statement or batch. IN repeats a statement's values for each key.</summary>
+    public const int RequestMutationBytesMax = 256 * 1024 * 1024;
 
     /// <summary>Statements of one batch.</summary>
     public const int BatchStatementsMax = 5_000;
@@ -277,6 +289,9 @@ public static class Limits
 
     /// <summary>Prepared statements that a node remembers; the least recently used are forgotten, and clients prepare them again.</summary>
     public const int PreparedStatementsMax = 10_000;
+
+    /// <summary>The latest answers with Unprepared that a node remembers; it may keep up to twice as many.</summary>
+    public const int PreparedMissesMax = 10_000;
 
     /// <summary>Bytes of text of the prepared statements that a node remembers.</summary>
     public const long PreparedStatementBytesMax = 64L * 1024 * 1024;

@@ -1,4 +1,5 @@
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 using Coterie.Repair.Exchanges;
 
 namespace Coterie.Repair;
@@ -6,7 +7,7 @@ namespace Coterie.Repair;
 /// <summary>What the comparisons that a node drove have done since it started, and when each pair was last known to be equal.</summary>
 public sealed class RepairCounters
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly ExchangeFigures _total = new();
     private readonly SortedDictionary<string, LastEqual> _equal = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, string> _failures = new(StringComparer.Ordinal);
@@ -18,7 +19,7 @@ public sealed class RepairCounters
     /// <summary>A copy.</summary>
     public ExchangeFigures Total()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var copy = new ExchangeFigures();
             copy.Add(_total);
@@ -29,7 +30,7 @@ public sealed class RepairCounters
     /// <summary>For each pair that this node drives: when all that both had written before then was the same on both.</summary>
     public IReadOnlyList<LastEqual> Equal()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return [.. _equal.Values];
         }
@@ -37,7 +38,7 @@ public sealed class RepairCounters
 
     internal void Ended(ExchangeFigures figures, bool succeeded)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             Exchanges++;
             ExchangesFailed += succeeded ? 0 : 1;
@@ -48,7 +49,7 @@ public sealed class RepairCounters
     /// <summary>When the target was last known to be equal, and why its last comparison failed, each null if there is none.</summary>
     internal (DateTimeOffset? EqualAt, string? Failure) StateOf(string key)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return (_equal.TryGetValue(key, out var equal) ? equal.At : null, _failures.GetValueOrDefault(key));
         }
@@ -58,7 +59,7 @@ public sealed class RepairCounters
     /// <param name="failure">Null: the comparison came to its end.</param>
     internal void Compared(string key, string? failure)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (failure is null)
             {
@@ -73,7 +74,7 @@ public sealed class RepairCounters
 
     internal void BecameEqual(string key, LastEqual equal)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _equal[key] = equal;
         }
@@ -81,7 +82,7 @@ public sealed class RepairCounters
 
     internal void Keep(IReadOnlySet<string> keys)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var gone in _equal.Keys.Where(key => !keys.Contains(key)).ToList())
             {

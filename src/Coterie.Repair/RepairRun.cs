@@ -1,4 +1,5 @@
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 using Coterie.Repair.Exchanges;
 
 namespace Coterie.Repair;
@@ -9,7 +10,7 @@ namespace Coterie.Repair;
 /// <param name="dryRun">Compare only.</param>
 public sealed class RepairRun(string? keyspace, string? table, bool dryRun)
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly List<RepairPart> _parts = [];
 
     public string? Keyspace { get; } = keyspace;
@@ -26,7 +27,7 @@ public sealed class RepairRun(string? keyspace, string? table, bool dryRun)
 
     public IReadOnlyList<RepairPart> Parts()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return [.. _parts];
         }
@@ -34,7 +35,7 @@ public sealed class RepairRun(string? keyspace, string? table, bool dryRun)
 
     internal void Add(RepairPart part)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _parts.Add(part);
         }

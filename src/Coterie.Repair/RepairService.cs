@@ -5,6 +5,7 @@ using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Repair.Exchanges;
 using Coterie.Repair.Schedule;
@@ -30,7 +31,7 @@ public sealed class RepairService : IAsyncDisposable
     private readonly RepairSchedule _schedule;
     private readonly CancellationTokenSource _stopping = new();
     private readonly long _started;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly List<Task> _runs = [];
 
     // Of the loop alone.
@@ -62,7 +63,7 @@ public sealed class RepairService : IAsyncDisposable
     /// <returns>False if the node is stopping: nothing has begun.</returns>
     public bool Begin(RepairRun run)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_stopping.IsCancellationRequested)
             {
@@ -94,7 +95,7 @@ public sealed class RepairService : IAsyncDisposable
     {
         _parts.Liveness.Changed -= LivenessChanged;
         Task[] runs;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _stopping.Cancel();
             runs = [.. _runs];
@@ -148,7 +149,7 @@ public sealed class RepairService : IAsyncDisposable
             var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures());
             await CompareAsync(target, part, dryRun: false, isAwaited ? null : _parts.Options.RowsPerSecond);
             _resting.Exchanged(target, before, part is { Failure: null, End.IsRefilling: false, Figures.RowsDifferent: 0 }, Now);
-            lock (_lock)
+            using (_lock.Enter())
             {
                 if (part.Failure is null && part.End.Counts)
                 {
@@ -177,7 +178,7 @@ public sealed class RepairService : IAsyncDisposable
         _targets = Targets();
         ForgetAllBut(_targets);
         _resting.Keep(_targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal));
-        lock (_lock)
+        using (_lock.Enter())
         {
             _schedule.Update(_targets, Now);
         }
@@ -221,7 +222,7 @@ public sealed class RepairService : IAsyncDisposable
         foreach (var target in _targets.Where(target => _resting.IsAtRest(target, MarksOf(target, marks), now)))
         {
             _parts.Counters.BecameEqual(target.Key, new LastEqual(target.Table.Keyspace, target.Table.Name, target.Peer, began));
-            lock (_lock)
+            using (_lock.Enter())
             {
                 _schedule.Ended(target, succeeded: true, now);
             }
@@ -232,7 +233,7 @@ public sealed class RepairService : IAsyncDisposable
     private (RepairTarget Target, bool IsAwaited)? Next()
     {
         Follow(_parts.Metadata.Current);
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _schedule.Next(Now, _parts.Liveness.IsAlive) is { } next ? (next, _schedule.IsAwaited(next)) : null;
         }
@@ -355,7 +356,7 @@ public sealed class RepairService : IAsyncDisposable
     {
         if (isAlive)
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 _schedule.Returned(node, Now);
             }

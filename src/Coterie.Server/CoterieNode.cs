@@ -8,12 +8,13 @@ using Coterie.Coordinator.Writes;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
+using Coterie.Repair;
 using Coterie.Replica.Agreement;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Groups;
 using Coterie.Replica.Outliers;
-using Coterie.Repair;
 using Coterie.Server.Access;
 using Coterie.Server.Dynamo;
 using Coterie.Server.Runtime;
@@ -38,7 +39,7 @@ public sealed class CoterieNode : IAsyncDisposable
     private readonly PeriodicSync? _sync;
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private Task? _stop;
     private ClusterRuntime? _cluster;
     private ReplicaRuntime? _replica;
@@ -51,6 +52,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         _context = new NodeContext(parts, Counters, Fail);
         _losses = new StoreLossRecovery(_context);
+        Watchdog = new Watchdog(() => new[] { _context.Writer.Progress, Liveness?.Progress, _replica?.Groups.Progress }.OfType<ProgressMark>().Concat(TrackedLock.LongWaits));
         var writer = parts.Options.Writer;
         _sync = writer.Sync == SyncMode.Periodic ? new PeriodicSync(_context.Writer, writer.SyncInterval, parts.Time) : null;
     }
@@ -63,6 +65,8 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>Completes, with what happened, if something breaks that the node must not go on after. It has begun to stop by itself then.</summary>
     public Task<Exception> Failed => _failed.Task;
+
+    public Watchdog Watchdog { get; }
 
     public NodeCounters Counters { get; } = new();
 
@@ -191,7 +195,7 @@ public sealed class CoterieNode : IAsyncDisposable
     /// </summary>
     public Task StopAsync()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             return _stop ??= StopOnceAsync();
         }
@@ -258,7 +262,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         if (_failed.TrySetResult(error))
         {
-            if (error is LeftClusterException)
+            if (error is LeftClusterException or SecondClusterException)
             {
                 _context.Log.Left(error.Message);
             }

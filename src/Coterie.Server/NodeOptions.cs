@@ -47,6 +47,9 @@ public sealed record NodeOptions
     /// <summary>It has been a member of a cluster, and its store is gone: it joins one again, and forms none.</summary>
     public bool HasBeenMember { get; init; }
 
+    /// <summary>The operator has asked for a new cluster. The node does not give it up for an older one.</summary>
+    public bool FormsNewCluster { get; init; }
+
     /// <summary>It serves clients although it was down for long and reaches no other member.</summary>
     public bool ServesAlone { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
@@ -36,6 +37,9 @@ public sealed record NodeParts
 
     /// <summary>Called once at each start, as soon as the node is a member of this cluster; what it does is done before clients are served.</summary>
     public Action<ClusterId>? Joined { get; init; }
+
+    /// <summary>Called with the peer addresses of the other members, at each start and whenever they may have changed. It must not throw.</summary>
+    public Action<IReadOnlyList<IPEndPoint>>? PeersChanged { get; init; }
 
     /// <summary>
     /// Raises the format level of a member's store, and keeps what the store was before; the second level as in <see cref="Cluster.Metadata.IMetadataStore.PrepareAsync"/>. Null: the engine raises it, and nothing is kept, as where there is nothing to keep yet.

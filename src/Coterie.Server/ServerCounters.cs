@@ -29,6 +29,7 @@ public sealed class ServerCounters
 
     public Counter Requests { get; } = new();
 
+    /// <summary>Error answers of both APIs, counted where they are sent. A condition that does not hold is no error.</summary>
     public Counter Errors { get; } = new();
 
     /// <summary>Reads and writes that took longer than the operator wants.</summary>

@@ -219,8 +219,8 @@ public sealed class RefusalTests
     [Fact]
     public void Too_many_values_of_in_are_refused()
     {
-        Assert.Throws<CqlInvalidException>(() => _db.Read("SELECT * FROM t WHERE k IN ?", Enumerable.Range(0, 1_001).ToArray()));
-        var numbers = Enumerable.Range(0, 40).ToArray();
+        Assert.Throws<CqlInvalidException>(() => _db.Read("SELECT * FROM t WHERE k IN ?", Enumerable.Range(0, 65_536).ToArray()));
+        var numbers = Enumerable.Range(0, 256).ToArray();
         Assert.Throws<CqlInvalidException>(() => _db.Read("SELECT * FROM two WHERE a IN ? AND b IN ?", numbers, numbers));
         Assert.Empty(_db.Read("SELECT * FROM two WHERE a IN ? AND b IN ?", numbers, (int[])[1, 2]));
     }

@@ -63,7 +63,7 @@ public sealed class TextAnalysisTests
         var index = new IndexSchema("i", "c", IndexTarget.Values, default, "SASIIndex", values.Add("mode", "CONTAINS"));
         var column = new ColumnSchema("c", ColumnKind.Regular, NativeType.Text, 0, false, default);
         var part = KeyPart.Equal(column, new ConstantTerm(NativeType.Text, Encoding.UTF8.GetBytes(pattern)));
-        Assert.Equal(expected, TextFilter.Of(index, ComparisonOperator.Like, "c", part, new TermContext(Values.Bind(), default))!.Holds(Encoding.UTF8.GetBytes(text)));
+        Assert.Equal(expected, TextFilter.Of(index, ComparisonOperator.Like, "c", part, new TermContext(Values.Bind()))!.Holds(Encoding.UTF8.GetBytes(text)));
     }
 
     [Theory]

@@ -30,6 +30,9 @@ public sealed class RefusalTests
     [InlineData("Query", "'KeyConditionExpression': 'g = :v', 'ExpressionAttributeValues': {':v': {'S': 'a'}}", "Query condition missed key schema element: p")]
     [InlineData("Query", "'KeyConditionExpression': 'g = :v AND p = :v', 'ExpressionAttributeValues': {':v': {'S': 'a'}}", "Query condition missed key schema element: c")]
     [InlineData("UpdateTable", Definitions + ", 'GlobalSecondaryIndexUpdates': [{'Create': {'IndexName': 'by1', " + ByG + "}}]", "already exists")]
+    [InlineData("UpdateTable", "'StreamSpecification': {'StreamEnabled': false}", "no stream to disable")]
+    [InlineData("Scan", "'ExclusiveStartKey': {}", "The provided starting key is invalid")]
+    [InlineData("Scan", "'FilterExpression': 'begins_with(a, size(a))'", "operator or function: begins_with, operand type: N")]
     public void An_error_has_the_words_of_DynamoDB(string operation, string members, string words) => Assert.Contains(words, Refusal(operation, members).Message, StringComparison.Ordinal);
 
     /// <summary>source: docs/api-quirks in aws-controllers-k8s/dynamodb-controller.</summary>

@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Cluster.Consensus;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace Coterie.Cluster.Consensus;
 /// </summary>
 public sealed class FifoAsyncLock
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private bool _taken;
 
@@ -16,7 +18,7 @@ public sealed class FifoAsyncLock
     {
         cancellationToken.ThrowIfCancellationRequested();
         var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (!_taken)
             {
@@ -34,7 +36,7 @@ public sealed class FifoAsyncLock
 
     public void Leave()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             while (_waiting.TryDequeue(out var next))
             {

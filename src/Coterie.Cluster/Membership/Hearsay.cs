@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Membership;
@@ -27,7 +28,7 @@ internal sealed class Hearsay(NodeId self)
     private const long TicksPerAge = TimeSpan.TicksPerMillisecond * 100;
     private const long Never = long.MinValue;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private Dictionary<NodeId, int> _places = [];
     private ulong _members;
     private long[] _heard = [];
@@ -37,7 +38,7 @@ internal sealed class Hearsay(NodeId self)
     /// <summary>The members of this metadata from now on; what is known of those that stay is kept.</summary>
     public void Follow(ClusterMetadata metadata)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var places = new Dictionary<NodeId, int>(metadata.Nodes.Count);
             var (heard, epochs, said) = (new long[metadata.Nodes.Count], new long[metadata.Nodes.Count], new Said[metadata.Nodes.Count]);
@@ -59,7 +60,7 @@ internal sealed class Hearsay(NodeId self)
     /// <summary>When somebody last had an answer of the member, as far as was heard here; null: nothing was.</summary>
     public TimeSpan? LastAnswerOf(NodeId member)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _places.TryGetValue(member, out var place) && _heard[place] != Never ? new TimeSpan(_heard[place]) : null;
         }
@@ -70,7 +71,7 @@ internal sealed class Hearsay(NodeId self)
     public List<NodeId> Changed(TimeSpan now, TimeSpan ageMax)
     {
         var changed = new List<int>();
-        lock (_lock)
+        using (_lock.Enter())
         {
             for (var place = 0; place < _heard.Length; place++)
             {
@@ -89,7 +90,7 @@ internal sealed class Hearsay(NodeId self)
     /// <summary>How far the member has the metadata, at least; null: nothing was heard of it.</summary>
     public Epoch? EpochOf(NodeId member)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _places.TryGetValue(member, out var place) && _epochs[place] > 0 ? new Epoch(_epochs[place]) : null;
         }
@@ -98,7 +99,7 @@ internal sealed class Hearsay(NodeId self)
     /// <summary>This node has had an answer.</summary>
     public void Answered(NodeId member, TimeSpan now)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_places.TryGetValue(member, out var place))
             {
@@ -110,7 +111,7 @@ internal sealed class Hearsay(NodeId self)
     /// <summary>This node was away for so long: what it did not hear meanwhile is nobody's fault.</summary>
     public void DiscountPause(TimeSpan pause)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (ref var heard in _heard.AsSpan())
             {
@@ -123,7 +124,7 @@ internal sealed class Hearsay(NodeId self)
     /// <param name="stampCeiling">Above all stamps that this node knows to be acknowledged.</param>
     public byte[] ToBytes(TimeSpan now, Epoch epoch, WriteTimestamp stampCeiling)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_places.TryGetValue(self, out var own))
             {
@@ -158,7 +159,7 @@ internal sealed class Hearsay(NodeId self)
 
         var epoch = BinaryPrimitives.ReadInt64BigEndian(bytes[8..]);
         stampCeiling = new WriteTimestamp(BinaryPrimitives.ReadInt64BigEndian(bytes[16..]));
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (BinaryPrimitives.ReadUInt64BigEndian(bytes) != _members || bytes.Length != HeaderBytes + (_heard.Length * BytesPerMember))
             {

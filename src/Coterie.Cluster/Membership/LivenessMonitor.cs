@@ -3,6 +3,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
@@ -24,7 +25,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 {
     private readonly LivenessParts _parts;
     private readonly long _start;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly Queue<(NodeId Node, bool Alive)> _pendingEvents = [];
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ITimer _timer;
@@ -54,6 +55,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 
     public event Action<NodeId, bool>? Changed;
+
+    public ProgressMark Progress { get; } = new("the failure detector");
 
     /// <summary>The greatest that peers have said of the stamps that they acknowledged; see <see cref="HeartbeatBody"/>.</summary>
     public WriteTimestamp StampCeiling => new(Volatile.Read(ref _stampCeiling));
@@ -124,6 +127,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _parts.Links.Unanswered -= OnUnanswered;
         _stopped = true;
         await _timer.DisposeAsync();
+        Progress.Rest();
         _firstRound.TrySetResult();
     }
 
@@ -210,8 +214,9 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <summary>One pass; the next is set at its end, so passes never overlap.</summary>
     private void OnTimer()
     {
+        Progress.Step();
         TimeSpan now, late;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _isPassing = true;
             now = Now;
@@ -219,7 +224,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
 
         Pass(now, late);
-        lock (_lock)
+        using (_lock.Enter())
         {
             _isPassing = false;
             PassAfter(Pause(now));
@@ -348,7 +353,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <returns>False: it is at it.</returns>
     private bool Ask(Peer peer, TimeSpan silence)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_stopped || !peer.Ask(Now, silence))
             {
@@ -377,7 +382,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
 
         Array.ForEach(Volatile.Read(ref _gone), peer => Consider(peer, now));
-        lock (_lock)
+        using (_lock.Enter())
         {
             var rested = Array.FindAll(_asked, peer => !peer.IsWatched && peer.TryRest(now, _gossip.Heard.LastAnswerOf(peer.Id)));
             if (rested.Length > 0 || Array.Exists(_gone, static peer => peer.IsAlive))
@@ -413,7 +418,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <summary>The next pass is not to wait for the next heartbeats. One that is under way sees at its end what there is to do.</summary>
     private void Hurry(bool exchange)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var soon = Now + _parts.Options.CheckInterval;
             _nextExchange = exchange && soon < _nextExchange ? soon : _nextExchange;
@@ -461,7 +466,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     private void Follow(ClusterMetadata metadata)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var now = Now;
             _watchesAll = WatchPlan.IsOfEverybody(metadata);
@@ -504,7 +509,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// </summary>
     private void RaiseChanged(NodeId node, bool alive)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _pendingEvents.Enqueue((node, alive));
             if (_raising)
@@ -519,6 +524,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         {
             try
             {
+                LockOrder.CheckNoneHeld();
                 Changed?.Invoke(change.Node, change.Alive);
             }
             catch (Exception exception) when (exception is not BrokenInvariantException)
@@ -530,7 +536,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     private bool TryNextEvent(out (NodeId Node, bool Alive) change)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _raising = _pendingEvents.TryDequeue(out change);
             return _raising;

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Membership;
 
@@ -13,7 +14,7 @@ namespace Coterie.Cluster.Membership;
 /// </remarks>
 internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOptions options) : IReplySink
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly PeerOpinion _opinion = new(options);
     private volatile bool _isAlive;
     private volatile bool _isAsked;
@@ -46,7 +47,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return _heardOfOnce;
             }
@@ -58,7 +59,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return _opinion.IsAlive ? _clockIsAheadBy : null;
             }
@@ -67,7 +68,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
 
     public int NextSlot(TimeSpan now)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var millisecond = Millisecond(now);
             _latestSlot = unchecked(millisecond - _latestSlot) > 0 ? millisecond : unchecked(_latestSlot + 1);
@@ -80,7 +81,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <returns>False: it is asked already.</returns>
     public bool Ask(TimeSpan now, TimeSpan silence)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_isAsked)
             {
@@ -102,7 +103,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <param name="heard">When somebody last had one.</param>
     public bool TryRest(TimeSpan now, TimeSpan? heard)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var isSettled = _isAlive
                 ? now >= _askedUntil && _opinion.Silence(now) < options.HeartbeatInterval * 1.5
@@ -121,7 +122,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <param name="heard">When somebody last had an answer.</param>
     public HearsayAdvice Told(TimeSpan now, TimeSpan heard)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var isOld = now - heard >= options.HearsayMax;
             if (_isAsked || (_isAlive && !isOld) || (_deadSince is not null && !IsBack(now, heard)))
@@ -159,7 +160,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
 
         bool revived = false, again = false, convicted = false;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _heardOfOnce = true;
             if (answered)
@@ -189,7 +190,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <summary>True: convicted for its silence.</summary>
     public bool Check(TimeSpan now, out bool abort)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var convicted = _opinion.Convicts(now);
             abort = _opinion.WantsNewConnection(now);
@@ -201,7 +202,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <summary>It is held to be alive, and has left more than a heartbeat without an answer.</summary>
     public bool IsSilent(TimeSpan now)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _opinion.IsAlive && _opinion.Silence(now) > options.HeartbeatInterval * 1.5;
         }
@@ -209,7 +210,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
 
     public void DiscountPause(TimeSpan pause)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _opinion.DiscountPause(pause);
         }
@@ -218,7 +219,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <param name="heard">When others last had an answer, of a peer that this node does not ask.</param>
     public PeerHealth Snapshot(TimeSpan now, TimeSpan? heard)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _isAsked
                 ? new PeerHealth(id, _opinion.IsAlive, _opinion.Phi(now), _opinion.Silence(now), _roundTrip)

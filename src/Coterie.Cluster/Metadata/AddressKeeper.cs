@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
@@ -24,7 +25,7 @@ public sealed class AddressKeeper : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Action<Exception> _fail;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private Task _following = Task.CompletedTask;
 
     /// <param name="catchUp">Gets what a peer has shown to know of the metadata before this node.</param>
@@ -103,7 +104,7 @@ public sealed class AddressKeeper : IAsyncDisposable
         _metadata.Changed -= OnChanged;
         _stopping.Cancel();
         Task following;
-        lock (_gate)
+        using (_gate.Enter())
         {
             following = _following;
         }
@@ -122,7 +123,7 @@ public sealed class AddressKeeper : IAsyncDisposable
 
     private void Follow()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (!IsSettled && _following.IsCompleted && !_stopping.IsCancellationRequested)
             {

@@ -2,6 +2,7 @@ using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
@@ -13,7 +14,7 @@ internal sealed class MetadataCatchUp(
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TotalTimeout = TimeSpan.FromSeconds(5);
     private readonly RivalMembers _rivals = new(self, new VoterSurvey(messenger, logger));
-    private readonly Lock _starting = new();
+    private readonly TrackedLock _starting = new();
     private Task? _running;
 
     /// <summary>Pulls from the node, else from any other, until this node is at the target. Returns in any case after a bounded time.</summary>
@@ -24,7 +25,7 @@ internal sealed class MetadataCatchUp(
         {
             TaskCompletionSource? mine = null;
             Task shared;
-            lock (_starting)
+            using (_starting.Enter())
             {
                 if (_running is null)
                 {
@@ -43,7 +44,7 @@ internal sealed class MetadataCatchUp(
                 }
                 finally
                 {
-                    lock (_starting)
+                    using (_starting.Enter())
                     {
                         _running = null;
                     }
@@ -63,7 +64,7 @@ internal sealed class MetadataCatchUp(
     /// <summary>Waits for the pull that runs, after <c>stopping</c> has been cancelled.</summary>
     public Task StoppedAsync()
     {
-        lock (_starting)
+        using (_starting.Enter())
         {
             return _running ?? Task.CompletedTask;
         }

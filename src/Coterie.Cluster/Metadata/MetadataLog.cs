@@ -4,6 +4,7 @@ using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Ring;
+using Coterie.Model.Threading;
 using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Metadata;
@@ -146,6 +147,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
             await ReplaceAsync(new MetadataSnapshot(metadata.Epoch.Next, metadata), before.Epoch.Next);
             _awaited?.PassOver();
             _current = metadata;
+            LockOrder.CheckNoneHeld();
             Changed?.Invoke(before, metadata);
             return true;
         }
@@ -216,6 +218,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
             awaited.Outcome = outcome;
         }
 
+        LockOrder.CheckNoneHeld();
         Changed?.Invoke(before, outcome.Metadata);
     }
 

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Ring;
 
@@ -10,7 +11,7 @@ namespace Coterie.Cluster.Ring;
 /// </summary>
 public sealed class ReplicaMaps(IMetadataView view, string localDatacenter)
 {
-    private readonly Lock _rebuilding = new();
+    private readonly TrackedLock _rebuilding = new();
     private volatile Snapshot _snapshot = new(ClusterMetadata.Empty, []);
 
     /// <summary>What the maps are made from.</summary>
@@ -30,7 +31,7 @@ public sealed class ReplicaMaps(IMetadataView view, string localDatacenter)
 
     private Snapshot Rebuild()
     {
-        lock (_rebuilding)
+        using (_rebuilding.Enter())
         {
             var old = _snapshot;
             var metadata = view.Current;

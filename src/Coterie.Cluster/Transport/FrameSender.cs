@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Coterie.Model;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
 
@@ -30,7 +31,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
     private const int InitialBytes = 1024;
     private const int KeptBytes = 1024 * 1024;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly AsyncSignal _signal = new();
     private byte[] _filling = new byte[InitialBytes];
     private byte[] _spare = new byte[InitialBytes];
@@ -48,7 +49,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return _filled + _flushing;
             }
@@ -60,7 +61,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
     {
         var size = PeerFrame.HeaderBytes + body.Length;
         bool first;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_closed)
             {
@@ -90,7 +91,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
     /// <summary>Nothing is taken any more, and the loop ends.</summary>
     public void Close()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _closed = true;
             _filled = 0;
@@ -137,7 +138,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
 
     private (byte[] Buffer, int Count, int Frames, bool Closed) Take()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var taken = (_filling, _filled, _frames, _closed);
             if (_filled > 0)
@@ -156,7 +157,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
 
     private void Flushed()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _flushing = 0;
         }

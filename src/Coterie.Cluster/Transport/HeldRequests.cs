@@ -1,5 +1,6 @@
 using Coterie.Model.Ids;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
 
@@ -14,7 +15,7 @@ namespace Coterie.Cluster.Transport;
 /// </remarks>
 internal sealed class HeldRequests(TransportContext context, VerbDispatcher dispatcher)
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly List<Held> _waiting = [];
     private int _bytes;
     private NodeId _from;
@@ -26,7 +27,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
     /// <summary>A peer has shown an epoch that this node does not have yet.</summary>
     public void Seen(NodeId from, Epoch epoch)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_stopped || epoch <= _target)
             {
@@ -42,7 +43,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
     /// <summary>Keeps a copy of the request until this node has caught up; false: no room.</summary>
     public bool TryHold(in Request request, Epoch epoch)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_stopped
                 || _waiting.Count >= context.Options.HeldRequestsMax
@@ -66,7 +67,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
     public async Task StopAsync()
     {
         Task loop;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _stopped = true;
             loop = _loop;
@@ -86,7 +87,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
 
     private void EnsureRunning()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_running || _stopped)
             {
@@ -97,7 +98,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
         }
 
         var loop = RunAsync();
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!loop.IsCompleted)
             {
@@ -113,7 +114,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
         {
             NodeId from;
             Epoch target;
-            lock (_lock)
+            using (_lock.Enter())
             {
                 (from, target) = (_from, _target);
             }
@@ -135,7 +136,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
     /// <summary>Takes what this attempt was for. What came meanwhile with a still later epoch waits for the next attempt.</summary>
     private List<Held> TakeUpTo(Epoch target)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var taken = _waiting.FindAll(held => held.Epoch <= target);
             _waiting.RemoveAll(held => held.Epoch <= target);
@@ -165,7 +166,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
 
     private bool HasMore()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_waiting.Count > 0 && !_stopped)
             {

@@ -12,6 +12,7 @@ public interface IMessenger
     /// <summary>
     /// Sends one request. <paramref name="body"/> is copied before this returns. Exactly one <see cref="IReplySink.OnReply"/> follows,
     /// at the latest when <paramref name="timeout"/> has passed; it may come before this returns and on another thread.
+    /// So the caller must hold no lock; tests check that.
     /// Never throws for the state of the network: an unreachable node is a reply with <see cref="ReplyStatus.Unreachable"/>.
     /// </summary>
     /// <param name="slot">Given back with the reply, so that one sink can wait for many.</param>

@@ -1,3 +1,4 @@
+using System.Net;
 using Coterie.Model;
 using Coterie.Model.Ids;
 
@@ -18,6 +19,9 @@ internal sealed class IncomingConnection(
     private Epoch _heard;
 
     public NodeId Peer { get; private set; }
+
+    /// <summary>Where the peer listens, if it was refused because it belongs to another cluster.</summary>
+    public IPEndPoint? OtherCluster { get; private set; }
 
     /// <summary>After a peer has shaken hands: it is up.</summary>
     public event Action<NodeId>? Greeted;
@@ -156,6 +160,7 @@ internal sealed class IncomingConnection(
         var refusal = Handshake.Judge(ours, theirs, null, context.Options.ClockSkewMax);
         Peer = theirs.NodeId;
         _theirs = theirs;
+        OtherCluster = refusal == HandshakeRefusal.WrongCluster ? theirs.ListensAt : null;
         _transit.Waited(theirs.SentAt, ours.SentAt);
         if (refusal != HandshakeRefusal.None)
         {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Coterie.Model;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
 
@@ -14,7 +15,7 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
 {
     private static readonly int LinksMax = Limits.NodesMax * Enum.GetValues<ConnectionClass>().Length * 2;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly ConcurrentDictionary<(NodeId Node, ConnectionClass Class), PeerLink> _members = new();
     private PeerLink[] _all = [];
     private bool _stopped;
@@ -56,7 +57,7 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
     public async Task StopAsync()
     {
         PeerLink[] all;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _stopped = true;
             all = _all;
@@ -70,7 +71,7 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
 
     private PeerLink? Add(NodeId? node, IPEndPoint address, ConnectionClass connection)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var link in _all)
             {

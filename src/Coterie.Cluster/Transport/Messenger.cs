@@ -3,6 +3,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Model;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
 
@@ -23,7 +24,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
     private readonly LinkTable _links;
     private readonly RefusalMemory _refusals;
     private readonly ITimer _sweep;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private IAsyncDisposable? _listener;
     private long _sweepAt = long.MaxValue;
     private int _incoming;
@@ -50,6 +51,9 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
 
     /// <summary>After a peer has connected to this node and shaken hands: it is up. Handlers must be short.</summary>
     public event Action<NodeId>? PeerGreeted;
+
+    /// <summary>After a node of another cluster has connected and was refused, with the address that it listens at. Handlers must be short.</summary>
+    public event Action<IPEndPoint>? OtherClusterRefused;
 
     /// <summary>After a request to a peer was given up, or no connection could be made for it. Handlers must be short.</summary>
     public event Action<NodeId>? Unanswered;
@@ -94,11 +98,15 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         _listener = await _context.Network.ListenAsync(_context.Address, AcceptAsync, cancellationToken);
     }
 
+    /// <summary>Lets requests out, as from a node without a cluster.</summary>
+    internal void StartWithoutListening() => _started = true;
+
     public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) =>
         Send(target, verb, body, timeout, sink, slot, _context.Gate.Current);
 
     public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, Epoch placed)
     {
+        LockOrder.CheckNoneHeld();
         var now = _context.Clock.Now;
         if (!_started || body.Length > PeerFrame.BodyBytesMax)
         {
@@ -122,6 +130,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
 
     public void SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot)
     {
+        LockOrder.CheckNoneHeld();
         if (target.Equals(_context.Address))
         {
             Send(_context.Self, verb, body, timeout, sink, slot);
@@ -213,7 +222,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_disposed)
             {
@@ -253,6 +262,10 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
             var incoming = new IncomingConnection(_context, connection, _dispatcher, _held, _refusals);
             incoming.Greeted += OnGreeted;
             await incoming.RunAsync();
+            if (incoming.OtherCluster is { } address)
+            {
+                OtherClusterRefused?.Invoke(address);
+            }
         }
 
         Interlocked.Decrement(ref _incoming);
@@ -261,11 +274,13 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
     private void OnGreeted(NodeId peer)
     {
         ResetBackoff(peer);
+        LockOrder.CheckNoneHeld();
         PeerGreeted?.Invoke(peer);
     }
 
     private void OnLost(PeerLink link, PeerSession session)
     {
+        LockOrder.CheckNoneHeld();
         if (Volatile.Read(ref _disposed))
         {
             return;
@@ -293,7 +308,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
             return;
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (deadline < _sweepAt)
             {

@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
 
@@ -9,7 +10,7 @@ namespace Coterie.Cluster.Transport;
 /// </summary>
 internal sealed class PeerLink(TransportContext context, ConnectionClass connectionClass, NodeId? expected, IPEndPoint remote, HeldRequests held)
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private PeerSession? _session;
     private Task _running = Task.CompletedTask;
     private IPEndPoint _remote = remote;
@@ -60,7 +61,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     /// <summary>There is reason to believe that the peer is back: the next request need not wait out the pause.</summary>
     public void ResetBackoff()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _notBefore = long.MinValue;
             _failures = 0;
@@ -70,7 +71,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     public async Task StopAsync()
     {
         Task running;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _stopped = true;
             running = _running;
@@ -82,7 +83,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
 
     public void Established(PeerSession session)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _failures = 0;
             _notBefore = long.MinValue;
@@ -97,7 +98,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     public void Refused(HandshakeRefusal refusal, string side, in Handshake ours, in Handshake theirs)
     {
         context.Counters.Refusals.Increment();
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_lastRefusal == refusal)
             {
@@ -113,7 +114,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     public void Ended(PeerSession session, HandshakeRefusal refusal, string reason)
     {
         bool first;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _session = null;
             first = _failures == 0;
@@ -144,7 +145,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     private PeerSession? Start(long now)
     {
         PeerSession session;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_session is not null || _stopped || now < _notBefore)
             {
@@ -157,7 +158,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
 
         // Outside the lock: an attempt that fails at once ends here and now, and takes the lock itself.
         var running = session.RunAsync();
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!running.IsCompleted)
             {

@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Cluster.Transport;
 
 /// <summary>A request that has been taken out of the table: who waits for its answer.</summary>
@@ -16,7 +18,7 @@ internal sealed class PendingRequests(int countMax)
     private const int InitialEntries = 64;
     private const int NoEntry = -1;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private Entry[] _entries = new Entry[InitialEntries];
     private int _used;
     private int _free = NoEntry;
@@ -29,7 +31,7 @@ internal sealed class PendingRequests(int countMax)
     public AppendResult TryAdd(IReplySink sink, int slot, long deadline, out ulong id)
     {
         id = 0;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_closed)
             {
@@ -58,7 +60,7 @@ internal sealed class PendingRequests(int countMax)
     public bool TryTake(ulong id, out PendingReply reply)
     {
         var index = (uint)id;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (index < (uint)_used && _entries[index].Sink is not null && _entries[index].Generation == (uint)(id >> 32))
             {
@@ -75,7 +77,7 @@ internal sealed class PendingRequests(int countMax)
     /// <returns>No deadline of those that are left is before it.</returns>
     public long TakeExpired(long now, List<PendingReply> into)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_count == 0)
             {
@@ -112,7 +114,7 @@ internal sealed class PendingRequests(int countMax)
     /// <summary>Takes all, and lets nothing in any more.</summary>
     public void Close(List<PendingReply> into)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _closed = true;
             for (var index = 0; index < _used; index++)

@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Transport;
@@ -11,7 +12,7 @@ internal sealed class RefusalMemory(ILogger logger)
 {
     private const int CountMax = 1_024;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly HashSet<(IPAddress Address, HandshakeRefusal Refusal)> _said = [];
 
     public void Refused(IPEndPoint from, HandshakeRefusal refusal, in Handshake ours, in Handshake theirs)
@@ -32,7 +33,7 @@ internal sealed class RefusalMemory(ILogger logger)
 
     private bool IsNew(IPEndPoint from, HandshakeRefusal refusal)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_said.Count >= CountMax)
             {

@@ -1,9 +1,10 @@
 using System.Net;
 using Coterie.Cluster.Metadata;
-using Coterie.Model.Time;
 using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
+using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Transport;
@@ -11,7 +12,7 @@ namespace Coterie.Cluster.Transport;
 /// <summary>What all connections of one messenger share.</summary>
 internal sealed class TransportContext(MessengerParts parts)
 {
-    private readonly Lock _randomLock = new();
+    private readonly TrackedLock _randomLock = new();
     private volatile bool _answersMembers = true;
 
     public NodeId Self => parts.Self;
@@ -107,7 +108,7 @@ internal sealed class TransportContext(MessengerParts parts)
     {
         var doubled = Options.ReconnectPauseMin * Math.Pow(2, Math.Min(failures - 1, 20));
         var whole = doubled < Options.ReconnectPauseMax ? doubled : Options.ReconnectPauseMax;
-        lock (_randomLock)
+        using (_randomLock.Enter())
         {
             return whole * (0.5 + (0.5 * parts.Random.NextDouble()));
         }
@@ -116,6 +117,7 @@ internal sealed class TransportContext(MessengerParts parts)
     /// <summary>Gives a waiter its answer. It must not throw; if it does, the connection that serves others as well lives on.</summary>
     public void Answer(in PendingReply reply, ReplyStatus status, ReadOnlySpan<byte> body)
     {
+        LockOrder.CheckNoneHeld();
         try
         {
             reply.Sink.OnReply(reply.Slot, status, body);

@@ -27,6 +27,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
     private readonly PartitionTurns _turns = new();
     private readonly IReadCoordinator _reads;
     private readonly IWriteCoordinator _writes;
+    private readonly StoredTimestamps _stored;
     private readonly RivalLines _lines;
     private readonly ReplicaMaps _maps;
     private readonly TimeProvider _time;
@@ -38,6 +39,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
         _proposer = proposer;
         _reads = reads;
         _writes = writes;
+        _stored = new StoredTimestamps(reads, time);
         _lines = lines;
         _maps = maps;
         _time = time;
@@ -188,7 +190,14 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 return null;
             }
 
-            var decree = await FormAsync(mutation, rows!, newest, tally);
+            // Replicas refuse a fast accept that is older than any of the rows that were read.
+            mutation = await StampAsync(mutation, newest, tally);
+            if (NewestTimestamp.OfMutation(mutation.Span).CompareTo(newest) <= 0)
+            {
+                return null;
+            }
+
+            var decree = await FormAsync(mutation, rows!, tally);
             return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), decree, Left, _place.MeetRival)
                 ? TryCommitAccepted(decree) ?? await CommitAsync(decree)
                 : null;
@@ -261,14 +270,14 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
             }
 
-            var decree = await FormAsync(mutation, rows, newest, tally);
+            var decree = await FormAsync(await StampAsync(mutation, newest, tally), rows, tally);
             return await _owner._proposer.AcceptAsync(_voters, ballot, null, decree, Left, _place.MeetRival) ? await CommitAsync(decree) : null;
         }
 
-        private async ValueTask<Decree> FormAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, WriteTimestamp newest, PromiseTally tally)
+        private async ValueTask<Decree> FormAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, PromiseTally tally)
         {
             await (_request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
-            var decree = _owner._proposer.Form(tally.Newest?.Stamp ?? 0, Stamped(mutation, Math.Max(newest.Microseconds, tally.Written)), _request.Agreement.Scope == RequirementScope.LocalDatacenter);
+            var decree = _owner._proposer.Form(tally.Newest?.Stamp ?? 0, mutation, _request.Agreement.Scope == RequirementScope.LocalDatacenter);
             _tried.Add((decree, rows));
             return decree;
         }
@@ -334,12 +343,19 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             return rows is { StoppedAfter: not null } ? throw new TooMuchToCompareException() : (areEqual ? rows?.Partitions : null, hash ?? 0, newest);
         }
 
-        /// <summary>Above all that is there or was decided, deletions too: else a clock that is ahead would hide it.</summary>
-        private ReadOnlyMemory<byte> Stamped(ReadOnlyMemory<byte> mutation, long newest)
+        /// <summary>Gives the mutation a timestamp above everything that it overwrites, deletions too. Otherwise an earlier write from a fast clock would hide it.</summary>
+        /// <param name="newest">The newest timestamp in the rows that were read.</param>
+        private async ValueTask<ReadOnlyMemory<byte>> StampAsync(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
         {
-            var stamp = Math.Max(_owner._time.Microseconds(), newest + 1);
+            if (_request.KeepsTimestamps)
+            {
+                return mutation.ToArray();
+            }
+
+            var write = new WriteRequest(_request.Keyspace, _request.Table, _request.Read.Token, mutation, _request.Agreement, Left, WantVote: false);
+            var overwritten = await _owner._stored.NewestUnderAsync(write, NewestTimestamp.Later(newest, new WriteTimestamp(tally.Written)));
             var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
-            MutationShift.Write(mutation.Span, new WriteTimestamp(stamp), _request.Table.Lists, stamped);
+            MutationShift.Write(mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._time.Microseconds()), overwritten.Next()), _request.Table.Lists, stamped);
             return stamped.WrittenMemory;
         }
     }

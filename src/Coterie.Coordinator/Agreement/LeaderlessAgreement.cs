@@ -37,5 +37,5 @@ public sealed class LeaderlessAgreement
 
     internal AgreementReadCoordinator Reads { get; }
 
-    internal AgreementWriteCoordinator Writes { get; }
+    public AgreementWriteCoordinator Writes { get; }
 }

@@ -6,6 +6,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Reads;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
@@ -24,6 +25,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
     /// <summary>Of this proposer since its start, so that no ballot is ever used for a second time.</summary>
     private readonly NodeId _name = new(ids.NextGuid());
 
+    private readonly TrackedLock _randomLock = new();
     private long _highestRound;
 
     /// <summary>A number above all that were told of, for a ballot or a decree.</summary>
@@ -190,7 +192,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
     public Task PauseAsync(int attempt)
     {
         double share;
-        lock (random)
+        using (_randomLock.Enter())
         {
             share = random.NextDouble();
         }

@@ -1,11 +1,12 @@
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Agreement;
 
 /// <summary>Conditional writes of one partition through this node take turns: rivals that could have waited for one another would only trip each other.</summary>
 internal sealed class PartitionTurns
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
 
     /// <summary>Those whose turn it is, with who waits for the next; null: nobody.</summary>
     private readonly Dictionary<(StorageId Table, Token Token), Queue<TaskCompletionSource>?> _turns = [];
@@ -14,7 +15,7 @@ internal sealed class PartitionTurns
     public async ValueTask<Turn> EnterAsync(StorageId table, Token token)
     {
         TaskCompletionSource? next = null;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_turns.TryAdd((table, token), null))
             {
@@ -33,7 +34,7 @@ internal sealed class PartitionTurns
 
     private void Leave(StorageId table, Token token)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_turns[(table, token)] is { } waiting && waiting.TryDequeue(out var next))
             {

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
+using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Agreement;
 
@@ -9,7 +10,7 @@ internal sealed class PrepareRound(PromiseTally tally) : IReplySink
 {
     // Who waits goes on where the answer came in, as other requests do.
     private readonly TaskCompletionSource<PromiseOutcome> _ended = new();
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private bool _hasEnded;
 
     /// <summary>To be read when the round has ended.</summary>
@@ -21,7 +22,7 @@ internal sealed class PrepareRound(PromiseTally tally) : IReplySink
     {
         var reply = Read(status, body.ToArray());
         PromiseOutcome outcome;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_hasEnded)
             {

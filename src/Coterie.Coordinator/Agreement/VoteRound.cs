@@ -1,4 +1,5 @@
 using Coterie.Cluster.Transport;
+using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Agreement;
 
@@ -8,7 +9,7 @@ internal sealed class VoteRound(int asked, int needed, Func<ReplyStatus, byte[],
 {
     // Who waits goes on where the answer came in, as other requests do.
     private readonly TaskCompletionSource<bool> _ended = new();
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private int _granted;
     private int _refused;
 
@@ -19,7 +20,7 @@ internal sealed class VoteRound(int asked, int needed, Func<ReplyStatus, byte[],
     {
         bool isEnd;
         bool isEnough;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (isGranted(status, body.ToArray()))
             {

@@ -9,6 +9,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
@@ -22,6 +23,7 @@ public sealed record CountingParts(
     IMessenger Messenger,
     IMetadataView Metadata,
     IWriteCoordinator Writes,
+    IConditionalWriteCoordinator ConditionalWrites,
     HybridClock Clock,
     TimeProvider Time,
     NodeId Self,
@@ -41,14 +43,15 @@ public sealed class CountHandler : IRequestHandler
     private readonly TableIndex _tables;
     private readonly BoundedPool<PartitionCounter> _pool;
     private readonly Dictionary<(StorageId, Token), PartitionCounter> _busy = [];
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private int _held;
 
     public CountHandler(CountingParts parts)
     {
         _parts = parts;
         _tables = new TableIndex(parts.Metadata);
-        _pool = new BoundedPool<PartitionCounter>(Limits.ReplicaPooledMax, () => new PartitionCounter(this, parts, _tables));
+        var folder = new IdFolder(parts);
+        _pool = new BoundedPool<PartitionCounter>(Limits.ReplicaPooledMax, () => new PartitionCounter(this, parts, _tables, folder));
     }
 
     public void Handle(in Request request)
@@ -72,7 +75,7 @@ public sealed class CountHandler : IRequestHandler
 
         var count = new PendingCount(request.Body.ToArray(), head, request.Deadline, request.Reply);
         PartitionCounter? idle = null;
-        lock (_lock)
+        using (_lock.Enter())
         {
             var key = (partition.Table, partition.Token);
             if (!_busy.TryGetValue(key, out var counter))
@@ -92,7 +95,7 @@ public sealed class CountHandler : IRequestHandler
     internal bool TryTake(PartitionCounter counter, List<PendingCount> taken)
     {
         taken.Clear();
-        lock (_lock)
+        using (_lock.Enter())
         {
             var waiting = counter.Waiting;
             if (waiting.Count == 0)

@@ -116,7 +116,7 @@ public sealed class CounterCoordinator(
     /// <summary>The replica that adds it to its sum one day does so when it counts there: so it is asked first.</summary>
     private static void PutOwnerFirst(Span<int> ranked, Guid id, int replicas)
     {
-        var place = replicas == 0 ? -1 : ranked.IndexOf(CountingTerms.OwnerOf(CounterElement.KeyOf(id), replicas));
+        var place = replicas == 0 ? -1 : ranked.IndexOf(IdFold.OwnerOf(CounterElement.KeyOf(id), replicas));
         if (place > 0)
         {
             (ranked[0], ranked[place]) = (ranked[place], ranked[0]);

@@ -18,7 +18,7 @@ namespace Coterie.Coordinator.Counters;
 /// Invariant: no sum is acknowledged that the own store does not have, and none is read while another is being written. So each sum that is read has in it all that was acknowledged, and of a sum that
 /// came only to others nothing was: the next one is later, and takes its place. Who gives the range away meanwhile needs no own copy: it counts there again only as a new replica, under another identity.
 /// </remarks>
-internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables)
+internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables, IdFolder folder)
 {
     private readonly SingleReply _read = new(parts.Messenger, parts.Options.RunContinuationsAsynchronously);
     private readonly CounterIncrements _increments = new();
@@ -121,13 +121,12 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
 
         _buffer.Clear();
         var partition = known.Partitions is [var only] ? only : null;
-        var terms = new CountingTerms(element, replicas.IndexOf(parts.Self), replicas.Count, parts.Options.CounterIdsKept);
-        if (_taken[0].Head.Id is not null && CounterIncrements.IsFullOfIds(partition, terms, stamp))
+        if (_taken[0].Head.Id is not null && partition is not null && !await folder.MakeRoomAsync(keyspace, table, replicas, partition))
         {
             return (ReplyStatus.Overloaded, default);
         }
 
-        _increments.Write(partition, terms, Above(CounterIncrements.Floor(partition, element), stamp), now, first.Span, _buffer);
+        _increments.Write(partition, element, Above(CounterIncrements.Floor(partition, element), stamp), now, first.Span, _buffer);
         var written = await parts.Writes.WriteAsync(new WriteRequest(keyspace, table, Token, _buffer.Memory, _taken[0].Head.Requirement, left, WantVote: false)
         {
             IsStampedByClock = true,

@@ -15,6 +15,8 @@ internal sealed class AwaitedHint : IHintSink
     public static Task<bool> KeepAsync(HintKeeper hints, Model.Ids.NodeId replica, ReadOnlyMemory<byte> mutation)
     {
         var awaited = new AwaitedHint();
-        return hints.Keep(replica, mutation.Span, awaited) ? awaited._durable.Task : Task.FromResult(false);
+        var isQueued = hints.Queue(replica, mutation.Span, awaited);
+        hints.StoreQueued();
+        return isQueued ? awaited._durable.Task : Task.FromResult(false);
     }
 }

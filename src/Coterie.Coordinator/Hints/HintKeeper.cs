@@ -5,6 +5,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Hints;
@@ -14,9 +15,8 @@ namespace Coterie.Coordinator.Hints;
 /// room for is dropped and counted.
 /// </summary>
 /// <remarks>
-/// A place is given out and the hint sent under one lock, so that hints become visible in the order of their places: the replay forgets up to a place
-/// that it has seen, and nothing may turn up below it later. Replies may come while the lock is held, on the same thread; never does this class
-/// call a sink of another thread's while it holds it.
+/// Hints must reach the store in the order of their places: the replay deletes up to a place that it has seen, and nothing may turn up below that later.
+/// So they are queued under the lock that gives out the places, and one thread at a time sends them, outside it.
 /// </remarks>
 public sealed class HintKeeper : IDisposable
 {
@@ -28,7 +28,9 @@ public sealed class HintKeeper : IDisposable
     private readonly NodeId _self;
     private readonly HintLedger _ledger;
     private readonly BoundedPool<PendingHint> _pool;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
+    private readonly Queue<PendingHint> _unsent = [];
+    private bool _isSending;
     private long _storing;
     private long _storingBytes;
 
@@ -58,7 +60,7 @@ public sealed class HintKeeper : IDisposable
     /// <summary>What waits for whom.</summary>
     public List<HintsWaiting> Waiting()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _ledger.Waiting();
         }
@@ -74,11 +76,12 @@ public sealed class HintKeeper : IDisposable
             throw new IOException($"The hints that are kept here could not be counted: {status}");
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             _ledger.Load(HintSummary.Read(body).Targets);
         }
 
+        LockOrder.CheckNoneHeld();
         Work?.Invoke();
     }
 
@@ -86,10 +89,10 @@ public sealed class HintKeeper : IDisposable
 
     /// <summary>
     /// The replica has missed the mutation. True: a hint is on its way, and the sink, if there is one, will be told whether it became durable. False:
-    /// there will be none, and the sink is not told.
+    /// there will be none, and the sink is not told. It runs no callback, so the caller may hold a lock. <see cref="StoreQueued"/> must follow.
     /// </summary>
     /// <param name="mutation">Copied before this returns.</param>
-    internal bool Keep(NodeId target, ReadOnlySpan<byte> mutation, IHintSink? sink)
+    internal bool Queue(NodeId target, ReadOnlySpan<byte> mutation, IHintSink? sink)
     {
         var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
         var alive = _liveness.IsAlive(target);
@@ -97,7 +100,7 @@ public sealed class HintKeeper : IDisposable
         HintDrop? drop = HintDrop.Overloaded;
         if (hint is not null)
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 if (!alive)
                 {
@@ -108,7 +111,7 @@ public sealed class HintKeeper : IDisposable
                 if (drop is null)
                 {
                     hint.Begin(target, sequence, mutation, sink, alive);
-                    _messenger.Send(_self, Verb.HintStore, hint.Request, StoreTimeout, hint, 0);
+                    _unsent.Enqueue(hint);
                 }
             }
         }
@@ -128,12 +131,31 @@ public sealed class HintKeeper : IDisposable
         return false;
     }
 
+    /// <summary>Sends the queued hints to the store. One thread sends at a time, so that they arrive in the order of their sequence numbers.</summary>
+    internal void StoreQueued()
+    {
+        using (_lock.Enter())
+        {
+            if (_isSending)
+            {
+                return;
+            }
+
+            _isSending = true;
+        }
+
+        while (NextUnsent() is { } next)
+        {
+            _messenger.Send(_self, Verb.HintStore, next.Request, StoreTimeout, next, 0);
+        }
+    }
+
     /// <summary>The last place that was given out.</summary>
     internal ulong LastPlace
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return _ledger.LastPlace;
             }
@@ -144,7 +166,7 @@ public sealed class HintKeeper : IDisposable
 
     internal void Forgotten(NodeId target, long count, long bytes, long? oldestLeft)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _ledger.Remove(target, count, bytes);
             if (oldestLeft is { } formed)
@@ -157,9 +179,18 @@ public sealed class HintKeeper : IDisposable
     /// <summary>The store has nothing of the target. Returns how many had been counted, unless some are on their way.</summary>
     internal long FoundNothing(NodeId target)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return Storing == 0 ? _ledger.Clear(target) : 0;
+        }
+    }
+
+    private PendingHint? NextUnsent()
+    {
+        using (_lock.Enter())
+        {
+            _isSending = _unsent.TryDequeue(out var next);
+            return next;
         }
     }
 
@@ -177,7 +208,7 @@ public sealed class HintKeeper : IDisposable
             // After a time-out it may be there all the same: then it stays counted until a replay has looked.
             if (status != ReplyStatus.Timeout)
             {
-                lock (_lock)
+                using (_lock.Enter())
                 {
                     _ledger.Remove(target, 1, bytes + HintRecord.OverheadBytes);
                 }
@@ -190,13 +221,14 @@ public sealed class HintKeeper : IDisposable
         sink?.OnHint(status == ReplyStatus.Ok);
         if (alive && status == ReplyStatus.Ok)
         {
+            LockOrder.CheckNoneHeld();
             Work?.Invoke();
         }
     }
 
     private void OnLiveness(NodeId node, bool alive)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (alive)
             {
@@ -210,6 +242,7 @@ public sealed class HintKeeper : IDisposable
 
         if (alive)
         {
+            LockOrder.CheckNoneHeld();
             Work?.Invoke();
         }
     }

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Hints;
 
@@ -7,7 +8,7 @@ namespace Coterie.Coordinator.Hints;
 internal sealed class ReplayOperation(
     IMessenger messenger, NodeId target, ReplayCore core, IReadOnlyList<ReadOnlyMemory<byte>> mutations, HintCounters counters, TimeSpan timeout) : IReplySink
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _sending;
     private long _sentBytes;
@@ -24,7 +25,7 @@ internal sealed class ReplayOperation(
     public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body)
     {
         Count(slot, status);
-        lock (_lock)
+        using (_lock.Enter())
         {
             core.OnReply(slot, status);
         }
@@ -54,7 +55,7 @@ internal sealed class ReplayOperation(
     /// </summary>
     private void SendAll()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_sending)
             {
@@ -73,7 +74,7 @@ internal sealed class ReplayOperation(
 
     private bool TakeNext(out int index)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (core.TryNext(out index))
             {

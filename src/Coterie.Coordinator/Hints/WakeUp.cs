@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace Coterie.Coordinator.Hints;
 /// </summary>
 internal sealed class WakeUp : IDisposable
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly ITimer _timer;
     private TaskCompletionSource _signal = NewSignal();
 
@@ -17,7 +19,7 @@ internal sealed class WakeUp : IDisposable
 
     public void Signal()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _signal.TrySetResult();
         }
@@ -28,7 +30,7 @@ internal sealed class WakeUp : IDisposable
     public async Task WaitAsync(TimeSpan? atMost)
     {
         Task signal;
-        lock (_lock)
+        using (_lock.Enter())
         {
             signal = _signal.Task;
         }
@@ -40,7 +42,7 @@ internal sealed class WakeUp : IDisposable
         }
 
         await signal;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _signal = NewSignal();
         }

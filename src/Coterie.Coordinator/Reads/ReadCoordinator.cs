@@ -50,7 +50,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         _options = options;
         _logger = logger;
         _rounds = new ReadRoundSender(messenger, metadata, liveness, time, local, counters, options);
-        _background = new BackgroundRepairs(options.BackgroundRepairsMax, (command, replicas, context) => _reader!.RepairAsync(command, replicas, context));
+        _background = new BackgroundRepairs(options.BackgroundRepairsMax, counters.RepairsDropped, (command, replicas, context) => _reader!.RepairAsync(command, replicas, context));
         _reader = new RangeReader(_rounds, _background, logger);
         _rounds.DifferenceFound = _background.Start;
         metadata.Changed += ForgetDropped;
@@ -58,9 +58,6 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 
     /// <summary>Reads whose client waits for an answer.</summary>
     public int Unanswered => Volatile.Read(ref _unanswered);
-
-    /// <summary>Repairs of ASYNC tables that were left out because too many were under way.</summary>
-    public long BackgroundRepairsDropped => _background.Dropped;
 
     public async ValueTask DisposeAsync()
     {

@@ -7,6 +7,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
@@ -23,7 +24,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
 {
     private readonly ReadRoundSender _owner;
     private readonly ReadCore _core = new();
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly PooledBuffer _dataRequest = new();
     private readonly PooledBuffer _digestRequest = new();
     private ManualResetValueTaskSourceCore<ReadRoundResult> _completion;
@@ -69,7 +70,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         Encode(command);
         _references = 2;
         var answer = new ValueTask<ReadRoundResult>(this, _completion.Version);
-        lock (_lock)
+        using (_lock.Enter())
         {
             AddKnownResponses(known);
             _core.Start(oneMore: context.Table.Options.SpeculativeRetry.Kind == SpeculativeRetryKind.Always);
@@ -88,7 +89,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         var now = _owner.Time.GetTimestamp();
         var elapsed = _owner.Time.GetElapsedTime(Volatile.Read(ref _askedAt[slot]), now);
         _owner.Latencies.Of(_replicas.Nodes[slot]).Answered(elapsed, now, failed: status != ReplyStatus.Ok);
-        lock (_lock)
+        using (_lock.Enter())
         {
             Take(slot, isData: (tag & 1) != 0, status, body, elapsed);
         }
@@ -106,7 +107,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
             return;
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             // Between the look and the lock it may have ended, and begun again as another read. While it is pending, the caller's hold keeps it.
             if (_slowAt == 0 || now < _slowAt || _answered)
@@ -236,7 +237,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
             Ask ask;
             var decided = false;
             ReadRoundResult result = default;
-            lock (_lock)
+            using (_lock.Enter())
             {
                 hasAsk = _core.TryTake(out ask);
                 if (hasAsk)

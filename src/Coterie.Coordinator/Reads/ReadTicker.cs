@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
@@ -9,7 +11,7 @@ internal sealed class ReadTicker : IDisposable
     private readonly TimeProvider _time;
     private readonly TimeSpan _period;
     private readonly ITimer _timer;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private volatile ReadOperation[] _operations = [];
     private int _count;
     private int _reads;
@@ -24,7 +26,7 @@ internal sealed class ReadTicker : IDisposable
 
     public void Add(ReadOperation operation)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_count == _operations.Length)
             {

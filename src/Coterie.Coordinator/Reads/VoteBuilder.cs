@@ -1,6 +1,7 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
 using Coterie.Model.Reads;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Reads;
@@ -9,13 +10,13 @@ namespace Coterie.Coordinator.Reads;
 internal sealed class VoteBuilder
 {
     private readonly SortedDictionary<NodeId, VoteEntry> _entries = [];
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private int _parts;
 
     /// <summary>A read of replicas begins.</summary>
     public void Begin(ReplicaSet replicas)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _parts++;
             foreach (var node in replicas.Nodes)
@@ -27,7 +28,7 @@ internal sealed class VoteBuilder
 
     public void Asked(NodeId node, bool forData)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var entry = _entries[node];
             _entries[node] = entry with { Asked = true, Role = forData ? Vote.DataRole : entry.Role };
@@ -39,7 +40,7 @@ internal sealed class VoteBuilder
     public void Answered(NodeId node, TimeSpan after, bool isData, ReadOnlyMemory<byte> body)
     {
         var newest = isData ? ReadReply.Decode(body).Newest() : ReadDigest.Decode(body.Span).Newest;
-        lock (_lock)
+        using (_lock.Enter())
         {
             var entry = _entries[node];
             _entries[node] = entry with
@@ -52,7 +53,7 @@ internal sealed class VoteBuilder
 
     public void Stale(NodeId node, bool repaired)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var entry = _entries[node];
             _entries[node] = entry with { Stale = true, Repaired = entry.Repaired || repaired };
@@ -61,7 +62,7 @@ internal sealed class VoteBuilder
 
     public Vote Cast(int required)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return new Vote { Replicas = [.. _entries.Values], Required = required, Parts = Math.Max(1, _parts) };
         }

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Rivals;
@@ -16,7 +17,7 @@ public sealed class LineKeeper(TimeProvider time) : IRequestHandler
 
     private static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
 
     /// <summary>Of all lines, in the order of arrival. There are few: only requests that are under way and have rivals.</summary>
     private readonly List<Place> _places = [];
@@ -27,7 +28,7 @@ public sealed class LineKeeper(TimeProvider time) : IRequestHandler
         var joining = request.Verb == Verb.LineJoin ? new Place(from, ticket, request.Reply, request.Deadline) : null;
         Place? next;
         bool isFull;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _places.RemoveAll(place => place.LapsesAt <= now || (place.From == from && place.Ticket == ticket));
             isFull = _places.Count >= Limits.LinePlacesMax;

@@ -23,6 +23,9 @@ public readonly record struct ConditionalRequest(KeyspaceSchema Keyspace, TableS
     /// <summary>The same: who must have the write before the client is told.</summary>
     public ReplicaRequirement Requirement { get; init; }
 
+    /// <summary>In a leaderless keyspace: the decision chooses the mutation's timestamps itself, and they are not shifted.</summary>
+    public bool KeepsTimestamps { get; init; }
+
     /// <summary>Awaited after each decision to write, before anybody is asked to. If it throws, the request ends with that, and an earlier attempt may still be applied.</summary>
     public Func<Task>? BeforeWrite { get; init; }
 }

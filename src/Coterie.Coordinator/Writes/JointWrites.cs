@@ -1,3 +1,5 @@
+using Coterie.Model;
+
 namespace Coterie.Coordinator.Writes;
 
 /// <summary>Several writes at once, each to its own partition.</summary>
@@ -9,6 +11,12 @@ public static class JointWrites
         var under = new Task<WriteOutcome>[requests.Count];
         for (var i = 0; i < under.Length; i++)
         {
+            // A whole batch is sent at once. A long IN waits for its earlier writes, or it would fill the replicas' queues.
+            if (i >= Limits.BatchStatementsMax)
+            {
+                await under[i - Limits.BatchStatementsMax];
+            }
+
             under[i] = WriteOneAsync(writes, requests[i]);
         }
 

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Writes;
 
@@ -18,7 +19,7 @@ internal sealed class OwnReplica : IDisposable
     private readonly NodeId _self;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly Queue<(WriteOperation Write, long Since)> _waiting = new();
     private volatile bool _isLate;
     private bool _isArmed;
@@ -50,7 +51,7 @@ internal sealed class OwnReplica : IDisposable
     {
         // Nothing is no time that a write waits since.
         var since = _time.GetTimestamp() | 1;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _waiting.Enqueue((write, since));
             if (!_isArmed)
@@ -78,7 +79,7 @@ internal sealed class OwnReplica : IDisposable
 
     private bool TryTake(out WriteOperation write, out long since)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_waiting.TryPeek(out var first) && _time.GetElapsedTime(first.Since) >= Patience)
             {

@@ -110,13 +110,6 @@ internal sealed class WriteCore
         _onTheWay++;
     }
 
-    /// <summary>There is no hint on its way after all, for want of room or by the rules.</summary>
-    public void HintRefused()
-    {
-        _hintsSent--;
-        _onTheWay--;
-    }
-
     /// <summary>As for <see cref="OnReply"/>.</summary>
     public bool OnHint(bool durable)
     {

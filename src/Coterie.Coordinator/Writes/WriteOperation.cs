@@ -7,6 +7,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Writes;
@@ -27,7 +28,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
 
     private readonly WriteCoordinator _owner;
     private readonly WriteCore _core = new();
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private ManualResetValueTaskSourceCore<WriteOutcome> _completion;
     private bool[] _alive = [];
     private ReplicaSet _replicas = ReplicaSet.Empty;
@@ -90,7 +91,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     {
         bool decided;
         WriteOutcome outcome = default;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (status != ReplyStatus.Ok)
             {
@@ -116,6 +117,11 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
             }
         }
 
+        if (status != ReplyStatus.Ok)
+        {
+            _owner.Hints.StoreQueued();
+        }
+
         Answer(decided, outcome);
         ReleaseReference();
     }
@@ -124,7 +130,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     public bool OwnReplicaIsLate(long since)
     {
         WriteOutcome outcome;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_awaitsOwnSince != since || !_core.OwnIsLate())
             {
@@ -143,7 +149,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     {
         bool decided;
         WriteOutcome outcome = default;
-        lock (_lock)
+        using (_lock.Enter())
         {
             decided = _core.OnHint(durable);
             if (decided)
@@ -172,7 +178,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     {
         bool decided;
         WriteOutcome outcome = default;
-        lock (_lock)
+        using (_lock.Enter())
         {
             decided = _core.EndSending();
             if (decided)
@@ -187,10 +193,12 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     private void OnDead(int slot, ReadOnlySpan<byte> mutation)
     {
         _owner.Missed();
-        lock (_lock)
+        using (_lock.Enter())
         {
             LeaveHint(slot, mutation);
         }
+
+        _owner.Hints.StoreQueued();
     }
 
     /// <summary>A dropped table needs no hint; anything else that is not an acknowledgement does. Under the lock.</summary>
@@ -213,20 +221,12 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
 
     private void LeaveHint(int slot, ReadOnlySpan<byte> mutation)
     {
-        var node = _replicas.Nodes[slot];
-        if (!_core.WantsHints)
+        // The hint may be stored at once, by another thread. Its callback waits for the lock.
+        var sink = _core.WantsHints ? this : null;
+        if (_owner.Hints.Queue(_replicas.Nodes[slot], mutation, sink) && sink is not null)
         {
-            _owner.Hints.Keep(node, mutation, null);
-            return;
-        }
-
-        // Before it is sent: its end may be told before this returns.
-        _core.HintSent();
-        Interlocked.Increment(ref _references);
-        if (!_owner.Hints.Keep(node, mutation, this))
-        {
-            _core.HintRefused();
-            Interlocked.Decrement(ref _references);
+            _core.HintSent();
+            Interlocked.Increment(ref _references);
         }
     }
 

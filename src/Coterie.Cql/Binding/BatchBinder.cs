@@ -13,7 +13,7 @@ internal static class BatchBinder
     {
         var timestampMarkers = batch.Timestamp is MarkerTerm ? 1 : 0;
         var own = new MarkerList("", "", 0, timestampMarkers);
-        var timestamp = batch.Timestamp is null ? null : new TermBinder(own, scope.Ids, scope.TypesOf("")).Bind(batch.Timestamp, NativeType.BigInt, "[timestamp]");
+        var timestamp = batch.Timestamp is null ? null : new TermBinder(own, scope.Ids, scope.TypesOf(""), table: null).Bind(batch.Timestamp, NativeType.BigInt, "[timestamp]");
         var statements = ImmutableArray.CreateBuilder<(ModificationPlan Plan, int FirstMarker)>(batch.Statements.Length);
         foreach (var statement in batch.Statements)
         {
@@ -44,7 +44,7 @@ internal static class BatchBinder
         };
     }
 
-    private static WriteTimestamp? Timestamp(BoundTerm? term, BoundValues values) => StampTerms.Timestamp(term, new TermContext(values, default));
+    private static WriteTimestamp? Timestamp(BoundTerm? term, BoundValues values) => StampTerms.Timestamp(term, new TermContext(values));
 
     /// <summary>Drivers expect every marker to name a table, also that of the batch's timestamp.</summary>
     private static IEnumerable<BindMarker> OwnMarkers(MarkerList own, ImmutableArray<(ModificationPlan Plan, int FirstMarker)> plans)

@@ -16,7 +16,8 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
     /// <summary>What Cassandra takes where none is given, unless its configuration says otherwise.</summary>
     private const int DefaultFactor = 1;
 
-    public static KeyspaceOptions Bind(ImmutableArray<OptionSyntax> options, ClusterMetadata metadata)
+    /// <param name="before">The replication that ALTER KEYSPACE replaces. As in Cassandra, factors that the statement leaves out come from it.</param>
+    public static KeyspaceOptions Bind(ImmutableArray<OptionSyntax> options, ClusterMetadata metadata, ReplicationStrategy? before = null)
     {
         var bound = new KeyspaceOptions(null, null, null);
         var seen = new HashSet<string>(StringComparer.Ordinal);
@@ -29,7 +30,7 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
 
             bound = option.Name switch
             {
-                "replication" => bound with { Replication = BindReplication(option, metadata) },
+                "replication" => bound with { Replication = BindReplication(option, metadata, before) },
                 "durable_writes" => bound with { DurableWrites = OptionValues.Boolean(option) },
                 "consistency" => bound with { Consistency = BindConsistency(option) },
                 _ => throw new CqlSyntaxException($"Unknown property '{option.Name}'"),
@@ -39,6 +40,26 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         return bound;
     }
 
+    /// <summary>For a change that lowers a factor, or that gives a replication_factor which the existing data centres ignore. Otherwise null.</summary>
+    public static string? Warning(AlterKeyspaceStatement alter, ReplicationStrategy before, ReplicationStrategy after)
+    {
+        if (before is not NetworkTopologyStrategy { ReplicationFactors: var old } || after is not NetworkTopologyStrategy { ReplicationFactors: var factors })
+        {
+            return Copies(after) < Copies(before) ? Lowered($"from {Copies(before)} to {Copies(after)}") : null;
+        }
+
+        var lowered = old.Where(one => factors.GetValueOrDefault(one.Key) < one.Value).Select(one => $"from {one.Value} to {factors.GetValueOrDefault(one.Key)} in {one.Key}").ToList();
+        var given = OptionValues.Map(alter.Options.First(static option => option.Name == "replication"));
+        var ignoring = given.TryGetValue(ReplicationFactor, out var factor) ? factors.Keys.Where(name => !given.ContainsKey(name) && factors[name] != Factor(factor, ReplicationFactor)).ToList() : [];
+        return lowered.Count > 0 ? Lowered(string.Join(", ", lowered))
+            : ignoring.Count > 0 ? $"replication_factor applies only to data centres that have no factor yet. To change the factor of {string.Join(", ", ignoring)}, give it by name"
+            : null;
+
+        string Lowered(string change) => $"The replication factor of keyspace '{alter.Name}' is lowered {change}; the other copies will be deleted";
+
+        static int Copies(ReplicationStrategy strategy) => strategy.FactorsSeenFrom("").Values.Sum();
+    }
+
     private static KeyspaceConsistency BindConsistency(OptionSyntax option) => option.Value?.Text switch
     {
         "eventual" => KeyspaceConsistency.Eventual,
@@ -46,7 +67,7 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         _ => throw new CqlConfigurationException($"Invalid value for consistency: {option.Text} is neither 'eventual' nor 'global'"),
     };
 
-    private static ReplicationStrategy BindReplication(OptionSyntax option, ClusterMetadata metadata)
+    private static ReplicationStrategy BindReplication(OptionSyntax option, ClusterMetadata metadata, ReplicationStrategy? before)
     {
         var map = new SortedDictionary<string, string>(OptionValues.Map(option), StringComparer.Ordinal);
         if (!map.Remove("class", out var strategy))
@@ -55,37 +76,38 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         }
 
         var name = strategy.StartsWith(LocatorPrefix, StringComparison.Ordinal) ? strategy[LocatorPrefix.Length..] : strategy;
+        var usual = (before as SimpleStrategy)?.ReplicationFactor ?? DefaultFactor;
         return name switch
         {
-            "SimpleStrategy" => Simple(map),
-            "NetworkTopologyStrategy" => NetworkTopology(map, metadata),
+            "SimpleStrategy" => Simple(map, usual),
+            "NetworkTopologyStrategy" => NetworkTopology(map, metadata, usual, before as NetworkTopologyStrategy),
             "LocalStrategy" => throw new CqlInvalidException("Unable to use given strategy class: LocalStrategy is reserved for internal use"),
             _ => throw new CqlConfigurationException($"Replication strategy class '{strategy}' is not supported"),
         };
     }
 
-    private static SimpleStrategy Simple(SortedDictionary<string, string> map)
+    private static SimpleStrategy Simple(SortedDictionary<string, string> map, int usual)
     {
         if (map.Keys.FirstOrDefault(k => k != ReplicationFactor) is { } unknown)
         {
             throw new CqlConfigurationException($"Unrecognized strategy option {{{unknown}}} passed to SimpleStrategy");
         }
 
-        return new SimpleStrategy(map.TryGetValue(ReplicationFactor, out var factor) ? Factor(factor, ReplicationFactor) : DefaultFactor);
+        return new SimpleStrategy(map.TryGetValue(ReplicationFactor, out var factor) ? Factor(factor, ReplicationFactor) : usual);
     }
 
-    /// <summary>As in Cassandra, replication_factor stands for every data centre that is not named, and nothing at all for the default in each.</summary>
-    private static NetworkTopologyStrategy NetworkTopology(SortedDictionary<string, string> map, ClusterMetadata metadata)
+    /// <summary>As in Cassandra, replication_factor stands for every data centre that is not named and has no factor yet. A factor of 0 leaves a data centre out.</summary>
+    private static NetworkTopologyStrategy NetworkTopology(SortedDictionary<string, string> map, ClusterMetadata metadata, int usual, NetworkTopologyStrategy? before)
     {
         var datacenters = new SortedSet<string>(metadata.Nodes.Values.Select(n => n.Datacenter), StringComparer.Ordinal);
         var factors = ImmutableSortedDictionary.CreateBuilder<string, int>(StringComparer.Ordinal);
         var isEmpty = map.Count == 0;
         if (map.Remove(ReplicationFactor, out var everywhere) || isEmpty)
         {
-            var factor = everywhere is null ? DefaultFactor : Factor(everywhere, ReplicationFactor);
+            var factor = everywhere is null ? usual : Factor(everywhere, ReplicationFactor);
             foreach (var datacenter in datacenters)
             {
-                factors[datacenter] = factor;
+                factors[datacenter] = before?.ReplicationFactors.GetValueOrDefault(datacenter, factor) ?? factor;
             }
         }
 
@@ -96,7 +118,11 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
                 throw new CqlConfigurationException($"Unrecognized strategy option {{{datacenter}}} passed to NetworkTopologyStrategy: there is no such data centre");
             }
 
-            factors[datacenter] = Factor(factor, datacenter);
+            factors.Remove(datacenter);
+            if (factor != "0")
+            {
+                factors.Add(datacenter, Factor(factor, datacenter));
+            }
         }
 
         return factors.Count > 0

@@ -19,7 +19,7 @@ internal sealed class ModificationBinder
     {
         _table = table;
         _markers = new MarkerList(table.Keyspace, table.Name, statement.FirstMarker, statement.MarkerCount);
-        _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(table.Keyspace));
+        _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(table.Keyspace), table);
         _condition = statement.Condition;
     }
 

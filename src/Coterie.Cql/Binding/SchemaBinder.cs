@@ -35,8 +35,16 @@ internal static class SchemaBinder
     public static SchemaPlan Bind(AlterKeyspaceStatement alter, Scope scope)
     {
         scope.RefuseSystem(alter.Name);
-        var options = KeyspaceOptions.Bind(alter.Options, scope.Metadata);
-        return Plan(new AlterKeyspace(alter.Name, alter.IfExists, options.Replication, options.DurableWrites, options.Consistency), "UPDATED", alter.Name, null);
+        var before = scope.Metadata.Keyspaces.GetValueOrDefault(alter.Name)?.Asked;
+        var options = KeyspaceOptions.Bind(alter.Options, scope.Metadata, before);
+        if (before is null && !alter.IfExists && options.Replication is not null)
+        {
+            // The factors depend on the current ones, which this node may not know yet.
+            throw CqlInvalidException.UnknownName($"Keyspace '{alter.Name}' does not exist");
+        }
+
+        var warning = before is not null && options.Replication is { } after ? KeyspaceOptions.Warning(alter, before, after) : null;
+        return Plan(new AlterKeyspace(alter.Name, alter.IfExists, options.Replication, options.DurableWrites, options.Consistency), "UPDATED", alter.Name, null, warning);
     }
 
     public static SchemaPlan Bind(DropKeyspaceStatement drop, Scope scope)
@@ -97,9 +105,10 @@ internal static class SchemaBinder
         return Plan(new CreateTable(table, create.IfNotExists), "CREATED", keyspace, create.Table.Name);
     }
 
-    private static SchemaPlan Plan(MetadataChange change, string? changeType, string keyspace, string? table) => new()
+    private static SchemaPlan Plan(MetadataChange change, string? changeType, string keyspace, string? table, string? warning = null) => new()
     {
         Change = change,
+        Warning = warning,
         ChangeType = changeType,
         Keyspace = keyspace,
         Table = table,

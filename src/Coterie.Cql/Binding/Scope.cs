@@ -12,7 +12,17 @@ namespace Coterie.Cql.Binding;
 internal sealed class Scope(ClusterMetadata metadata, ISystemSchema system, string? keyspace, IdSource ids)
 {
     /// <summary>Of the session; null: none was chosen.</summary>
-    public string? Keyspace => keyspace;
+    public string? Keyspace
+    {
+        get
+        {
+            UsesKeyspace = true;
+            return keyspace;
+        }
+    }
+
+    /// <summary>Whether anything has asked for <see cref="Keyspace"/>.</summary>
+    public bool UsesKeyspace { get; private set; }
 
     private static KeyspaceSchema NoKeyspace { get; } = new("", new SimpleStrategy(1));
 
@@ -22,7 +32,7 @@ internal sealed class Scope(ClusterMetadata metadata, ISystemSchema system, stri
 
     public IdSource Ids { get; } = ids;
 
-    public string KeyspaceOf(TableName name) => name.Keyspace ?? keyspace
+    public string KeyspaceOf(TableName name) => name.Keyspace ?? Keyspace
         ?? throw new CqlInvalidException("No keyspace has been specified. USE a keyspace, or explicitly specify keyspace.tablename");
 
     public TableSchema Table(TableName name)

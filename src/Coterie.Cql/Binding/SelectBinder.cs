@@ -22,7 +22,7 @@ internal sealed class SelectBinder
         _select = select;
         _table = scope.Table(select.Table);
         _markers = new MarkerList(_table.Keyspace, _table.Name, 0, select.MarkerCount);
-        _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(_table.Keyspace));
+        _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(_table.Keyspace), _table);
         _replicasTest = scope.Metadata.FormatLevel >= ReadCommand.TestsSince && !scope.System.IsSystemKeyspace(_table.Keyspace);
 
         // What nothing stores is small, and looked at whole unasked.
@@ -41,7 +41,7 @@ internal sealed class SelectBinder
             throw FilteringRefused(new WhereBinder(_table, _terms, _select.Where));
         }
 
-        var where = new WhereBinder(_table, _terms, restrictions.OfKeys);
+        var where = new WhereBinder(_table, _terms, restrictions.OfKeys, isOfRead: true);
         if (restrictions.UsesIndex && !_select.OrderBy.IsEmpty)
         {
             throw new CqlInvalidException("ORDER BY with 2ndary indexes is not supported, except for ANN queries.");

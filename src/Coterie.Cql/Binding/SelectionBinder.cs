@@ -27,7 +27,7 @@ internal sealed class SelectionBinder : ISelection
     public SelectionBinder(TableSchema table, MarkerList markers, Scope scope)
     {
         _table = table;
-        _terms = new TermBinder(markers, scope.Ids, scope.TypesOf(table.Keyspace)) { Selection = this };
+        _terms = new TermBinder(markers, scope.Ids, scope.TypesOf(table.Keyspace), table) { Selection = this };
     }
 
     public (Projection Projection, ImmutableArray<ResultColumn> Columns) Bind(SelectStatement select)
@@ -80,29 +80,11 @@ internal sealed class SelectionBinder : ISelection
                 return BindStamp(function);
             case "token" when function.Arguments.Select(static argument => (argument as NameTerm)?.Name).SequenceEqual(_table.PartitionKey.Select(static column => column.Name)):
                 return Leaf(new Projected(ProjectedKind.Token, 0), NativeType.BigInt);
-            case "token":
-                return BindToken(function);
             case "dateof" or "unixtimestampof":
                 throw new CqlInvalidException($"Unknown function '{function.Name}': use totimestamp and tounixtimestamp");
             default:
                 return AggregateOf(function.Name) is { } aggregate ? BindAggregate(function, aggregate) : null;
         }
-    }
-
-    /// <summary>The token that a partition key of these values would have.</summary>
-    private ComputedTerm BindToken(FunctionTerm function)
-    {
-        if (function.Arguments.Length != _table.PartitionKey.Length)
-        {
-            throw new CqlInvalidException($"Invalid number of arguments in call to function token: {_table.PartitionKey.Length} required but {function.Arguments.Length} provided");
-        }
-
-        return new ComputedTerm("token", NativeType.BigInt, [.. _table.PartitionKey.Zip(function.Arguments, (column, argument) => _terms.Bind(argument, column.Type, "[selection]"))], values =>
-        {
-            var key = new PartitionKeys([.. _table.PartitionKey.Zip(values, static (column, value) => KeyPart.Equal(column, new ConstantTerm(column.Type, value)))]);
-            new TokenFunction(key).Evaluate(new TermContext(new BoundValues(), default), out var token);
-            return token.ToArray();
-        });
     }
 
     private static AggregateFunction? AggregateOf(string function) => function switch

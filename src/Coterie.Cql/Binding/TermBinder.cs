@@ -21,11 +21,14 @@ internal interface ISelection
 }
 
 /// <summary>From terms to bound terms: constants become bytes at once, markers get a name and a type.</summary>
-internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder types)
+internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder types, TableSchema? table)
 {
     private ExpressionBinder? _expressions;
 
     public TypeBinder Types { get; } = types;
+
+    /// <summary>The statement's table; null for the timestamp of a batch.</summary>
+    public TableSchema? Table { get; } = table;
 
     /// <summary>Between SELECT and FROM: what columns stand for there. Null elsewhere.</summary>
     public ISelection? Selection { get; init; }
@@ -123,7 +126,7 @@ internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder ty
             return term;
         }
 
-        term.Evaluate(new TermContext(new BoundValues(), default), out var bytes);
+        term.Evaluate(new TermContext(new BoundValues()), out var bytes);
         return new ConstantTerm(term.Type, bytes.ToArray());
     }
 

@@ -22,7 +22,7 @@ internal sealed class WhereBinder
     private TokenBound? _upperToken;
 
     /// <param name="relations">None repeats another: <see cref="Restriction.CheckRepeated"/>.</param>
-    public WhereBinder(TableSchema table, TermBinder terms, ImmutableArray<Relation> relations)
+    public WhereBinder(TableSchema table, TermBinder terms, ImmutableArray<Relation> relations, bool isOfRead = false)
     {
         _table = table;
         _terms = terms;
@@ -35,7 +35,7 @@ internal sealed class WhereBinder
             Add(relation);
         }
 
-        Rows = BuildRows();
+        Rows = BuildRows(isOfRead);
     }
 
     /// <summary>Columns outside the primary key that are restricted.</summary>
@@ -188,7 +188,7 @@ internal sealed class WhereBinder
     private static CqlInvalidException MoreThanOneToken(string which) => new($"More than one restriction was found for the {which} bound on token()");
 
     /// <summary>A prefix of values, at most one range after it, nothing after that.</summary>
-    private ClusteringFilter BuildRows()
+    private ClusteringFilter BuildRows(bool isOfRead)
     {
         var prefix = ImmutableArray.CreateBuilder<KeyPart>();
         var columns = _table.Clustering;
@@ -212,7 +212,7 @@ internal sealed class WhereBinder
 
         var at = prefix.Count;
         var hasTuples = prefix.Any(static part => part.Tuples is not null);
-        var rows = new ClusteringFilter(columns, prefix.DrainToImmutable(), ranged ? _lower[at] : null, ranged ? _upper[at] : null);
+        var rows = new ClusteringFilter(columns, prefix.DrainToImmutable(), ranged ? _lower[at] : null, ranged ? _upper[at] : null) { IsOfRead = isOfRead };
         return hasTuples && rows.MustLook ? throw new CqlInvalidException("IN on a tuple of columns is not supported together with a decimal before the last column that is restricted") : rows;
     }
 }

@@ -1,13 +1,21 @@
 using System.Globalization;
 using Coterie.Model.Items;
 using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Model.Types;
 
 namespace Coterie.Cql.Describing;
 
 /// <summary>CREATE TABLE with all options, also those that have their defaults.</summary>
 internal static class CreateTableText
 {
-    public static string Of(TableSchema table, bool withId) => $"CREATE TABLE {Definition(table, withId, Options(table.Options))}";
+    /// <param name="withInternals">With the table's id. Dropped columns are then created too, and dropped again.</param>
+    public static string Of(TableSchema table, bool withInternals)
+    {
+        List<DroppedColumn> dropped = withInternals ? [.. table.Dropped.Values] : [];
+        var create = $"CREATE TABLE {Definition(table, withInternals, Options(table.Options), dropped.Where(column => table.Column(column.Name) is null))}";
+        return string.Join('\n', dropped.SelectMany(column => Alterations(table, column)).Prepend(create));
+    }
 
     /// <summary>Of what a table is made that nothing stores.</summary>
     public static string OfVirtual(TableSchema table, bool withId) =>
@@ -20,19 +28,23 @@ internal static class CreateTableText
         return $"-- This table {what}, and cannot be recreated with CQL. Structure, for reference:\nTABLE {Definition(table, withId, [Comment(table.Options)])}".ReplaceLineEndings("\n-- ");
     }
 
-    private static string Definition(TableSchema table, bool withId, IEnumerable<string> others)
+    private static string Definition(TableSchema table, bool withId, IEnumerable<string> others, IEnumerable<DroppedColumn>? dropped = null)
     {
         List<string> options = [.. withId ? (string[])[$"ID = {table.Id}"] : [], .. table.Clustering.IsEmpty ? (string[])[] : [ClusteringOrder(table)], .. others];
-        return $"{CqlText.Name(table.Keyspace, table.Name)} (\n{string.Join(",\n", Lines(table))}\n) WITH {string.Join("\n    AND ", options)};";
+        return $"{CqlText.Name(table.Keyspace, table.Name)} (\n{string.Join(",\n", Lines(table, dropped ?? []))}\n) WITH {string.Join("\n    AND ", options)};";
     }
 
-    private static IEnumerable<string> Lines(TableSchema table)
+    private static IEnumerable<string> Lines(TableSchema table, IEnumerable<DroppedColumn> dropped)
     {
         var isOneColumn = table.PartitionKey.Length == 1 && table.Clustering.IsEmpty;
         foreach (var column in table.Columns.OrderBy(static column => column.Kind).ThenBy(static column => column.Type.IsMultiCell))
         {
-            var suffix = column.Kind switch { ColumnKind.Static => " static", ColumnKind.PartitionKey when isOneColumn => " PRIMARY KEY", _ => "" };
-            yield return $"    {CqlText.Name(column.Name)} {column.Type.CqlName}{suffix}";
+            yield return $"    {Column(column.Name, column.Type, column.Kind)}{(column.Kind == ColumnKind.PartitionKey && isOneColumn ? " PRIMARY KEY" : "")}";
+        }
+
+        foreach (var column in dropped)
+        {
+            yield return $"    {Column(column.Name, column.Type, column.Kind)}";
         }
 
         if (!isOneColumn)
@@ -42,6 +54,18 @@ internal static class CreateTableText
             yield return $"    PRIMARY KEY ({string.Join(", ", table.Clustering.Select(static column => CqlText.Name(column.Name)).Prepend(key))})";
         }
     }
+
+    private static IEnumerable<string> Alterations(TableSchema table, DroppedColumn dropped)
+    {
+        var alter = $"ALTER TABLE {CqlText.Name(table.Keyspace, table.Name)}";
+        yield return string.Create(CultureInfo.InvariantCulture, $"{alter} DROP {CqlText.Name(dropped.Name)} USING TIMESTAMP {dropped.DroppedAt.Microseconds()};");
+        if (table.Column(dropped.Name) is { } added)
+        {
+            yield return $"{alter} ADD {Column(added.Name, added.Type, added.Kind)};";
+        }
+    }
+
+    private static string Column(string name, CqlType type, ColumnKind kind) => $"{CqlText.Name(name)} {type.CqlName}{(kind == ColumnKind.Static ? " static" : "")}";
 
     private static string ClusteringOrder(TableSchema table) =>
         $"CLUSTERING ORDER BY ({string.Join(", ", table.Clustering.Select(static column => $"{CqlText.Name(column.Name)} {(column.Descending ? "DESC" : "ASC")}"))})";

@@ -43,7 +43,7 @@ internal sealed class JsonColumnTerm(TableSchema table, ColumnSchema column, Bou
         }
 
         // Read once for all columns.
-        var values = (JsonObject)context.Values.Once(json, text, read => JsonObject.Parse(table, read));
+        var values = context.Values.Once(json, text, read => JsonObject.Parse(table, read));
         if (!values.TryGet(column.Name, out var value))
         {
             return leavesOthers ? ValueState.Unset : ValueState.Null;

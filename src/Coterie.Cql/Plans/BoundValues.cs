@@ -8,25 +8,39 @@ public sealed class BoundValues
 {
     private readonly List<(ReadOnlyMemory<byte> Bytes, ValueState State)> _values = [];
 
-    private (object? Key, object? Value) _read;
+    /// <summary>Results that must be computed only once in an execution, by the term that they belong to.</summary>
+    private Dictionary<object, object>? _computed;
 
     public int Count => _values.Count;
+
+    /// <summary>The time that <c>now()</c> and its relatives return in this execution.</summary>
+    internal DateTimeOffset Now { get; private set; }
 
     public void Clear()
     {
         _values.Clear();
-        _read = default;
+        _computed = null;
     }
 
-    /// <summary>What has been made of a bound value, for those who need it next.</summary>
-    internal object Once(object key, ReadOnlySpan<byte> value, Func<ReadOnlySpan<byte>, object> read)
+    /// <summary>Starts an execution of one statement. Until the next call, each <c>uuid()</c> and <c>now()</c> keeps its value, however often the statement is evaluated.</summary>
+    public void BeginExecution(DateTimeOffset now)
     {
-        if (!ReferenceEquals(_read.Key, key))
+        Now = now;
+        _computed = null;
+    }
+
+    /// <summary>Computes a term's result at its first use in this execution, and returns the same one afterwards.</summary>
+    internal TResult Once<TArgument, TResult>(object term, TArgument argument, Func<TArgument, TResult> compute)
+        where TArgument : allows ref struct
+        where TResult : class
+    {
+        _computed ??= new Dictionary<object, object>(ReferenceEqualityComparer.Instance);
+        if (!_computed.TryGetValue(term, out var result))
         {
-            _read = (key, read(value));
+            _computed.Add(term, result = compute(argument));
         }
 
-        return _read.Value!;
+        return (TResult)result;
     }
 
     public void Add(ReadOnlyMemory<byte> bytes) => _values.Add((bytes, ValueState.Set));

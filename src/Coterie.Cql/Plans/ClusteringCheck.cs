@@ -11,7 +11,7 @@ namespace Coterie.Cql.Plans;
 /// <param name="lower">The bound on the columns after them, compared as a tuple; empty: none.</param>
 /// <param name="upper">The same from above.</param>
 internal sealed class ClusteringCheck(
-    ImmutableArray<ColumnSchema> columns, List<byte[]>[] prefix, List<byte[]> lower, bool lowerInclusive, List<byte[]> upper, bool upperInclusive)
+    ImmutableArray<ColumnSchema> columns, ValueSet[] prefix, List<byte[]> lower, bool lowerInclusive, List<byte[]> upper, bool upperInclusive)
 {
     private readonly ArrayBufferWriter<byte> _value = new();
 
@@ -23,7 +23,7 @@ internal sealed class ClusteringCheck(
         {
             _value.ResetWrittenCount();
             rest = rest[EntryKey.ReadClustering(columns[i], rest, _value)..];
-            if (i < prefix.Length && !IsAmong(columns[i], prefix[i]))
+            if (i < prefix.Length && !prefix[i].Contains(_value.WrittenSpan))
             {
                 return false;
             }
@@ -33,19 +33,6 @@ internal sealed class ClusteringCheck(
         }
 
         return (aboveLower > 0 || (aboveLower == 0 && lowerInclusive)) && (aboveUpper < 0 || (aboveUpper == 0 && upperInclusive));
-    }
-
-    private bool IsAmong(ColumnSchema column, List<byte[]> values)
-    {
-        foreach (var value in values)
-        {
-            if (column.Type.CompareValues(_value.WrittenSpan, value) == 0)
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     /// <summary>The order of the tuples with one column more: the first that differs decides.</summary>

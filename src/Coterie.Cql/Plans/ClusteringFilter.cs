@@ -61,6 +61,9 @@ internal sealed class ClusteringFilter
     /// <summary>Whether another restricted column follows such a one. Then the rows that match are not next to each other, and are found by looking (<see cref="OtherSpellings"/>).</summary>
     public bool MustLook { get; }
 
+    /// <summary>A read may name a key that is too long to be stored. It finds no such row.</summary>
+    public bool IsOfRead { get; init; }
+
     /// <summary>Writes the entry key of a filter that <see cref="IsSingleRow"/>.</summary>
     public void WriteRowKey(scoped in TermContext context, IBufferWriter<byte> destination)
     {
@@ -110,11 +113,13 @@ internal sealed class ClusteringFilter
     {
         if (!HasRange && EndsInSpelling)
         {
-            return RowSlices.Union([.. KeyCombinations.Of(_prefix, context).Select(values => RowSlices.EqualTo(_columns[values.Length - 1], values[^1], KeyOf(values)))]);
+            return RowSlice.Union([.. KeyCombinations.Of(_prefix, context).Select(values => RowSlices.EqualTo(_columns[values.Length - 1], values[^1], KeyOf(values)))]);
         }
 
         var slices = new List<RowSlice>();
-        foreach (var prefix in RowKeys(context))
+        var prefixes = RowKeys(context);
+        KeyCombinations.CheckBytes(HasRange ? (long)prefixes.Count * Values(_lower, context).Concat(Values(_upper, context)).Sum(static value => value.Length) : 0);
+        foreach (var prefix in prefixes)
         {
             if (HasRange)
             {
@@ -131,7 +136,7 @@ internal sealed class ClusteringFilter
 
     /// <summary>The slices to read: of all that match, and where <see cref="MustLook"/> of others too, which <see cref="Check"/> tells apart.</summary>
     public List<RowSlice> SlicesToRead(scoped in TermContext context) =>
-        MustLook ? RowSlices.Checked(RowSlices.Union([.. Slices(context), .. OtherSpellings(context)])) : Slices(context);
+        RowSlices.Shortened(MustLook ? RowSlices.Checked(RowSlice.Union([.. Slices(context), .. OtherSpellings(context)])) : Slices(context));
 
     /// <summary>
     /// Where rows are that have the same values spelled in another way, before the last column that is restricted: d = 1.00 AND e = 5 where d = 1.0 was given. Most often
@@ -149,16 +154,16 @@ internal sealed class ClusteringFilter
             }
         }
 
-        return RowSlices.Checked(RowSlices.Union(slices));
+        return RowSlices.Checked(RowSlice.Union(slices));
     }
 
     /// <summary>Tells whether a row matches, by its key.</summary>
     public ClusteringCheck Check(scoped in TermContext context)
     {
-        var prefix = new List<byte[]>[_prefix.Length];
+        var prefix = new ValueSet[_prefix.Length];
         for (var i = 0; i < prefix.Length; i++)
         {
-            prefix[i] = _prefix[i].Values(context);
+            prefix[i] = new ValueSet(_columns[i].Type, _prefix[i].Values(context));
         }
 
         return new ClusteringCheck(
@@ -245,9 +250,9 @@ internal sealed class ClusteringFilter
         return bound.WrittenSpan.ToArray();
     }
 
-    private static void CheckLength(int length)
+    private void CheckLength(int length)
     {
-        if (length > Limits.ClusteringKeyBytesMax)
+        if (length > Limits.ClusteringKeyBytesMax && !IsOfRead)
         {
             throw new CqlInvalidException($"Clustering key length of {length} is longer than maximum of {Limits.ClusteringKeyBytesMax}");
         }

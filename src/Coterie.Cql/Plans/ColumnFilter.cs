@@ -24,6 +24,8 @@ internal sealed record ColumnFilter(ColumnSchema Column, ComparisonOperator Oper
 /// <summary>The same with its values, for one execution.</summary>
 internal sealed class BoundFilter(ColumnSchema column, Projected place, ComparisonOperator comparison, CqlType type, List<byte[]> values, byte[]? key)
 {
+    private readonly ValueSet _set = new(type, values);
+
     /// <summary>Where the value is.</summary>
     public Projected Place => place;
 
@@ -34,7 +36,8 @@ internal sealed class BoundFilter(ColumnSchema column, Projected place, Comparis
     public RowTest? Test()
     {
         // What is compared of a counter is the sum of what all replicas have counted.
-        if (column.Kind == ColumnKind.Static || column.IsCounter || values.Exists(static value => value.Length > Limits.TestedValueBytesMax) || key?.Length > Limits.TestedValueBytesMax)
+        if (column.Kind == ColumnKind.Static || column.IsCounter || values.Count > Limits.TestedRangesMax
+            || values.Exists(static value => value.Length > Limits.TestedValueBytesMax) || key?.Length > Limits.TestedValueBytesMax)
         {
             return null;
         }
@@ -73,23 +76,7 @@ internal sealed class BoundFilter(ColumnSchema column, Projected place, Comparis
         }
     }
 
-    private bool IsOneOf(ReadOnlySpan<byte> value)
-    {
-        if (Texts is { } texts)
-        {
-            return texts.Holds(value);
-        }
-
-        foreach (var one in values)
-        {
-            if (type.CompareValues(value, one) == 0)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    private bool IsOneOf(ReadOnlySpan<byte> value) => Texts?.Holds(value) ?? _set.Contains(value);
 
     private bool HasElement(ReadOnlySpan<byte> collection)
     {

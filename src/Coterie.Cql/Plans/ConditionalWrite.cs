@@ -36,7 +36,7 @@ public sealed class ConditionalWrite
         Table = statements[0].Plan.Table;
         Now = now;
         _nowSeconds = nowSeconds ?? (now.Milliseconds / 1000);
-        _parts = [.. statements.Select(one => PartOf((KeyedPlan)one.Plan, one.Values, now))];
+        _parts = [.. statements.Select(one => PartOf((KeyedPlan)one.Plan, one.Values))];
         var key = _parts[0].PartitionKey;
         foreach (var part in _parts)
         {
@@ -100,7 +100,7 @@ public sealed class ConditionalWrite
             if (part.Plan.Condition is { } condition)
             {
                 _row.Load(partition, part.EntryKey);
-                holds &= condition.Holds(_row, part.Context(Now));
+                holds &= condition.Holds(_row, new TermContext(part.Values));
             }
         }
 
@@ -136,10 +136,10 @@ public sealed class ConditionalWrite
     /// <summary>Others have been read for what the statements do.</summary>
     private bool IsCompared(RowEntry row) => _parts.Any(part => part.Plan.Condition is not null && row.EntryKey.Span.SequenceEqual(part.EntryKey));
 
-    private static Part PartOf(KeyedPlan plan, BoundValues values, FormationTime now)
+    private static Part PartOf(KeyedPlan plan, BoundValues values)
     {
         plan.CheckCount(values);
-        var context = new TermContext(values, now);
+        var context = new TermContext(values);
         if (!plan.Partitions.IsSingle)
         {
             throw new CqlInvalidException("Batch with conditions cannot span multiple partitions");
@@ -165,19 +165,16 @@ public sealed class ConditionalWrite
         {
             if (part.EntryKey.Length > 0)
             {
-                slices.Add(new RowSlice(part.EntryKey, (byte[])[.. part.EntryKey, 0x00]));
+                slices.Add(RowSlice.Of(part.EntryKey));
             }
 
             slices.AddRange(part.Plan.PriorReads(part.Values, _nowSeconds).SelectMany(static read => read.Slices));
         }
 
-        slices = RowSlices.Union(slices);
+        slices = RowSlice.Union(slices);
         return slices.Count <= Limits.ReadSlicesMax ? slices : throw new CqlInvalidException($"Conditions on {slices.Count} rows; at most {Limits.ReadSlicesMax} are supported");
     }
 
     /// <param name="EntryKey">Of the row that the condition is about; empty: the static row, or there is no condition.</param>
-    private sealed record Part(KeyedPlan Plan, BoundValues Values, byte[] PartitionKey, byte[] EntryKey)
-    {
-        public TermContext Context(FormationTime now) => new(Values, now);
-    }
+    private sealed record Part(KeyedPlan Plan, BoundValues Values, byte[] PartitionKey, byte[] EntryKey);
 }

@@ -23,7 +23,7 @@ internal sealed class DeletionPlan : KeyedPlan
         }
 
         CheckCount(values);
-        var context = new TermContext(values, new Model.Time.FormationTime(nowSeconds * 1000));
+        var context = new TermContext(values);
         var slices = Deleted.OtherSpellings(context);
         return PartitionKeys(context).ConvertAll(key => PartitionRead.Of(Table, key, slices, nowSeconds, reversed: false, withStatic: false, int.MaxValue, int.MaxValue));
     }
@@ -31,19 +31,20 @@ internal sealed class DeletionPlan : KeyedPlan
     public override void AppendTo(MutationSet mutations, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior)
     {
         CheckCount(values);
-        var context = new TermContext(values, stamp.Formed);
+        var context = new TermContext(values);
         var cells = Stamps.Evaluate(context, stamp);
+        var next = 0;
         if (Partitions.IsSingle)
         {
             mutations.PartitionKeyBuffer.ResetWrittenCount();
             Partitions.Write(context, mutations.PartitionKeyBuffer);
-            AppendPartition(mutations, mutations.PartitionKeyBuffer.WrittenSpan, context, cells, Of(prior, mutations.PartitionKeyBuffer.WrittenSpan));
+            AppendPartition(mutations, mutations.PartitionKeyBuffer.WrittenSpan, context, cells, Of(prior, mutations.PartitionKeyBuffer.WrittenSpan, ref next));
             return;
         }
 
         foreach (var key in Partitions.WriteAll(context))
         {
-            AppendPartition(mutations, key, context, cells, Of(prior, key));
+            AppendPartition(mutations, key, context, cells, Of(prior, key, ref next));
         }
     }
 

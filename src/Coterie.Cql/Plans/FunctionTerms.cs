@@ -4,31 +4,36 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary><c>uuid()</c>: a random one at each execution.</summary>
-internal sealed class UuidFunction(IdSource ids) : BoundTerm(NativeType.Uuid)
+/// <summary>A function with a random result. It keeps that result for a whole execution, through all reads and retries, except where each row gets its own.</summary>
+internal abstract class RandomFunction(NativeType type) : BoundTerm(type)
 {
-    public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
+    public sealed override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
     {
-        bytes = ids.NextGuid().ToByteArray(bigEndian: true);
+        var values = context.Values;
+        bytes = context.Row is not null || context.IsForEachRow ? Next(values.Now) : values.Once(this, (Function: this, values.Now), static call => call.Function.Next(call.Now));
         return ValueState.Set;
     }
+
+    protected abstract byte[] Next(DateTimeOffset now);
 }
 
-/// <summary>
-/// <c>now()</c>: a time-based UUID (RFC 9562 §5.1) of the coordinator's clock in milliseconds; clock sequence and node are random, so that
-/// two of the same millisecond differ. Their order within it is arbitrary.
-/// </summary>
-internal sealed class NowFunction(IdSource ids) : BoundTerm(NativeType.TimeUuid)
+/// <summary><c>uuid()</c>.</summary>
+internal sealed class UuidFunction(IdSource ids) : RandomFunction(NativeType.Uuid)
 {
-    public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
+    protected override byte[] Next(DateTimeOffset now) => ids.NextGuid().ToByteArray(bigEndian: true);
+}
+
+/// <summary><c>now()</c>: a time-based UUID (RFC 9562 §5.1) from the coordinator's clock, in steps of 100 ns. Its clock sequence and node are random.</summary>
+internal sealed class NowFunction(IdSource ids) : RandomFunction(NativeType.TimeUuid)
+{
+    protected override byte[] Next(DateTimeOffset now)
     {
         var random = ids.NextGuid().ToByteArray(bigEndian: true);
-        TimeUuids.WriteTime(random, context.Now.Milliseconds);
+        TimeUuids.WriteTime(random, now.ToUnixTimeMilliseconds(), now.UtcTicks % TimeSpan.TicksPerMillisecond);
 
         // A node id that is not a network card's has the multicast bit set (RFC 9562 §6.10).
         random[10] |= 0x01;
-        bytes = random;
-        return ValueState.Set;
+        return random;
     }
 }
 
@@ -37,7 +42,7 @@ internal sealed class CurrentTimeFunction(NativeType type) : BoundTerm(type)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
     {
-        bytes = TimeUuids.FromMilliseconds(Type, context.Now.Milliseconds);
+        bytes = TimeUuids.FromMilliseconds(Type, context.Values.Now.ToUnixTimeMilliseconds());
         return ValueState.Set;
     }
 }

@@ -24,6 +24,16 @@ internal static class KeyCombinations
             i += parts[i].Tuples?.Length ?? 1;
         }
 
+        CheckBytes(combinations.Sum(static values => values.Sum(static value => (long)value.Length)));
         return combinations;
+    }
+
+    /// <summary>Before the keys are built: each repeats values that the request has only once.</summary>
+    public static void CheckBytes(long bytes)
+    {
+        if (bytes > Limits.InKeyBytesMax)
+        {
+            throw new CqlInvalidException($"IN asks for keys of {bytes} bytes in all; at most {Limits.InKeyBytesMax} are supported");
+        }
     }
 }

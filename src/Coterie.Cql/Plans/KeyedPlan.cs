@@ -35,18 +35,10 @@ internal abstract class KeyedPlan : ModificationPlan
     }
 
     /// <summary>What was read of a partition; null: nothing.</summary>
-    private protected static PartitionRows? Of(IReadOnlyList<PartitionRows> prior, ReadOnlySpan<byte> partitionKey)
-    {
-        for (var i = 0; i < prior.Count; i++)
-        {
-            if (prior[i].PartitionKey.Span.SequenceEqual(partitionKey))
-            {
-                return prior[i];
-            }
-        }
-
-        return null;
-    }
+    /// <param name="prior">In the order of the statement's partitions, without those that have no rows.</param>
+    /// <param name="next">The first one that has not been used yet.</param>
+    private protected static PartitionRows? Of(IReadOnlyList<PartitionRows> prior, ReadOnlySpan<byte> partitionKey, ref int next) =>
+        next < prior.Count && prior[next].PartitionKey.Span.SequenceEqual(partitionKey) ? prior[next++] : null;
 
     public sealed override bool IsConditional => Condition is not null;
 

@@ -25,7 +25,13 @@ internal sealed class PutAtIndex(ColumnSchema column, BoundTerm index, BoundTerm
 {
     public override Deletion Apply(ElementBuffer elements, scoped in RowWriteContext context)
     {
-        if (index.Evaluate(context.Execution, out var indexBytes) != ValueState.Set || indexBytes.Length != sizeof(int))
+        var indexState = index.Evaluate(context.Execution, out var indexBytes);
+        if (indexState == ValueState.Unset && value is null)
+        {
+            return Deletion.None;
+        }
+
+        if (indexState != ValueState.Set || indexBytes.Length != sizeof(int))
         {
             throw new CqlInvalidException($"Invalid null or unset index into list {Column.Name}");
         }
@@ -63,6 +69,9 @@ internal sealed class PutAtIndex(ColumnSchema column, BoundTerm index, BoundTerm
 /// <summary>l = l − [values]: every element that equals one of them.</summary>
 internal sealed class RemoveValues(ColumnSchema column, BoundTerm values) : ListOperation(column)
 {
+    /// <summary>Equal values may have different bytes: 1.0 and 1.00, or a user-defined type from before and after it got a field.</summary>
+    private readonly bool _bytesMayDiffer = column.Type.HasSpellings || column.Type.UserTypes.Any();
+
     public override Deletion Apply(ElementBuffer elements, scoped in RowWriteContext context)
     {
         if (values.Evaluate(context.Execution, out var bytes) != ValueState.Set)
@@ -82,12 +91,12 @@ internal sealed class RemoveValues(ColumnSchema column, BoundTerm values) : List
         return Deletion.None;
     }
 
-    private static bool IsAmong(CqlType type, ReadOnlySpan<byte> list, ReadOnlySpan<byte> value)
+    private bool IsAmong(CqlType type, ReadOnlySpan<byte> list, ReadOnlySpan<byte> value)
     {
         var reader = new CollectionReader(list, 1);
         while (reader.MoveNext())
         {
-            if (reader.Current.SequenceEqual(value) || (type.HasSpellings && type.CompareValues(reader.Current, value) == 0))
+            if (reader.Current.SequenceEqual(value) || (_bytesMayDiffer && type.CompareValues(reader.Current, value) == 0))
             {
                 return true;
             }

@@ -26,6 +26,9 @@ public sealed class MutationSet
 
     public int Count { get; private set; }
 
+    /// <summary>The size of all keys and rows that were added.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>For plans: the partition key, the entry key and the row being put together.</summary>
     internal ArrayBufferWriter<byte> PartitionKeyBuffer { get; private set; } = new(256);
 
@@ -56,6 +59,12 @@ public sealed class MutationSet
     /// <exception cref="CqlInvalidException">Over a limit.</exception>
     public void Add(TableSchema table, ReadOnlySpan<byte> partitionKey, FormationTime formed, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, bool isIncrement = false)
     {
+        Bytes += entryKey.Length + row.Length;
+        if (Bytes > Limits.RequestMutationBytesMax)
+        {
+            throw new CqlInvalidException($"The writes of one request are over the limit of {Limits.RequestMutationBytesMax} bytes");
+        }
+
         var token = Partitioner.TokenOf(partitionKey);
         var found = Find(table, token, partitionKey, isIncrement);
         if (found < 0)
@@ -92,7 +101,7 @@ public sealed class MutationSet
             }
         }
 
-        Count = 0;
+        (Count, Bytes) = (0, 0);
         ClockStamp = null;
         NextElement = 0;
         _byPartition.Clear();

@@ -17,6 +17,9 @@ public abstract class Plan
     /// <summary>For each partition key column in order the last marker that is about it; empty unless every one has such a marker. Drivers route by it.</summary>
     public required ImmutableArray<ushort> PartitionKeyMarkers { get; init; }
 
+    /// <summary>Whether the statement's meaning depends on the session's keyspace.</summary>
+    public bool DependsOnUse { get; internal set; }
+
     /// <exception cref="CqlInvalidException">The client bound more or fewer values than there are markers.</exception>
     public void CheckCount(BoundValues values)
     {
@@ -170,6 +173,9 @@ public sealed class SchemaPlan : Plan
 
     /// <summary>The user-defined type that is changed; null if it is something else.</summary>
     public string? Type { get; init; }
+
+    /// <summary>Sent to the client if the change succeeds.</summary>
+    public string? Warning { get; init; }
 }
 
 /// <summary>Has nothing to do, and succeeds: DROP … IF EXISTS of what there is none of.</summary>

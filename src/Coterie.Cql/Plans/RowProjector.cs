@@ -3,7 +3,6 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
-using Coterie.Model.Time;
 
 namespace Coterie.Cql.Plans;
 
@@ -184,7 +183,7 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
     /// <summary>Writes a term's value for a row as [bytes].</summary>
     private protected void Evaluate(BoundTerm term, IRowValues row, IBufferWriter<byte> destination)
     {
-        var state = term.Evaluate(new TermContext(Bound, new FormationTime(nowSeconds * 1000)) { Row = row }, out var value);
+        var state = term.Evaluate(new TermContext(Bound) { Row = row }, out var value);
         if (state == ValueState.Set)
         {
             Wire.WriteBytes(destination, value);

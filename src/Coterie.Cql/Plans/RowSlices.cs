@@ -24,27 +24,6 @@ internal static class RowSlices
         return new RowSlice(key.AsMemory(0, key.Length - spelling), end.WrittenMemory);
     }
 
-    /// <summary>What is in any of them.</summary>
-    public static List<RowSlice> Union(List<RowSlice> slices)
-    {
-        slices.Sort(static (left, right) => left.Start.Span.SequenceCompareTo(right.Start.Span));
-        var union = new List<RowSlice>(slices.Count);
-        foreach (var slice in slices)
-        {
-            if (union.Count > 0 && slice.Start.Span.SequenceCompareTo(union[^1].End.Span) <= 0)
-            {
-                var last = union[^1];
-                union[^1] = last.End.Span.SequenceCompareTo(slice.End.Span) < 0 ? new RowSlice(last.Start, slice.End) : last;
-            }
-            else
-            {
-                union.Add(slice);
-            }
-        }
-
-        return union;
-    }
-
     /// <summary>Adds what is in both, each of which is in order; what touches is one slice.</summary>
     public static void AddCommon(List<RowSlice> left, List<RowSlice> right, List<RowSlice> common)
     {
@@ -68,6 +47,16 @@ internal static class RowSlices
 
             (i, j) = leftEndsFirst ? (i + 1, j) : (i, j + 1);
         }
+    }
+
+    /// <summary>Cuts the bounds to the length that replicas accept. Stored keys are shorter than that, so the slices select the same rows.</summary>
+    public static List<RowSlice> Shortened(List<RowSlice> slices)
+    {
+        return slices.TrueForAll(static slice => Math.Max(slice.Start.Length, slice.End.Length) <= Limits.EntryKeyBytesMax)
+            ? slices
+            : [.. slices.Select(static slice => new RowSlice(Cut(slice.Start), Cut(slice.End))).Where(static slice => !slice.Start.Span.SequenceEqual(slice.End.Span))];
+
+        static ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> bound) => bound[..Math.Min(bound.Length, Limits.EntryKeyBytesMax)];
     }
 
     /// <exception cref="CqlInvalidException">They are more than a read may have.</exception>

@@ -23,6 +23,8 @@ internal sealed class RowWritePlan : KeyedPlan
 
     public override bool WritesStatic => !StaticWrites.IsEmpty;
 
+    private bool IsOfOneRow => Partitions.IsSingle && Rows is null or { IsSingleRow: true };
+
     private bool ReadsStatic => StaticWrites.Any(static write => write.NeedsPrior);
 
     private bool ReadsRows => FindsSpellings || RegularWrites.Any(static write => write.NeedsPrior);
@@ -38,29 +40,30 @@ internal sealed class RowWritePlan : KeyedPlan
         }
 
         CheckCount(values);
-        var context = new TermContext(values, new Model.Time.FormationTime(nowSeconds * 1000));
+        var context = new TermContext(values);
         IReadOnlyList<RowSlice> slices = !ReadsRows ? []
             : FindsSpellings ? Rows!.SlicesToRead(context)
-            : Rows!.RowKeys(context).ConvertAll(static key => new RowSlice(key, (byte[])[.. key, 0x00]));
+            : Rows!.RowKeys(context).ConvertAll(static key => RowSlice.Of(key));
         return PartitionKeys(context).ConvertAll(key => PartitionRead.Of(Table, key, slices, nowSeconds, reversed: false, ReadsStatic, int.MaxValue, int.MaxValue));
     }
 
     public override void AppendTo(MutationSet mutations, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior)
     {
         CheckCount(values);
-        var context = new TermContext(values, stamp.Formed);
+        var context = new TermContext(values);
         var cells = Stamps.Evaluate(context, stamp);
+        var next = 0;
         if (Partitions.IsSingle)
         {
             mutations.PartitionKeyBuffer.ResetWrittenCount();
             Partitions.Write(context, mutations.PartitionKeyBuffer);
-            AppendPartition(mutations, mutations.PartitionKeyBuffer.WrittenSpan, context, cells, Of(prior, mutations.PartitionKeyBuffer.WrittenSpan));
+            AppendPartition(mutations, mutations.PartitionKeyBuffer.WrittenSpan, context, cells, Of(prior, mutations.PartitionKeyBuffer.WrittenSpan, ref next));
             return;
         }
 
         foreach (var key in Partitions.WriteAll(context))
         {
-            AppendPartition(mutations, key, context, cells, Of(prior, key));
+            AppendPartition(mutations, key, context, cells, Of(prior, key, ref next));
         }
     }
 
@@ -105,7 +108,7 @@ internal sealed class RowWritePlan : KeyedPlan
         for (var i = 0; i < (prior?.Rows.Count ?? 0); i++)
         {
             var key = prior!.Rows[i].EntryKey;
-            if (check.Includes(key.Span) && !named.Exists(one => key.Span.SequenceEqual(one)))
+            if (check.Includes(key.Span) && named.BinarySearch(key.ToArray(), ByteOrder.Instance) < 0)
             {
                 AppendRegular(mutations, partitionKey, key.Span, context, cells, prior);
             }
@@ -124,12 +127,17 @@ internal sealed class RowWritePlan : KeyedPlan
 
     private static ReadOnlySpan<byte> PriorRow(PartitionRows prior, ReadOnlySpan<byte> entryKey)
     {
-        for (var i = 0; i < prior.Rows.Count; i++)
+        var (low, high) = (0, prior.Rows.Count - 1);
+        while (low <= high)
         {
-            if (prior.Rows[i].EntryKey.Span.SequenceEqual(entryKey))
+            var middle = (low + high) / 2;
+            var order = entryKey.SequenceCompareTo(prior.Rows[middle].EntryKey.Span);
+            if (order == 0)
             {
-                return prior.Rows[i].Row.Span;
+                return prior.Rows[middle].Row.Span;
             }
+
+            (low, high) = order < 0 ? (low, middle - 1) : (middle + 1, high);
         }
 
         return default;
@@ -140,7 +148,7 @@ internal sealed class RowWritePlan : KeyedPlan
         in TermContext context, in CellStamp cells, ReadOnlySpan<byte> prior)
     {
         mutations.RowBuffer.ResetWrittenCount();
-        var rowContext = new RowWriteContext { Execution = context, Stamp = cells, Mutations = mutations, Prior = prior };
+        var rowContext = new RowWriteContext { Execution = context with { IsForEachRow = !IsOfOneRow }, Stamp = cells, Mutations = mutations, Prior = prior };
         var row = new RowWriter(mutations.RowBuffer);
         if (withMarker)
         {

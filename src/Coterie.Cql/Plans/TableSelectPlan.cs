@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
@@ -54,7 +55,7 @@ internal sealed class TableSelectPlan : SelectPlan
     public override IReadOnlyList<ReadCommand> Reads(BoundValues values, long nowSeconds)
     {
         CheckCount(values);
-        var context = new TermContext(values, new Model.Time.FormationTime(nowSeconds * 1000));
+        var context = new TermContext(values);
         var limit = IsAggregate || !Filters.IsEmpty ? int.MaxValue : Evaluate(LimitTerm, context);
         if (Partitions is null)
         {
@@ -63,7 +64,7 @@ internal sealed class TableSelectPlan : SelectPlan
 
         if (Tokens.IsAll && Partitions.IsSingle && Rows is { IsSingleRow: true, HasSpellings: false })
         {
-            return [ReadOneRow(context, nowSeconds, limit)];
+            return ReadOneRow(context, nowSeconds, limit) is { } one ? [one] : [];
         }
 
         return ReadPartitions(context, nowSeconds, limit);
@@ -72,15 +73,15 @@ internal sealed class TableSelectPlan : SelectPlan
     public override int Limit(BoundValues values)
     {
         CheckCount(values);
-        return IsFolded && !IsGrouped ? int.MaxValue : Evaluate(LimitTerm, new TermContext(values, default));
+        return IsFolded && !IsGrouped ? int.MaxValue : Evaluate(LimitTerm, new TermContext(values));
     }
 
-    public override int PartitionLimit(BoundValues values) => IsFolded ? int.MaxValue : Distinct ? 1 : Evaluate(PartitionLimitTerm, new TermContext(values, default));
+    public override int PartitionLimit(BoundValues values) => IsFolded ? int.MaxValue : Distinct ? 1 : Evaluate(PartitionLimitTerm, new TermContext(values));
 
     public override IRowProjector CreateProjector(BoundValues values, long nowSeconds)
     {
         CheckCount(values);
-        var context = new TermContext(values, new Model.Time.FormationTime(nowSeconds * 1000));
+        var context = new TermContext(values);
         var check = Rows.MustLook ? Rows.Check(context) : null;
         var filters = Filters.IsEmpty ? [] : new BoundFilter[Filters.Length];
         for (var i = 0; i < filters.Length; i++)
@@ -99,7 +100,8 @@ internal sealed class TableSelectPlan : SelectPlan
     /// The commonest read: one buffer holds the partition's key and both bounds of the slice. More than one row cannot come, so a limit of two
     /// ends nothing and is below that of any page: the command need not be copied for one.
     /// </summary>
-    private ReadCommand ReadOneRow(in TermContext context, long nowSeconds, int limit)
+    /// <returns>Null if the key is too long for any row to have it.</returns>
+    private ReadCommand? ReadOneRow(in TermContext context, long nowSeconds, int limit)
     {
         var buffer = new ArrayBufferWriter<byte>(64);
         Partitions!.Write(context, buffer);
@@ -109,7 +111,7 @@ internal sealed class TableSelectPlan : SelectPlan
         buffer.Write([0x00]);
         var bytes = buffer.WrittenMemory;
         var slice = new RowSlice(bytes.Slice(rowStart, rowLength), bytes.Slice(rowStart, rowLength + 1));
-        return PartitionRead.Of(Table, bytes[..rowStart], [slice], nowSeconds, reversed: false, WithStatic, Math.Min(limit, 2), int.MaxValue, Projection.ColumnsToRead);
+        return rowLength >= Limits.EntryKeyBytesMax ? null : PartitionRead.Of(Table, bytes[..rowStart], [slice], nowSeconds, reversed: false, WithStatic, Math.Min(limit, 2), int.MaxValue, Projection.ColumnsToRead);
     }
 
     private List<ReadCommand> ReadPartitions(in TermContext context, long nowSeconds, int limit)

@@ -1,5 +1,3 @@
-using Coterie.Model.Time;
-
 namespace Coterie.Cql.Plans;
 
 /// <summary>The row that a selection is about.</summary>
@@ -10,13 +8,13 @@ internal interface IRowValues
 }
 
 /// <summary>What terms are evaluated with.</summary>
-internal readonly struct TermContext(BoundValues values, FormationTime now)
+internal readonly struct TermContext(BoundValues values)
 {
     public BoundValues Values { get; } = values;
 
     /// <summary>The row that is selected; null where there is none.</summary>
     public IRowValues? Row { get; init; }
 
-    /// <summary>The coordinator's wall clock: what now() says.</summary>
-    public FormationTime Now { get; } = now;
+    /// <summary>The term gives a value for each of several rows that are written, and <c>uuid()</c> must differ between them.</summary>
+    public bool IsForEachRow { get; init; }
 }

@@ -310,7 +310,8 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
 
     /// <summary><c>(int) -3</c>, but <c>(n) - 3</c>.</summary>
     private bool IsSignedNumber(Lexeme sign, Lexeme number) =>
-        sign.IsSymbol("-") && number.Kind is LexemeKind.Integer or LexemeKind.Float && number.Offset == sign.Offset + 1 && CqlTypeParser.FindNative(cursor.Current.Text) is not null;
+        sign.IsSymbol("-") && number is { Kind: LexemeKind.Integer or LexemeKind.Float } or { Kind: LexemeKind.Identifier, Text: "nan" or "infinity" }
+        && number.Offset == sign.Offset + 1 && CqlTypeParser.FindNative(cursor.Current.Text) is not null;
 
     /// <summary>Behind a column in parentheses something else follows.</summary>
     private static bool BeginsTerm(Lexeme next) => next.Kind switch

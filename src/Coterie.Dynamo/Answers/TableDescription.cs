@@ -19,7 +19,7 @@ public static class TableDescription
         var description = new JsonObject
         {
             ["TableName"] = table.Name,
-            ["TableArn"] = table.Arn,
+            ["TableArn"] = table.ArnIn(scope.Region),
             ["TableId"] = table.Schema.Id.ToString(),
             ["TableStatus"] = isDeleted ? "DELETING" : "ACTIVE",
             ["ItemCount"] = rows,
@@ -61,7 +61,7 @@ public static class TableDescription
         var description = new JsonObject
         {
             ["IndexName"] = definition.Name,
-            ["IndexArn"] = $"{table.Arn}/index/{definition.Name}",
+            ["IndexArn"] = $"{table.ArnIn(scope.Region)}/index/{definition.Name}",
             ["KeySchema"] = Of(definition.Key),
             ["Projection"] = definition.Projected is { IsEmpty: false } named
                 ? new JsonObject { ["ProjectionType"] = "INCLUDE", ["NonKeyAttributes"] = ArrayOf(named.Order(StringComparer.Ordinal)) }

@@ -71,6 +71,7 @@ internal sealed record Comparison : Condition
             ? $"Incorrect operand type for operator or function; operator or function: {NameOf(comparator)}, operand type: {misfit.Value.Kind}"
             : (comparator, others) switch
             {
+                (Comparator.BeginsWith, [SizeOf]) => "Incorrect operand type for operator or function; operator or function: begins_with, operand type: N",
                 (Comparator.HasType, [not Constant]) => "The type in attribute_type must be an expression attribute value",
                 (Comparator.HasType, [Constant { Value: var type }]) when type.Kind != ItemKind.S || ItemKinds.Parse(type.Text) is null => "Invalid attribute type name found",
                 (Comparator.Between, [Constant low, Constant high]) when low.Value.Kind != high.Value.Kind => "The BETWEEN operator requires same data type for lower and upper bounds",

@@ -17,8 +17,10 @@ internal sealed class Clauses(Fields request)
     /// <param name="legacyName"><c>QueryFilter</c> or <c>ScanFilter</c>.</param>
     public Condition? Filter(string legacyName) => Condition("FilterExpression", legacyName, LegacyParameters.Filter);
 
-    public Condition KeyCondition() => (Expression("KeyConditionExpression"), Legacy("KeyConditions")) switch
+    /// <summary><c>KeyConditions</c> is the one old parameter that may stand beside other expressions. Amazon's .NET SDK sends that.</summary>
+    public Condition KeyCondition() => (Expression("KeyConditionExpression"), request["KeyConditions"]) switch
     {
+        (not null, not null) => throw Mixed("KeyConditions", "KeyConditionExpression"),
         ({ } reader, _) => ConditionParser.Parse(reader),
         (_, { } given) when LegacyParameters.Filter(given, isAny: false) is { } condition => condition,
         _ => throw DynamoException.Validation("Either the KeyConditions or KeyConditionExpression parameter must be specified in the request."),

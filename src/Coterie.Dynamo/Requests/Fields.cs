@@ -70,7 +70,10 @@ internal readonly struct Fields(JsonElement json, string name)
         }
     }
 
-    public bool AsBoolean() => json.ValueKind == JsonValueKind.True || Of(JsonValueKind.False).GetBoolean();
+    /// <summary>DynamoDB also takes the strings "true" and "false".</summary>
+    public bool AsBoolean() => json.ValueKind == JsonValueKind.String && AsString() is ("true" or "false") and var text
+        ? text == "true"
+        : json.ValueKind == JsonValueKind.True || Of(JsonValueKind.False).GetBoolean();
 
     public long AsNumber(long least, long most) => !Of(JsonValueKind.Number).TryGetDouble(out var number) || number < least || number > most
         ? throw Violated($"have value between {least} and {most}")

@@ -17,7 +17,7 @@ internal sealed class PageBinder
     private readonly string? _select;
     private readonly int _limit;
     private readonly bool _isConsistent;
-    private readonly Item _start;
+    private readonly Item? _start;
     private readonly DynamoTable _table;
     private readonly DynamoIndex? _index;
 
@@ -27,7 +27,7 @@ internal sealed class PageBinder
         clauses.Finish();
         _select = request.Choice("Select", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES", "SPECIFIC_ATTRIBUTES", "COUNT");
         _limit = int.CreateSaturating(request["Limit"]?.AsNumber(1, long.MaxValue) ?? int.MaxValue);
-        _start = request["ExclusiveStartKey"] is { } start ? ItemParser.Item(start) : Item.Empty;
+        _start = request["ExclusiveStartKey"] is { } start ? ItemParser.Item(start) : null;
         var indexName = request.Has("IndexName") ? TableParts.IndexNameIn(request) : null;
         _table = scope.Table(request);
         _index = indexName is null ? null : IndexOf(_table, indexName);
@@ -133,7 +133,7 @@ internal sealed class PageBinder
     /// <summary>The row after which the page begins; null: it is the first.</summary>
     private RowKey? Start(bool isReversed)
     {
-        if (_start is not { Count: > 0 } key)
+        if (_start is not { } key)
         {
             return null;
         }

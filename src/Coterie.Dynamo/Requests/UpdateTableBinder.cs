@@ -30,6 +30,11 @@ internal static class UpdateTableBinder
 
         var (changes, billing, tableClass) = (IndexChanges(request), Throughputs.IsProvisioned(request), TableParts.ClassOf(request));
         var table = scope.Table(request);
+        if (request.Has("StreamSpecification"))
+        {
+            throw DynamoException.Validation($"Table has no stream to disable: TableName: {table.Name}");
+        }
+
         var now = table.Definition;
         var isProvisioned = billing ?? now.Throughput.Provisioned is not null;
         return new AlterTablePlan(table, now with

@@ -57,6 +57,10 @@ public sealed record SignatureClaim(string KeyId, string Scope, DateTimeOffset S
             : throw SignatureErrors.Mismatch();
     }
 
+    /// <summary>The region in an Authorization header, whether or not its signature is checked; null if it names none.</summary>
+    public static string? RegionIn(string authorization) =>
+        authorization.Length <= HeaderLengthMax && authorization.Split('/') is [_, _, { Length: > 0 } region, _, ..] && region.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_') ? region : null;
+
     /// <summary>Any region will do. SDKs know the words about time, and correct their clocks by them.</summary>
     /// <exception cref="DynamoException">It was made for another time or service.</exception>
     public void CheckScope(DateTimeOffset now)

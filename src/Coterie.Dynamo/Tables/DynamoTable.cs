@@ -24,7 +24,6 @@ public enum TableMode : byte
 /// <summary>A table as DynamoDB's clients see it, at one epoch of the metadata.</summary>
 public sealed class DynamoTable
 {
-    private const string ArnPrefix = "arn:aws:dynamodb:local:000000000000:table/";
 
     /// <param name="entriesOf">Finds the table that has an index's entries.</param>
     internal DynamoTable(KeyspaceSchema keyspace, TableSchema schema, Func<ItemEntries, TableSchema> entriesOf)
@@ -51,7 +50,7 @@ public sealed class DynamoTable
     /// <summary>What permissions on it are granted on.</summary>
     public Resource Resource => Resource.OfTable(Schema.Keyspace, Schema.Name);
 
-    internal string Arn => ArnPrefix + Name;
+    internal string ArnIn(string region) => $"arn:aws:dynamodb:{region}:000000000000:table/{Name}";
 
     /// <summary>Those of its own key and of its indexes' keys, each once.</summary>
     internal IEnumerable<KeyAttribute> KeyAttributes => Key.All.Concat(Definition.Indexes.SelectMany(static index => index.Key.All)).Distinct();

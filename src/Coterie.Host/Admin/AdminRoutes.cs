@@ -24,11 +24,13 @@ internal static class AdminRoutes
         var started = time.GetTimestamp();
         var routes = new SortedDictionary<string, AdminRoute>(StringComparer.Ordinal)
         {
-            ["/healthz"] = (_, _) => new(new AdminAnswer(200, AdminAnswer.PlainText, "ok\n")),
+            ["/healthz"] = (_, _) => new(Healthy(node)),
             ["/readyz"] = (_, _) => new(Ready(node)),
             ["/metrics"] = (_, _) => new(meter.Export()),
             ["/api/status"] = async (_, gone) => Json(
-                JsonSerializer.Serialize(await StatusAsync(node, engine, time, started, gone) with { CertificateEnds = certificates?.EndsAt }, AdminJson.Default.StatusReport)),
+                JsonSerializer.Serialize(
+                    await StatusAsync(node, engine, time, started, gone) with { CertificateEnds = certificates?.EndsAt, IsConfiguredAlone = !options.HasOthers && node.Metadata.Nodes.Count > 1 },
+                    AdminJson.Default.StatusReport)),
             ["/api/format"] = (_, _) => new(new FormatJobs(node, engine).Report()),
             ["/api/dropped"] = (_, _) => new(new DropRoutes(node, engine, options.Drops.KeepFor).List()),
             ["/api/ring"] = (_, _) => new(Json(
@@ -87,8 +89,16 @@ internal static class AdminRoutes
         return reply.Status == ReplyStatus.Ok ? RingProgress.Read(reply.Body) : null;
     }
 
+    private static AdminAnswer Healthy(CoterieNode node) =>
+        node.Watchdog.Problem is { } problem ? new(503, AdminAnswer.PlainText, $"stuck: {problem}\n") : new(200, AdminAnswer.PlainText, "ok\n");
+
     private static AdminAnswer Ready(CoterieNode node)
     {
+        if (node.Watchdog.Problem is not null)
+        {
+            return Healthy(node);
+        }
+
         if (!node.IsServing)
         {
             return new AdminAnswer(503, AdminAnswer.PlainText, "not ready: clients are not served yet\n");

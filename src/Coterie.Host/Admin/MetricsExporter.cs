@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Coterie.Model.Threading;
 
 namespace Coterie.Host.Admin;
 
@@ -10,7 +11,7 @@ namespace Coterie.Host.Admin;
 /// </remarks>
 internal sealed class MetricsExporter : IDisposable
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly MeterListener _listener = new();
     private readonly SortedDictionary<string, Family> _families = new(StringComparer.Ordinal);
     private readonly Gauge<long> _unreadable;
@@ -35,7 +36,7 @@ internal sealed class MetricsExporter : IDisposable
 
     public string Export()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             foreach (var family in _families.Values.Where(family => family.Instrument.IsObservable))
             {
@@ -70,7 +71,7 @@ internal sealed class MetricsExporter : IDisposable
 
     private Family FamilyOf(Instrument instrument)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var family = new Family(instrument);
             _families[PrometheusText.Name(instrument)] = family;
@@ -82,7 +83,7 @@ internal sealed class MetricsExporter : IDisposable
     {
         var family = (Family)state!;
         var labels = PrometheusText.Labels(tags);
-        lock (_gate)
+        using (_gate.Enter())
         {
             family.Samples[labels] = family.Adds ? family.Samples.GetValueOrDefault(labels) + value : value;
         }

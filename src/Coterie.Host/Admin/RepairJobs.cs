@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 using Coterie.Repair;
 
 namespace Coterie.Host.Admin;
@@ -12,7 +13,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
 
     public const int RememberedMax = 32;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
 
     // Oldest first.
     private readonly List<(string Id, RepairRun Run)> _runs = [];
@@ -48,7 +49,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
     public AdminAnswer Follow(string id)
     {
         RepairRun? run;
-        lock (_lock)
+        using (_lock.Enter())
         {
             run = _runs.Find(one => one.Id == id).Run;
         }
@@ -97,7 +98,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
     {
         var id = Guid.NewGuid().ToString("N");
         var run = new RepairRun(request.Keyspace, request.Table, request.DryRun);
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_runs.Count(static one => !one.Run.IsDone) >= RunsMax)
             {

@@ -27,6 +27,9 @@ public sealed record StatusReport(
     /// <summary>It is further off than clocks that are kept by NTP ever are.</summary>
     public bool ClockIsOff { get; init; }
 
+    /// <summary>The cluster has several nodes, but the reporting node's <c>InitialNodes</c> names only itself.</summary>
+    public bool IsConfiguredAlone { get; init; }
+
     /// <summary>When the certificate of the reporting node ends, or one that has signed it; null: it has none.</summary>
     public DateTimeOffset? CertificateEnds { get; init; }
 }

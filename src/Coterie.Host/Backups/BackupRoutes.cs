@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Peers;
+using Coterie.Model.Threading;
 using Coterie.Server;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;
@@ -14,7 +15,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     private const int RememberedMax = 32;
 
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
 
     // Oldest first.
     private readonly List<(string Id, Func<AdminAnswer> Progress, Task Running)> _runs = [];
@@ -47,7 +48,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         Task[] running;
-        lock (_lock)
+        using (_lock.Enter())
         {
             running = [.. _runs.Select(static run => run.Running), _parts.Running];
         }
@@ -85,7 +86,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     /// <summary>One after the other: two would only be in each other's way.</summary>
     private AdminAnswer Begin(Func<AdminAnswer> progress, Func<CancellationToken, Task> run)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_node.IsServing || _stopping.IsCancellationRequested)
             {
@@ -110,7 +111,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
 
     private AdminAnswer Follow(string id)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _runs.Find(one => one.Id == id).Progress?.Invoke() ?? Text(404, "no such run: this node has restarted since, or it was too long ago");
         }

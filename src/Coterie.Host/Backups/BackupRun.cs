@@ -4,6 +4,7 @@ using Coterie.Host.Admin;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
+using Coterie.Model.Threading;
 
 namespace Coterie.Host.Backups;
 
@@ -22,7 +23,7 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly SortedDictionary<NodeId, (NodeInfo Node, PartProgress Part)> _parts = [];
     private IReadOnlyList<RangeGap> _gaps = [];
     private bool _isDone;
@@ -31,7 +32,7 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return new BackupProgress(
                     request.Name,
@@ -44,6 +45,8 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        // The caller holds a lock, and no message may be sent under one.
+        await Task.Yield();
         try
         {
             var before = metadata();
@@ -68,14 +71,14 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
                 await Task.WhenAll(members.Values.Select(KeepAsync));
             }
 
-            lock (_lock)
+            using (_lock.Enter())
             {
                 _gaps = gaps;
             }
         }
         finally
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 _isDone = true;
             }
@@ -137,7 +140,7 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
 
     private PartProgress? Part(NodeId node)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _parts.TryGetValue(node, out var known) ? known.Part : null;
         }
@@ -147,7 +150,7 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
 
     private void Set(NodeInfo node, PartProgress part)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _parts[node.Id] = (node, part);
         }

@@ -1,4 +1,5 @@
 using Coterie.Host.Admin;
+using Coterie.Model.Threading;
 using Coterie.Server;
 using Coterie.Storage.Rocks;
 
@@ -14,7 +15,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     /// <summary>So long after it the store must have been written out.</summary>
     private static readonly TimeSpan HoldPatience = TimeSpan.FromMinutes(1);
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private PartWriter? _last;
     private string _lastId = "";
     private Task _running = Task.CompletedTask;
@@ -24,7 +25,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return _running;
             }
@@ -80,7 +81,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
 
     private AdminAnswer Begin(BackupRequest request)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_running.IsCompleted)
             {
@@ -96,7 +97,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
 
     private AdminAnswer Follow(string id)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _last is { } part && id == _lastId
                 ? BackupRoutes.Json(part.Progress, BackupJson.Default.PartProgress)

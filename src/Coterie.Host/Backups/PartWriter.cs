@@ -23,6 +23,8 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        // The caller holds a lock, and no message may be sent under one.
+        await Task.Yield();
         try
         {
             // Before the moment of which the store is kept: what is whole by then may be missing something here, never the other way round.

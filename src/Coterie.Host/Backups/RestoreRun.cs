@@ -4,6 +4,7 @@ using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Server;
 using Coterie.Storage;
@@ -24,7 +25,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
     /// <summary>A leader gives each mutation a time of its own, and lists have their order by it: their rows stay whole as long as one mutation carries them and their keys.</summary>
     private const int LeaderRowBytesMax = Limits.MutationBytesMax - (1024 * 1024);
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly List<TableProgress> _tables = [];
     private string _backup = "";
     private IReadOnlyList<string> _notes = [];
@@ -35,7 +36,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return new RestoreProgress(_backup, _isDone, _failure, [.. _tables], _notes);
             }
@@ -44,6 +45,8 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        // The caller holds a lock, and no message may be sent under one.
+        await Task.Yield();
         string? failure = null;
         try
         {
@@ -56,7 +59,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
             failure = exception is OperationCanceledException ? "this node is stopping; run the same command to resume when it is back" : exception.Message;
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             (_failure, _isDone) = (failure, true);
         }
@@ -67,14 +70,14 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
         var changer = node.MetadataChanger ?? throw new BackupException("this node is not yet a member of its cluster");
         var steps = RestoreSteps.Of(request, node.Metadata, name => BackupDirectory.Read(request.From, name));
         var plan = steps.Plan;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _backup = plan.Backup;
         }
 
         steps.Check();
         var notes = steps.Notes;
-        lock (_lock)
+        using (_lock.Enter())
         {
             _notes = notes;
             _tables.AddRange(steps.Left.Select(static step => new TableProgress(step.Table.FullName, 0, 0, Done: false)));
@@ -125,7 +128,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
 
     private void Finish(int place)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _tables[place] = _tables[place] with { Fraction = 1, Done = true };
         }
@@ -134,7 +137,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
     private void Advance(int place, RestoredRows written)
     {
         var fraction = (written.Token.Value - (double)long.MinValue) / Math.ScaleB(1, 64);
-        lock (_lock)
+        using (_lock.Enter())
         {
             var table = _tables[place];
             _tables[place] = table with { Rows = table.Rows + written.Rows, Fraction = Math.Max(table.Fraction, fraction) };

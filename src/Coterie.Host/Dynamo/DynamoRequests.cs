@@ -4,6 +4,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
+using Coterie.Dynamo.Signing;
 using Coterie.Server;
 using Coterie.Server.Connections;
 using Coterie.Server.Dynamo;
@@ -34,7 +35,13 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
             return;
         }
 
+        node.Counters.Server.Requests.Increment();
         var answer = await TakeAsync(context);
+        if (answer.IsError)
+        {
+            node.Counters.Server.Errors.Increment();
+        }
+
         response.StatusCode = answer.Status;
         response.ContentType = JsonType;
         response.ContentLength = answer.Body.Length;
@@ -56,7 +63,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
             var login = gate?.Admit(claim!, context.Request, from, body.Bytes.Span);
             var target = context.Request.Headers["X-Amz-Target"].ToString();
             var operation = HttpMethods.IsPost(context.Request.Method) && target.StartsWith("DynamoDB", StringComparison.Ordinal) ? target.Replace(TargetPrefix, "", StringComparison.Ordinal) : "";
-            return await Frontend.AnswerAsync(new DynamoRequest(operation, body.Bytes, login, from, context.Request.Host.Value ?? ""));
+            return await Frontend.AnswerAsync(new DynamoRequest(operation, body.Bytes, login, from, context.Request.Host.Value ?? "", SignatureClaim.RegionIn(context.Request.Headers.Authorization.ToString())));
         }
         catch (DynamoException refusal)
         {

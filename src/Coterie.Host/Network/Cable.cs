@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Threading;
 
 namespace Coterie.Host.Network;
 
@@ -11,7 +12,7 @@ namespace Coterie.Host.Network;
 /// <param name="listening">The address whose connections go through the cable, as do all that this node makes.</param>
 public class Cable(INetwork network, IPEndPoint listening) : INetwork
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private TaskCompletionSource? _out;
     private TaskCompletionSource _delayChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _delayTicks;
@@ -35,7 +36,7 @@ public class Cable(INetwork network, IPEndPoint listening) : INetwork
     public void Set(bool isOut)
     {
         TaskCompletionSource? before;
-        lock (_gate)
+        using (_gate.Enter())
         {
             before = _out;
             Volatile.Write(ref _out, !isOut ? null : before ?? new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));

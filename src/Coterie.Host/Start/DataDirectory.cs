@@ -25,6 +25,7 @@ internal sealed class DataDirectory : IDisposable
     private const string LeftName = "coterie.left";
     private const string ScrubName = "coterie.scrubbed";
     private const string AsideInfix = ".corrupt-";
+    private const string SecondClusterInfix = ".second-cluster-";
     private const string AsideTime = "yyyyMMdd'T'HHmmss'Z'";
 
     /// <summary>A store that is damaged again so soon lies on a disk that is going.</summary>
@@ -47,6 +48,9 @@ internal sealed class DataDirectory : IDisposable
 
     /// <summary>Where it is noted that the store may hold writes that were not synced.</summary>
     public string SyncMarkPath => Path.Combine(_path, SyncMarkName);
+
+    /// <summary>The file of <see cref="KnownPeers"/>.</summary>
+    public string PeersPath => Path.Combine(_path, "coterie.peers");
 
     private string PidPath => Path.Combine(_path, PidName);
 
@@ -147,24 +151,26 @@ internal sealed class DataDirectory : IDisposable
     /// would go on with it as if nothing had been written since. Returns where it is now; null: one was set aside too short a while ago.
     /// </summary>
     /// <exception cref="IOException">It cannot be moved.</exception>
-    public string? TrySetStoreAside(DateTimeOffset now)
-    {
-        if (Directory.EnumerateDirectories(_path, StoreName + AsideInfix + "*").Any(before => IsRecent(before, now)))
-        {
-            return null;
-        }
+    public string? TrySetStoreAside(DateTimeOffset now) =>
+        Directory.EnumerateDirectories(_path, StoreName + AsideInfix + "*").Any(before => IsRecent(before, now)) ? null : SetStoreAside(AsideInfix, now);
 
-        var aside = StorePath + AsideInfix + now.UtcDateTime.ToString(AsideTime, CultureInfo.InvariantCulture);
-        Directory.Move(StorePath, aside);
-        Directory.CreateDirectory(StorePath);
-        DurableFile.Sync(_path);
-        return aside;
-    }
+    /// <summary>The same for the store of a cluster that this node formed by mistake. Returns where it is now.</summary>
+    /// <exception cref="IOException">It cannot be moved.</exception>
+    public string SetSecondClusterAside(DateTimeOffset now) => SetStoreAside(SecondClusterInfix, now);
 
     public void Dispose()
     {
         File.Delete(PidPath);
         _lock.Dispose();
+    }
+
+    private string SetStoreAside(string infix, DateTimeOffset now)
+    {
+        var aside = StorePath + infix + now.UtcDateTime.ToString(AsideTime, CultureInfo.InvariantCulture);
+        Directory.Move(StorePath, aside);
+        Directory.CreateDirectory(StorePath);
+        DurableFile.Sync(_path);
+        return aside;
     }
 
     // A time ahead of the clock counts too: which of the two is wrong cannot be known.

@@ -14,7 +14,7 @@ public static class ExitCodes
     /// <summary>EX_UNAVAILABLE: nobody answers.</summary>
     public const int Unavailable = 69;
 
-    /// <summary>EX_SOFTWARE: an invariant is broken; the node stopped rather than be wrong.</summary>
+    /// <summary>EX_SOFTWARE: an invariant is broken, or the node is stuck; it stopped rather than be wrong.</summary>
     public const int BrokenInvariant = 70;
 
     /// <summary>EX_IOERR: the store has failed or is damaged.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Configuration;
 using Coterie.Model;
@@ -85,7 +86,7 @@ public static partial class NodeHost
         DataDirectory.Check(targets, problems);
     }
 
-    /// <summary>Runs the node, and once more from nothing each time that its store was damaged and could be set aside.</summary>
+    /// <summary>Runs the node, and once more from nothing each time that its store was set aside.</summary>
     private static async Task<(int ExitCode, IReadOnlyList<string> LastLines)> RunAsync(
         HostOptions options, DataDirectory directory, ILoggerFactory logging, ConsoleBeside console, CancellationToken stop)
     {
@@ -109,7 +110,7 @@ public static partial class NodeHost
                 return (ExitCodes.Success, []);
             }
 
-            if (!isReplaceable || DamageIn(failure) is not { } damage || !TrySetAside(directory, damage, log))
+            if (failure is not SecondClusterException && (!isReplaceable || DamageIn(failure) is not { } damage || !TrySetAside(directory, damage, log)))
             {
                 return Describe(failure);
             }
@@ -122,7 +123,7 @@ public static partial class NodeHost
     {
         try
         {
-            await using var node = await RunningNode.StartAsync(options, directory, logging, stop, ServiceManager.Ready);
+            await using var node = await RunningNode.StartAsync(options, directory, logging, stop, ServiceManager.Ready, giveUp: ExitStuck);
             ServiceManager.Serving();
             LogReady(log, options.CqlAddress, options.PeerAddress, options.AdminAddress);
             await console.StartAsync(stop);
@@ -151,12 +152,28 @@ public static partial class NodeHost
             return (new FormationException([left.Message]), false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StorageFailedException or StorageCorruptException or StorageFullException
-            or StorageTooNewException or UnreadableFormatException or FormationException or MalformedDataException or BrokenInvariantException)
+            or StorageTooNewException or UnreadableFormatException or FormationException or SecondClusterException or MalformedDataException or BrokenInvariantException)
         {
-            // The node has not started: it serves nothing in any case, and only its configuration says whether there are others.
-            return (e, options.HasOthers);
+            // The node has not started: it serves nothing in any case, and its store cannot say whether there are others.
+            return (e, new KnownPeers(directory.PeersPath, options, log).Options().HasOthers);
         }
     }
+
+    /// <summary>Runs no exit handlers, because they could block on whatever is stuck. For the store, this is a crash.</summary>
+    private static void ExitStuck(string problem)
+    {
+        Console.Error.WriteLine($"coterie: the node is stuck, and exits so that it can be restarted: {problem}");
+        if (OperatingSystem.IsWindows())
+        {
+            Environment.FailFast(problem);
+        }
+
+        ExitAtOnce(ExitCodes.BrokenInvariant);
+    }
+
+    [LibraryImport("libc", EntryPoint = "_exit")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial void ExitAtOnce(int status);
 
     private static StorageCorruptException? DamageIn(Exception failure) => failure as StorageCorruptException ?? failure.InnerException as StorageCorruptException;
 

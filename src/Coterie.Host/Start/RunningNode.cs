@@ -20,6 +20,7 @@ using Coterie.Server;
 using Coterie.Server.Access;
 using Coterie.Server.Connections;
 using Coterie.Server.Execution;
+using Coterie.Server.Runtime;
 using Coterie.Storage;
 using Coterie.Storage.Memory;
 using Coterie.Storage.Rocks;
@@ -54,14 +55,19 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly TimeSpan _drainTimeout;
     private readonly Scrubber? _scrubber;
     private readonly SyncMarkFile _mark;
+    private readonly DataDirectory _directory;
+    private readonly KnownPeers _peers;
+    private readonly WatchdogThread _watchdog;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly ILogger _log;
 
-    private RunningNode(HostOptions options, DataDirectory directory, ILoggerFactory logging, TestRig? rig)
+    private RunningNode(HostOptions options, DataDirectory directory, ILoggerFactory logging, TestRig? rig, Action<string>? giveUp)
     {
         var descriptors = DescriptorBudget.Of(DescriptorBudget.SystemLimit(), servesDynamo: options.Dynamo is not null);
         var time = _time;
         _log = logging.CreateLogger<RunningNode>();
+        _directory = directory;
+        _peers = new KnownPeers(directory.PeersPath, options, _log);
         _mark = new SyncMarkFile(directory.SyncMarkPath, options.BootIdFile);
         var mayHaveLostWrites = _mark.Begin(options.Sync);
         var files = rig?.Disk is not null ? null : RocksEngine.Open(
@@ -102,7 +108,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Audit = audit,
             Traces = traces,
             Joined = cluster => directory.NoteMember(cluster.ToString()),
-            Options = Translate(options, descriptors) with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
+            PeersChanged = _peers.Update,
+            Options = Translate(_peers.Options(), descriptors) with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
         });
         _meter = new NodeMeter(_node, _engine, certificates, time);
         _telemetry = traces is null ? null : new NodeTelemetry(options.Telemetry!, traces, _node, _meter, logging.CreateLogger<NodeTelemetry>());
@@ -153,6 +160,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
             _remote.Add(_dynamo);
         }
 
+        _watchdog = new WatchdogThread(_node.Watchdog, Watchdog.Interval, giveUp, _log);
+
         HttpServer Remote(IPEndPoint address, AdminRequests requests) =>
             new(address, requests.AnswerAsync, listen => certificates?.Serve(listen, takesUsers: true), AdminBody.DroppedBytesMax, descriptors.AdminConnections, logging);
 
@@ -161,9 +170,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
     /// <summary>Completes when clients are served. The admin address answers from the beginning.</summary>
     /// <param name="answers">Called when it does.</param>
-    public static async Task<RunningNode> StartAsync(HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, Action? answers = null, TestRig? rig = null)
+    /// <param name="giveUp">Ends the process if the node is stuck. Null: the process is not the node's own.</param>
+    public static async Task<RunningNode> StartAsync(
+        HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, Action? answers = null, TestRig? rig = null, Action<string>? giveUp = null)
     {
-        var running = new RunningNode(options, directory, logging, rig);
+        var running = new RunningNode(options, directory, logging, rig, giveUp);
         try
         {
             await running._admin.StartAsync(stop);
@@ -189,7 +200,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         catch (Exception)
         {
             await running.DisposeAsync();
-            if (running._node.Failed is { IsCompletedSuccessfully: true, Result: UnreadableFormatException or LeftClusterException })
+            if (running._node.Failed is { IsCompletedSuccessfully: true, Result: UnreadableFormatException or LeftClusterException or SecondClusterException })
             {
                 // It has stopped itself while it started: whatever is thrown then, a step that was cancelled or one that nobody answered any more, says only that it did.
                 throw await running._node.Failed;
@@ -273,6 +284,14 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
 
         NoteStop();
+        _watchdog.Dispose();
+        if (_node.Failed is { IsCompletedSuccessfully: true, Result: SecondClusterException second })
+        {
+            // In this order, a crash in between leaves a node that waits for an operator, not one that serves the second cluster.
+            var aside = _directory.SetSecondClusterAside(_time.GetUtcNow());
+            _peers.Write([second.Member]);
+            LogSecondCluster(aside, second.Member);
+        }
     }
 
     // If it cannot be noted that the store is whole, the next boot takes it for one that may have lost something: that costs an exchange. The other way
@@ -312,6 +331,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
     [LoggerMessage(Level = LogLevel.Error, Message = "Stored data is damaged: {Reason}. The store will be set aside once all other nodes are alive and have all its data; until then, intact data is still served")]
     private partial void LogDamaged(string reason);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The store of the new cluster, with all writes that it has acknowledged, was set aside as {Aside}. This node now rejoins its cluster through {Member}")]
+    private partial void LogSecondCluster(string aside, IPEndPoint member);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "Could not record the state the store was left in: {Reason}")]
     private partial void LogStopNotNoted(string reason);
 
@@ -324,6 +346,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         InitialNodes = options.InitialNodes,
         Joins = options.Joins,
         Replaces = options.Replaces,
+        FormsNewCluster = options.FormNewCluster,
         ServesAlone = options.ServesAlone,
         NeedsLogin = options.NeedsLogin,
         Datacenter = options.Datacenter,

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Coterie.Model.Threading;
 
 namespace Coterie.Host.Start;
 
@@ -7,7 +8,7 @@ public sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly PosixSignalRegistration[] _registrations;
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private bool _disposed;
 
     public StopSignals() => _registrations =
@@ -46,7 +47,7 @@ public sealed class StopSignals : IDisposable
             registration.Dispose();
         }
 
-        lock (_gate)
+        using (_gate.Enter())
         {
             _disposed = true;
             _stop.Dispose();
@@ -55,7 +56,7 @@ public sealed class StopSignals : IDisposable
 
     private void Request()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (!_disposed)
             {

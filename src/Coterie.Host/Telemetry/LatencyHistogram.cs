@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Coterie.Host.Admin;
+using Coterie.Model.Threading;
 using Coterie.Server;
 using OpenTelemetry.Metrics;
 
@@ -16,7 +17,7 @@ internal sealed class LatencyHistogram : IDisposable
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Meter _meter = new(NodeMeter.MeterName);
     private readonly Histogram<double> _histogram;
     private readonly Series[] _series;
@@ -31,7 +32,7 @@ internal sealed class LatencyHistogram : IDisposable
     /// <summary>When the library listens: what it were told before would be lost.</summary>
     public void Start()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _timer = new Timer(_ => Update(), null, Pause, Pause);
         }
@@ -42,7 +43,7 @@ internal sealed class LatencyHistogram : IDisposable
 
     public void Update()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_timer is not null)
             {

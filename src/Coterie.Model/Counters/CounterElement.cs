@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using Coterie.Model.Ids;
+using Coterie.Model.Rows;
+using Coterie.Model.Time;
 
 namespace Coterie.Model.Counters;
 
@@ -15,16 +17,15 @@ public static class CounterElement
     // The first byte of the key.
     private const byte OfReplica = 0;
     private const byte OfId = 1;
-    private const byte OfOldIds = 2;
+    private const byte OfFoldedIds = 2;
+
+    /// <summary>The key of the sum of folded ids (<see cref="IdFold"/>). Up to 0.9.0, each replica had such a sum, with its identity in place of the zeros.</summary>
+    public static ReadOnlySpan<byte> KeyOfFoldedIds => [OfFoldedIds, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
     public static byte[] KeyOf(CountingId id) => [OfReplica, .. id.Value.ToByteArray(bigEndian: true)];
 
     /// <param name="id">Of a client's request.</param>
     public static byte[] KeyOf(Guid id) => [OfId, .. id.ToByteArray(bigEndian: true)];
-
-    /// <summary>Of a replica's sum of what was counted by ids that are not kept any more.</summary>
-    /// <param name="own">The key of its other sum.</param>
-    public static byte[] KeyOfOldIds(ReadOnlySpan<byte> own) => [OfOldIds, .. own[1..]];
 
     public static bool IsOfId(ReadOnlySpan<byte> key) => key.Length == KeyBytes && key[0] == OfId;
 
@@ -32,4 +33,11 @@ public static class CounterElement
     public static long Read(ReadOnlySpan<byte> value) => value.Length == sizeof(long)
         ? BinaryPrimitives.ReadInt64BigEndian(value)
         : throw new MalformedDataException($"a part of a counter has {value.Length} bytes");
+
+    internal static void Write(scoped ref RowWriter writer, ReadOnlySpan<byte> key, long amount, WriteTimestamp timestamp)
+    {
+        Span<byte> value = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(value, amount);
+        writer.Element(key, new Cell { Kind = CellKind.Plain, Timestamp = timestamp, Value = value });
+    }
 }

@@ -98,7 +98,7 @@ public sealed class CounterIncrements
             }
             else if (i == 0 || !key.Span.SequenceEqual(_increments[i - 1].EntryKey.Span))
             {
-                slices.Add(new RowSlice(key, (byte[])[.. key.Span, 0x00]));
+                slices.Add(RowSlice.Of(key));
             }
         }
 
@@ -117,10 +117,10 @@ public sealed class CounterIncrements
 
     /// <summary>Writes the mutation that raises a replica's sums.</summary>
     /// <param name="known">What the replica has of the partition; null: nothing.</param>
-    /// <param name="terms">By what it counts.</param>
+    /// <param name="own">The key of its sums (<see cref="CounterElement.KeyOf(CountingId)"/>).</param>
     /// <param name="stamp">Later than all of its elements so far, and than every deletion that it knows: <see cref="Floor"/>.</param>
     /// <param name="mutation">Any of those that were added.</param>
-    public void Write(PartitionRows? known, in CountingTerms terms, WriteTimestamp stamp, FormationTime formed, ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
+    public void Write(PartitionRows? known, ReadOnlyMemory<byte> own, WriteTimestamp stamp, FormationTime formed, ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
     {
         Sort();
         var partition = new MutationReader(mutation);
@@ -131,7 +131,7 @@ public sealed class CounterIncrements
         {
             var key = _increments[i].EntryKey;
             row.ResetWrittenCount();
-            i = WriteRow(i, RowOf(known, key.Span, ref place), terms, stamp, formed, row);
+            i = WriteRow(i, RowOf(known, key.Span, ref place), new CounterChange(own, stamp), row);
             writer.Entry(key.Span, row.WrittenSpan);
         }
 
@@ -175,7 +175,7 @@ public sealed class CounterIncrements
             {
                 floor = NewestTimestamp.Later(floor, reader.CollectionDeletion.Timestamp);
             }
-            else if (reader.Part == RowPart.Element && !CounterElement.IsOfId(reader.ElementKey) && reader.ElementKey[1..].SequenceEqual(element[1..]))
+            else if (reader.Part == RowPart.Element && reader.ElementKey.SequenceEqual(element))
             {
                 floor = NewestTimestamp.Later(floor, reader.Cell.Timestamp);
             }
@@ -184,27 +184,17 @@ public sealed class CounterIncrements
         return floor;
     }
 
-    /// <summary>Whether a row that the replica has is full of what was counted by ids, and stays so with a change of this stamp.</summary>
-    public static bool IsFullOfIds(PartitionRows? known, CountingTerms terms, WriteTimestamp stamp) =>
-        known is not null && (IsFullOfIds(known.Static.Span, terms, stamp) || known.Rows.Any(row => IsFullOfIds(row.Row.Span, terms, stamp)));
-
-    private static bool IsFullOfIds(ReadOnlySpan<byte> row, in CountingTerms terms, WriteTimestamp stamp)
+    /// <summary>Whether a row has no room for another increment with an id.</summary>
+    public static bool IsFullOfIds(ReadOnlySpan<byte> row)
     {
-        var (ids, goOver) = (0, 0);
-        if (!row.IsEmpty)
+        var ids = 0;
+        var reader = new RowReader(row);
+        while (reader.MoveNext())
         {
-            var reader = new RowReader(row);
-            while (reader.MoveNext())
-            {
-                if (reader.Part == RowPart.Element && reader.Cell.Kind == CellKind.Plain && CounterElement.IsOfId(reader.ElementKey))
-                {
-                    ids++;
-                    goOver += terms.Owns(reader.ElementKey) && terms.IsDue(reader.Cell.Timestamp, stamp) ? 1 : 0;
-                }
-            }
+            ids += reader.Part == RowPart.Element && reader.Cell.Kind == CellKind.Plain && CounterElement.IsOfId(reader.ElementKey) ? 1 : 0;
         }
 
-        return ids - (goOver >= CounterChange.OldIdsLeast ? goOver : 0) >= Limits.CounterIdsMax;
+        return ids >= Limits.CounterIdsMax;
     }
 
     /// <summary>Rows are in the order of their keys, and so are the increments.</summary>
@@ -228,11 +218,10 @@ public sealed class CounterIncrements
     }
 
     /// <returns>Where the next row's increments begin.</returns>
-    private int WriteRow(int first, ReadOnlySpan<byte> known, in CountingTerms terms, WriteTimestamp stamp, FormationTime formed, IBufferWriter<byte> destination)
+    private int WriteRow(int first, ReadOnlySpan<byte> known, CounterChange change, IBufferWriter<byte> destination)
     {
         var writer = new RowWriter(destination);
         var entryKey = _increments[first].EntryKey;
-        var change = new CounterChange(terms, stamp, formed);
         var i = first;
         while (i < _increments.Count && _increments[i].EntryKey.Span.SequenceEqual(entryKey.Span))
         {

@@ -9,7 +9,7 @@ namespace Coterie.Model.Formats;
 public readonly record struct FormatLevel(ushort Number) : IComparable<FormatLevel>
 {
     /// <summary>By number: the first released version that reads it.</summary>
-    private static readonly ImmutableArray<string> FirstVersions = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"];
+    private static readonly ImmutableArray<string> FirstVersions = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"];
 
     /// <summary>What was stored and sent before there were levels.</summary>
     public static FormatLevel Zero { get; }

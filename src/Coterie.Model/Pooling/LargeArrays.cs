@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Model.Pooling;
 
 /// <summary>
@@ -6,14 +8,14 @@ namespace Coterie.Model.Pooling;
 /// </summary>
 internal sealed class LargeArrays(long keptBytesMax)
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly List<byte[]> _kept = [];
     private long _keptBytes;
 
     /// <summary>Leaves all that are kept to the collector.</summary>
     public void Forget()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _kept.Clear();
             _keptBytes = 0;
@@ -23,7 +25,7 @@ internal sealed class LargeArrays(long keptBytesMax)
     /// <summary>The smallest that is long enough, unless it is more than twice as long.</summary>
     public byte[] Rent(int length)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var best = -1;
             for (var i = 0; i < _kept.Count; i++)
@@ -49,7 +51,7 @@ internal sealed class LargeArrays(long keptBytesMax)
 
     public void Return(byte[] array)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_keptBytes + array.Length <= keptBytesMax)
             {

@@ -11,7 +11,31 @@ public readonly record struct RowSlice(ReadOnlyMemory<byte> Start, ReadOnlyMemor
     /// <summary>Every row of a partition.</summary>
     public static RowSlice All => new(AllStart, AllEnd);
 
+    /// <summary>The one row with this entry key.</summary>
+    public static RowSlice Of(ReadOnlyMemory<byte> entryKey) => new(entryKey, (byte[])[.. entryKey.Span, 0x00]);
+
     /// <summary>True if only one key lies between the bounds: a get will do.</summary>
     public static bool IsSingleRow(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         end.Length == start.Length + 1 && end[^1] == 0 && end.StartsWith(start);
+
+    /// <summary>The rows that are in any of the slices, as sorted slices that do not overlap.</summary>
+    public static List<RowSlice> Union(List<RowSlice> slices)
+    {
+        slices.Sort(static (left, right) => left.Start.Span.SequenceCompareTo(right.Start.Span));
+        var union = new List<RowSlice>(slices.Count);
+        foreach (var slice in slices)
+        {
+            if (union.Count > 0 && slice.Start.Span.SequenceCompareTo(union[^1].End.Span) <= 0)
+            {
+                var last = union[^1];
+                union[^1] = last.End.Span.SequenceCompareTo(slice.End.Span) < 0 ? new RowSlice(last.Start, slice.End) : last;
+            }
+            else
+            {
+                union.Add(slice);
+            }
+        }
+
+        return union;
+    }
 }

@@ -105,7 +105,7 @@ public sealed record RowTest(ColumnKind Kind, ushort Column, TestedPart Part, Re
         }
 
         var key = reader.ReadBlock(Limits.TestedValueBytesMax, "key").ToArray();
-        var ranges = new ValueRange[reader.ReadCount(Limits.InValuesMax, "ranges")];
+        var ranges = new ValueRange[reader.ReadCount(Limits.TestedRangesMax, "ranges")];
         for (var i = 0; i < ranges.Length; i++)
         {
             var flags = reader.ReadByte();

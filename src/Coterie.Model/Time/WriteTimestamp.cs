@@ -15,7 +15,14 @@ public readonly record struct WriteTimestamp(long Microseconds) : IComparable<Wr
     public static WriteTimestamp Unstamped => new(1L << 62);
 
     /// <summary>Where this stamp goes when it has to beat a greater one: up to a millisecond above it, so that two writes that the same one has overtaken still differ, and their rows do not mix.</summary>
-    public WriteTimestamp MovedAbove(WriteTimestamp newer) => new(newer.Microseconds + 1 + (Microseconds % Spread));
+    /// <exception cref="LastTimestampException">The greater one is the largest.</exception>
+    public WriteTimestamp MovedAbove(WriteTimestamp newer) => newer.Next().Plus(Math.Abs(Microseconds % Spread));
+
+    /// <exception cref="LastTimestampException">This is the largest.</exception>
+    public WriteTimestamp Next() => Microseconds < long.MaxValue ? new(Microseconds + 1) : throw new LastTimestampException();
+
+    /// <summary>This one plus so many microseconds, or the largest if that would overflow.</summary>
+    public WriteTimestamp Plus(long microseconds) => new(Microseconds > long.MaxValue - microseconds ? long.MaxValue : Microseconds + microseconds);
 
     public int CompareTo(WriteTimestamp other) => Microseconds.CompareTo(other.Microseconds);
 

@@ -3,6 +3,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
+using Coterie.Model.Schema;
 using Coterie.Model.Wire;
 using Coterie.Storage;
 
@@ -52,9 +53,9 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
         }
 
         var (next, isGranted) = state.Accept(accept.Ballot, accept.Decree);
-        if (isGranted)
+        if (isGranted && Owner.Parts.Tables.Find(new MutationReader(accept.Decree.Mutation.Span).Table)?.Timestamps != TimestampSource.Client)
         {
-            // From now on plain writes that a node's clock stamps come after it.
+            // Later plain writes get a higher timestamp. In a table with clients' timestamps, they do not ask for one.
             Owner.Parts.Stamps.Take(accept.Decree.Mutation.Span, batch, out _stampCeiling);
         }
 

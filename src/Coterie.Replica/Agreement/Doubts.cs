@@ -3,6 +3,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Replica.Agreement;
@@ -19,7 +20,7 @@ public sealed class Doubts : IDisposable
 
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly Dictionary<(StorageId Table, Token Token), Doubt> _doubts = [];
     private volatile bool _isEmpty = true;
     private int _held;
@@ -47,7 +48,7 @@ public sealed class Doubts : IDisposable
     /// <param name="decree">What was accepted.</param>
     internal void Add(ReadOnlyMemory<byte> partition, ReadOnlyMemory<byte> decree)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_doubts.TryGetValue(NameOf(partition.Span), out var doubt))
             {
@@ -64,7 +65,7 @@ public sealed class Doubts : IDisposable
     internal void Remove(ReadOnlyMemory<byte> partition)
     {
         List<Held> free;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_doubts.TryGetValue(NameOf(partition.Span), out var doubt) || doubt.Partitions.RemoveAll(one => one.Key.Span.SequenceEqual(partition.Span)) == 0 || doubt.Partitions.Count > 0)
             {
@@ -80,7 +81,7 @@ public sealed class Doubts : IDisposable
     /// <summary>False: nothing that it reads is in doubt. Else it goes on, or fails, by itself.</summary>
     internal bool TryHold(in ReadCommandReader command, IHeld read)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (command.IsSingle)
             {
@@ -96,7 +97,7 @@ public sealed class Doubts : IDisposable
     /// <summary>The same for a step of an agreement, which goes on after a moment in any case.</summary>
     internal bool TryHold(ReadOnlySpan<byte> partition, IHeld step)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return _doubts.TryGetValue(NameOf(partition), out var doubt) && Hold([doubt], step);
         }
@@ -108,7 +109,7 @@ public sealed class Doubts : IDisposable
     {
         var forgotten = new List<ReadOnlyMemory<byte>>();
         var free = new List<Held>();
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var (name, doubt) in _doubts.Where(one => !isThere(one.Key.Table, one.Key.Token)).ToList())
             {
@@ -132,7 +133,7 @@ public sealed class Doubts : IDisposable
             return null;
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             var formed = _doubts.Where(one => one.Key.Table == table && !IsStuck(one.Value)).SelectMany(static one => one.Value.Partitions)
                 .Select(static one => new MutationReader(Decree.Read(one.Decree).Mutation.Span).Formed).ToList();
@@ -148,7 +149,7 @@ public sealed class Doubts : IDisposable
             return [];
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             return [.. _doubts.Where(one => one.Value.Partitions.Exists(accepted => accepted.Since <= moment)).Select(static one => one.Key)];
         }
@@ -157,7 +158,7 @@ public sealed class Doubts : IDisposable
     /// <summary>Those that somebody waits for, and those of such an age; the oldest first.</summary>
     internal List<PartitionDoubt> For(TimeSpan age, int most)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return [.. _doubts.Values
                 .SelectMany(doubt => doubt.Partitions.Select(one => new PartitionDoubt(one.Key, Decree.IsLocalOf(one.Decree.Span), doubt.IsAwaited ? TimeSpan.MaxValue : _time.GetElapsedTime(one.Since))))
@@ -217,7 +218,7 @@ public sealed class Doubts : IDisposable
     private void Look()
     {
         var (free, hopeless, isAwaited) = (new List<Held>(), new List<Held>(), false);
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var doubt in _doubts.Values.Where(static doubt => doubt.Waiting.Count > 0))
             {
@@ -240,6 +241,7 @@ public sealed class Doubts : IDisposable
         hopeless.ForEach(static held => held.Work.GiveUp());
         if (isAwaited)
         {
+            LockOrder.CheckNoneHeld();
             Awaited?.Invoke();
         }
     }

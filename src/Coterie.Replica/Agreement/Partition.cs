@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Model;
+using Coterie.Model.Threading;
 
 namespace Coterie.Replica.Agreement;
 
@@ -11,7 +12,7 @@ internal sealed class Partition(UInt128 name, byte[] key)
     /// <summary>Of itself, its state, and its places in tables.</summary>
     private const int ObjectBytes = 1024;
 
-    private readonly Lock _loading = new();
+    private readonly TrackedLock _loading = new();
     private volatile PartitionState? _state;
     private PartitionState _durable = PartitionState.Initial;
     private long _applied;
@@ -56,16 +57,17 @@ internal sealed class Partition(UInt128 name, byte[] key)
             return true;
         }
 
+        TrackedLock.Scope held;
         if (!cachedOnly)
         {
-            _loading.Enter();
+            held = _loading.Enter();
         }
-        else if (!_loading.TryEnter())
+        else if (!_loading.TryEnter(out held))
         {
             return false;
         }
 
-        try
+        using (held)
         {
             if (_state is null && load() is { } state)
             {
@@ -75,10 +77,6 @@ internal sealed class Partition(UInt128 name, byte[] key)
             }
 
             return _state is not null;
-        }
-        finally
-        {
-            _loading.Exit();
         }
     }
 

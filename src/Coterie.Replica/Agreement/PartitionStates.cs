@@ -5,6 +5,7 @@ using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Agreement;
@@ -20,7 +21,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
 
     private static readonly byte[] Prefix = "s"u8.ToArray();
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly Dictionary<UInt128, Partition> _loaded = [];
     private readonly Queue<(Partition Partition, int Uses, int Bytes)> _idle = new();
     private long _idleBytes;
@@ -60,7 +61,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
     public Partition Rent(byte[] key)
     {
         var name = XxHash128.HashToUInt128(key);
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_loaded.TryGetValue(name, out var partition))
             {
@@ -76,7 +77,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
 
     public void Return(Partition partition)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (--partition.Users > 0 || partition is { IsLoaded: true, State.HasDoubt: true })
             {

@@ -56,7 +56,7 @@ public sealed class ExchangeLedger
 
         Task durable;
         GroupState state;
-        lock (_index.Gate)
+        using (_index.Gate.Enter())
         {
             state = entry.State;
             state = state with { Floor = floor.CompareTo(state.Floor) > 0 ? floor : state.Floor };
@@ -81,7 +81,7 @@ public sealed class ExchangeLedger
     public bool IsTooSoon(StorageId table, ReplicaGroup group, NodeId peer)
     {
         var (entry, _) = _index.Member(table, group);
-        lock (_index.Gate)
+        using (_index.Gate.Enter())
         {
             return entry.Begun.TryGetValue(peer, out var exchange) && MustNotEnd(entry.State, exchange);
         }
@@ -101,7 +101,7 @@ public sealed class ExchangeLedger
     {
         var (entry, deletes) = _index.Member(table, group);
         Task durable;
-        lock (_index.Gate)
+        using (_index.Gate.Enter())
         {
             if (!entry.Begun.TryGetValue(peer, out var exchange) || exchange.At != begun)
             {
@@ -139,7 +139,7 @@ public sealed class ExchangeLedger
             return;
         }
 
-        lock (_index.Gate)
+        using (_index.Gate.Enter())
         {
             var state = entry.State;
             var learned = state.Deletes.Learn(PairCuts.None(state.Nodes.Length), horizon);
@@ -159,7 +159,7 @@ public sealed class ExchangeLedger
     {
         var durable = new List<Task>();
         var waited = new List<StorageId>();
-        lock (_index.Gate)
+        using (_index.Gate.Enter())
         {
             foreach (var entry in _index.Entries())
             {

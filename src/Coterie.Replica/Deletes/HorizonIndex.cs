@@ -7,6 +7,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Ring;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
@@ -40,7 +41,7 @@ public sealed class HorizonIndex
         _losses = losses;
     }
 
-    internal Lock Gate { get; } = new();
+    internal TrackedLock Gate { get; } = new();
 
     /// <summary>False: others keep the partition, or this node is not ready to take anything of it.</summary>
     public bool Keeps(StorageId table, Token token) => Of(table, token) is not { } entry || (entry.IsMember && entry.IsOpen);
@@ -136,7 +137,7 @@ public sealed class HorizonIndex
     /// <summary>The same at this moment, for who goes through them without the lock.</summary>
     internal List<GroupEntry> All()
     {
-        lock (Gate)
+        using (Gate.Enter())
         {
             return [.. Entries()];
         }
@@ -147,7 +148,7 @@ public sealed class HorizonIndex
     internal async Task OpenAsync(GroupEntry entry)
     {
         Task durable;
-        lock (Gate)
+        using (Gate.Enter())
         {
             durable = Publish(entry, entry.State);
         }
@@ -199,7 +200,7 @@ public sealed class HorizonIndex
         var snapshot = _snapshot;
         if (!ReferenceEquals(snapshot.Metadata, _metadata.Current))
         {
-            lock (Gate)
+            using (Gate.Enter())
             {
                 snapshot = RefreshSnapshot();
             }
@@ -291,7 +292,7 @@ public sealed class HorizonIndex
 
     private List<GroupEntry> Members()
     {
-        lock (Gate)
+        using (Gate.Enter())
         {
             return [.. Entries().Where(static entry => entry.IsMember)];
         }

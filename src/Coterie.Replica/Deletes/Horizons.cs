@@ -48,7 +48,7 @@ public sealed class Horizons
         var (entry, _) = Index.Member(table, group);
         Task durable;
         FormationTime horizon;
-        lock (Index.Gate)
+        using (Index.Gate.Enter())
         {
             var state = entry.State;
             horizon = state.Deletes.Horizon;
@@ -67,7 +67,7 @@ public sealed class Horizons
     public async Task RecordDataLossAsync(long incarnation)
     {
         List<Task> durable;
-        lock (Index.Gate)
+        using (Index.Gate.Enter())
         {
             durable = _losses.Record(incarnation);
             Index.Reload();
@@ -91,7 +91,7 @@ public sealed class Horizons
     {
         var durable = new List<Task>();
         List<string> past;
-        lock (Index.Gate)
+        using (Index.Gate.Enter())
         {
             var present = Index.Entries().ToDictionary(static entry => HorizonStore.KeyOf(entry.Table, entry.Group), StringComparer.Ordinal);
             durable.AddRange(present.Where(pair => pair.Value is { IsMember: true, IsOpen: true, Group.Tenure.Name: var tenure } && tenure != 0 && !_store.States.ContainsKey(pair.Key))
@@ -119,7 +119,7 @@ public sealed class Horizons
     public async Task ForgetDeadTablesAsync()
     {
         List<string> dead;
-        lock (Index.Gate)
+        using (Index.Gate.Enter())
         {
             dead = [.. _store.States.Keys.Where(key => HorizonStore.TableOf(key) is not { } table || !Index.IsLive(table))];
             dead.ForEach(_store.Forget);

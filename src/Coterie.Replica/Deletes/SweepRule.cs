@@ -1,6 +1,7 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
@@ -8,7 +9,7 @@ namespace Coterie.Replica.Deletes;
 /// <summary>Why what a sweep takes will not come back. One for each sweep.</summary>
 public abstract class SweepRule
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private Task<PurgeLimit>? _begun;
 
     /// <summary>How far it may go, as far as is known before it begins; null: nowhere.</summary>
@@ -21,7 +22,7 @@ public abstract class SweepRule
     /// <exception cref="IOException">It could not be made durable: nothing may be swept.</exception>
     public Task<PurgeLimit> BeginAsync()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             return _begun ??= SecureAsync();
         }

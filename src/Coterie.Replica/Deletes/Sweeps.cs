@@ -1,6 +1,7 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     /// <summary>How long an exchange waits for a sweep to end; then it begins again later, and the sweep goes on.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly Dictionary<string, FormationTime> _sweptTo = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Run> _running = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stopping = new();
@@ -40,7 +41,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     {
         var key = HorizonStore.KeyOf(table, group);
         Run? running;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (horizon == default || (_sweptTo.TryGetValue(key, out var swept) && swept.CompareTo(horizon) >= 0))
             {
@@ -73,7 +74,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     {
         _stopping.Cancel();
         Task[] running;
-        lock (_lock)
+        using (_lock.Enter())
         {
             running = [.. _running.Values.Select(static run => run.Ends)];
         }
@@ -107,7 +108,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
             isDone = false;
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             _running.Remove(key);
             if (isDone)

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Replica.Groups;
 
 /// <summary>Groups whose rows are not all here: their reads are refused, so that the coordinator asks another replica. Asked by every read, and almost always empty.</summary>
 public sealed class ClosedGroups(GroupTables tables)
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private volatile ImmutableHashSet<GroupId> _closed = [];
 
     public bool Contains(GroupId group) => _closed.Contains(group);
@@ -26,7 +27,7 @@ public sealed class ClosedGroups(GroupTables tables)
 
     public void Set(GroupId group, bool isClosed)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _closed = isClosed ? _closed.Add(group) : _closed.Remove(group);
         }

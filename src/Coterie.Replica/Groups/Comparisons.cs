@@ -92,7 +92,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         {
             Partition partition;
             Held held;
-            lock (member.Gate)
+            using (member.Gate.Enter())
             {
                 if (!_toRead.TryDequeue(out partition!))
                 {

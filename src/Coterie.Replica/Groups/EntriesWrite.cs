@@ -44,12 +44,19 @@ internal sealed class EntriesWrite(LiveTables tables, IReadOnlyList<RaftEntry> e
         State = State == ApplyState.Waiting && !IsDivision ? ApplyState.Done : State;
     }
 
-    public void Ended(WriteResult result) => State = result switch
+    public void Ended(WriteResult result)
     {
-        WriteResult.Durable => ApplyState.Done,
-        WriteResult.Full => _isFetched && !IsDivision ? ApplyState.Done : ApplyState.Waiting,
-        _ => ApplyState.Sent,
-    };
+        HasMetFullDisk = result == WriteResult.Full;
+        State = result switch
+        {
+            WriteResult.Durable => ApplyState.Done,
+            WriteResult.Full => _isFetched && !IsDivision ? ApplyState.Done : ApplyState.Waiting,
+            _ => ApplyState.Sent,
+        };
+    }
+
+    /// <summary>At its last attempt. Stays set while it is retried.</summary>
+    public bool HasMetFullDisk { get; private set; }
 
     public int Bytes { get; } = entries.Sum(static entry => entry.Bytes);
 

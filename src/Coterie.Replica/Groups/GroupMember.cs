@@ -19,6 +19,7 @@ internal sealed class GroupMember : IAsyncDisposable
     private const int QuietTicksMin = 200;
 
     private readonly MemberContext _context;
+    private readonly RaftMessageBatcher _messages;
     private readonly GroupRequests _requests;
     private readonly MemberRestore _restore;
     private readonly RaftDriver _driver;
@@ -36,7 +37,7 @@ internal sealed class GroupMember : IAsyncDisposable
     /// <exception cref="MalformedDataException">The log on the disk is damaged.</exception>
     public GroupMember(GroupParts parts, RaftMessageBatcher messages, ReplicaGroup group, Action stirred, Action divided)
     {
-        (_stirred, _divided) = (stirred, divided);
+        (_messages, _stirred, _divided) = (messages, stirred, divided);
         var store = new GroupStore(group.Id);
         var stored = store.Load(parts.Engine, group.Seats.Founders, parts.LastLoss);
         var core = new RaftCore(group.Seats.SeatOf(parts.Self), stored.State, stored.Log, parts.Options.Raft, new Random(parts.Random.Next()))
@@ -76,7 +77,7 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         get
         {
-            lock (_context.Gate)
+            using (_context.Gate.Enter())
             {
                 var log = _context.Core.Log;
                 return Volatile.Read(ref _quietTicks) >= QuietTicksMin && _context.Leader is not null && !_seating.HasWork && !_stamps.HasWork && _driver.IsLogIdle && !_context.NeedsRows && log.Committed == log.LastIndex && State.Applied == log.Committed;
@@ -88,7 +89,7 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         get
         {
-            lock (_context.Gate)
+            using (_context.Gate.Enter())
             {
                 var core = _context.Core;
                 return new GroupStatus(
@@ -102,7 +103,7 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         get
         {
-            lock (_context.Gate)
+            using (_context.Gate.Enter())
             {
                 return _context.Leader;
             }
@@ -113,7 +114,7 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         get
         {
-            lock (_context.Gate)
+            using (_context.Gate.Enter())
             {
                 var core = _context.Core;
                 return new GroupProgress(core.Term, core is { Role: RaftRole.Leader, KnowsCommitted: true }, core.Log.Committed, State.Applied);
@@ -126,7 +127,7 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         get
         {
-            lock (_context.Gate)
+            using (_context.Gate.Enter())
             {
                 return _seating.Arrived;
             }
@@ -142,7 +143,7 @@ internal sealed class GroupMember : IAsyncDisposable
             return;
         }
 
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             (_context.Group, _seating.DividedAt) = (group, dividedAt);
         }
@@ -152,7 +153,7 @@ internal sealed class GroupMember : IAsyncDisposable
 
     public void Tick()
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             Interlocked.Increment(ref _quietTicks);
             _driver.Tick();
@@ -172,12 +173,12 @@ internal sealed class GroupMember : IAsyncDisposable
             _driver.Run();
         }
 
-        _requests.Answer();
+        SendOutput();
     }
 
     public void Suspect(NodeId node)
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             if (_context.Group.Seats.SeatOf(node) is >= 0 and var member)
             {
@@ -207,7 +208,7 @@ internal sealed class GroupMember : IAsyncDisposable
 
         // The others only answer, or say that they are there.
         var isRequest = message.Kind is RaftMessageKind.PreVote or RaftMessageKind.Vote or RaftMessageKind.Append or RaftMessageKind.Snapshot or RaftMessageKind.TimeoutNow;
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             _context.Stamps.Seen(stamp);
             _context.Core.Step(message);
@@ -219,7 +220,7 @@ internal sealed class GroupMember : IAsyncDisposable
             _driver.Run();
         }
 
-        _requests.Answer();
+        SendOutput();
         if (isRequest)
         {
             Stir();
@@ -229,7 +230,7 @@ internal sealed class GroupMember : IAsyncDisposable
     /// <inheritdoc cref="GroupRequests.TryWrite"/>
     public void Write(ReadOnlySpan<byte> mutation, OnceWrite? once, long deadline, ReplyTo reply)
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             if (_requests.TryWrite(mutation, once, deadline, reply))
             {
@@ -237,14 +238,14 @@ internal sealed class GroupMember : IAsyncDisposable
             }
         }
 
-        _requests.Answer();
+        SendOutput();
         Stir();
     }
 
     /// <inheritdoc cref="GroupRequests.TryCompareAndSet"/>
     public void CompareAndSet(CompareAndSet.Parts request, OnceWrite? once, long deadline, ReplyTo reply)
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             if (_requests.TryCompareAndSet(request, once, deadline, reply))
             {
@@ -252,32 +253,39 @@ internal sealed class GroupMember : IAsyncDisposable
             }
         }
 
-        _requests.Answer();
+        SendOutput();
         Stir();
     }
 
     /// <inheritdoc cref="GroupRequests.Barrier"/>
     public void Barrier(long deadline, ReplyTo reply)
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             _requests.Barrier(deadline, reply);
             _driver.Run();
         }
 
-        _requests.Answer();
+        SendOutput();
         Stir();
     }
 
     /// <summary>Takes nothing more. What waits gets no answer: it is not known how it ends.</summary>
     public async ValueTask DisposeAsync()
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             _context.IsStopped = true;
         }
 
         await _restore.DisposeAsync();
+    }
+
+    /// <summary>After the lock is released: sends the messages and answers that were queued under it.</summary>
+    private void SendOutput()
+    {
+        _messages.Flush();
+        _requests.Answer();
     }
 
     private void Stir()
@@ -290,19 +298,19 @@ internal sealed class GroupMember : IAsyncDisposable
     /// <summary>From any thread: the read of a comparison has ended.</summary>
     private void Compared(Action compare)
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             compare();
             _driver.Run();
         }
 
-        _requests.Answer();
+        SendOutput();
     }
 
     /// <summary>On the writer loop.</summary>
     private void LogWritten(LogWrite write, WriteResult result)
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             if (!_driver.Written(write, result))
             {
@@ -312,26 +320,26 @@ internal sealed class GroupMember : IAsyncDisposable
             _driver.Run();
         }
 
-        _requests.Answer();
+        SendOutput();
     }
 
     /// <summary>On the writer loop.</summary>
     private void EntriesWritten(EntriesWrite write, WriteResult result)
     {
-        lock (_context.Gate)
+        using (_context.Gate.Enter())
         {
             State.Written(write, result);
             _driver.Run();
         }
 
-        _requests.Answer();
+        SendOutput();
         if (write.IsDivision)
         {
             _divided();
         }
     }
 
-    /// <summary>Under the lock: all rows have been fetched. Who waited for them is answered at the next tick.</summary>
+    /// <summary>Under the lock: all rows have been fetched. The resulting messages and answers are sent at the next tick.</summary>
     private void Restored()
     {
         if (!_context.IsStopped)

@@ -5,6 +5,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 
 namespace Coterie.Replica.Groups;
 
@@ -26,7 +27,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     private readonly IMetadataView _metadata;
     private readonly IPeerLinks _links;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private volatile Dictionary<GroupId, GroupMember> _members = [];
     private readonly List<Task> _left = [];
     private Task _ticking = Task.CompletedTask;
@@ -41,6 +42,8 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         _metadata = metadata;
         _links = links;
     }
+
+    public ProgressMark Progress { get; } = new("the timer of the Raft groups");
 
     /// <summary>Takes part in the groups there are, and in those to come.</summary>
     public void Start()
@@ -63,7 +66,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         _links.LinkLost -= Suspect;
         _parts.Liveness.Changed -= OnLiveness;
         Task ticking;
-        lock (_gate)
+        using (_gate.Enter())
         {
             _stopping.Cancel();
             ticking = _ticking;
@@ -111,7 +114,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     {
         if (_isResting)
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 BeginTicks();
             }
@@ -125,15 +128,19 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         {
             while (await timer.WaitForNextTickAsync(_stopping.Token) && !TryRest())
             {
+                Progress.Step();
                 foreach (var member in _members.Values)
                 {
                     member.Tick();
                 }
             }
+
+            _messages.Flush();
         }
         catch (OperationCanceledException)
         {
             // The node stops.
+            Progress.Rest();
         }
     }
 
@@ -145,11 +152,16 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
             return false;
         }
 
-        lock (_gate)
+        using (_gate.Enter())
         {
             // In this order: who is stirred after it has been asked sees that all rest, and begins anew.
             _isResting = true;
             _isResting = _members.Values.All(static member => member.IsSettled);
+            if (_isResting)
+            {
+                Progress.Rest();
+            }
+
             return _isResting;
         }
     }
@@ -166,7 +178,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 
     private void Follow(ClusterMetadata before, ClusterMetadata after)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var members = new Dictionary<GroupId, GroupMember>(_members);
             var own = new HashSet<GroupId>();

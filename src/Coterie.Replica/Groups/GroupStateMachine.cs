@@ -22,7 +22,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     public long Applied => SweepPermits.Index;
 
     /// <summary>The writer, or the disk, has no room for what comes next, or a table of it is not known here yet.</summary>
-    public bool IsStuck => _writes.TryPeek(out var first) && first.State == ApplyState.Waiting;
+    public bool IsStuck => _writes.TryPeek(out var first) && (first.State == ApplyState.Waiting || first.HasMetFullDisk);
 
     public void Apply(List<RaftEntry> entries)
     {

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 using Coterie.Raft;
 
 namespace Coterie.Replica.Groups;
@@ -14,7 +15,7 @@ internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupS
 {
     private volatile ReplicaGroup _group = group;
 
-    public Lock Gate { get; } = new();
+    public TrackedLock Gate { get; } = new();
 
     /// <summary>What it shares with the node's members of other groups.</summary>
     public GroupParts Parts => parts;

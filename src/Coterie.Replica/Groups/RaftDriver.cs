@@ -17,6 +17,9 @@ internal sealed class RaftDriver(
     private readonly LeaderPlacement _placement = new(member.Store.Group, member.Seat);
     private LogWrite? _unsentLog;
     private bool _isLogIdle = true;
+
+    /// <summary>The disk was full at the last attempt to write the log. Stays set while the write is retried.</summary>
+    private bool _isDiskFull;
     private int? _lastLeader;
 
     /// <summary>How often this member has learnt of another leader than before.</summary>
@@ -77,7 +80,7 @@ internal sealed class RaftDriver(
             return;
         }
 
-        var isUnable = _unsentLog is not null || member.IsClosed || state.IsStuck;
+        var isUnable = _isDiskFull || _unsentLog is not null || member.IsClosed || state.IsStuck;
         var wanted = member.Group.Seats.Wanted;
         var staying = member.Core.Log.Membership.Voters.RemoveAll(seat => (wanted >> seat & 1) == 0);
         if (!staying.IsEmpty && _placement.Next(isUnable, staying, other => member.Core.IsCaughtUp(other) && member.NodeAt(other) is { } node && member.Parts.Liveness.IsAlive(node)) is { } target)
@@ -89,7 +92,8 @@ internal sealed class RaftDriver(
     /// <summary>False: nothing follows from it now.</summary>
     public bool Written(LogWrite write, WriteResult result)
     {
-        if (result == WriteResult.Full)
+        _isDiskFull = result == WriteResult.Full;
+        if (_isDiskFull)
         {
             // Not written: once more, at the next tick.
             _unsentLog = write;
@@ -131,8 +135,6 @@ internal sealed class RaftDriver(
             _lastLeader = leader;
             LeaderChanges++;
         }
-
-        messages.Flush();
     }
 
     private void Do(RaftReady output)

@@ -45,7 +45,7 @@ internal sealed class SweepPermits(MemberContext member, long index, long stamp)
     /// </summary>
     public SweepPermit? Ask()
     {
-        lock (member.Gate)
+        using (member.Gate.Enter())
         {
             return member.IsClosed || Index > member.Core.Log.Stable ? null : Permit();
         }

@@ -4,6 +4,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 using Coterie.Model.Wire;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
@@ -27,7 +28,7 @@ public sealed class BatchHandler : IRequestHandler
     private readonly TimeProvider _time;
     private readonly ReplicaCounters _counters;
     private readonly ILogger _logger;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly BoundedPool<HintWrite> _pool;
 
     // In the order of arrival, so that who is due stands in front.
@@ -52,7 +53,7 @@ public sealed class BatchHandler : IRequestHandler
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return _held.Count;
             }
@@ -132,7 +133,7 @@ public sealed class BatchHandler : IRequestHandler
     /// <summary>A batch that waited for the disk for so long that it was looked for, and not found, is there now.</summary>
     private void HoldAgain(Guid id, int bytes)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_held.ContainsKey(id))
             {
@@ -183,7 +184,7 @@ public sealed class BatchHandler : IRequestHandler
     private List<Guid> DueAfter(TimeSpan age)
     {
         var due = new List<Guid>();
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var (id, (since, _)) in _held)
             {
@@ -208,7 +209,7 @@ public sealed class BatchHandler : IRequestHandler
 
     private bool TryHold(Guid id, int bytes)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_held.ContainsKey(id))
             {
@@ -233,7 +234,7 @@ public sealed class BatchHandler : IRequestHandler
 
     private void Release(Guid id)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_held.Remove(id, out var entry))
             {

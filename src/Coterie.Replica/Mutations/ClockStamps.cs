@@ -14,8 +14,8 @@ namespace Coterie.Replica.Mutations;
 /// </summary>
 /// <remarks>
 /// A table of fixed size, in which rows share places by their hash. What it says is never too small; where it is too great, a write is sent twice, and no more. That holds
-/// over restarts too: a ceiling above all stamps is durable before any of them is acknowledged, and is what every place begins with. What clients stamped, hints and repairs have no
-/// part in it, or one USING TIMESTAMP would move all later writes into the future.
+/// over restarts too: a ceiling above all stamps is durable before any of them is acknowledged, and is what every place begins with. Clients' timestamps, hints and repairs are not
+/// recorded. A conditional write can inherit a client's timestamp, so coordinators check an answer that is far ahead against the stored rows (<c>StoredTimestamps</c>).
 /// Rows count for themselves; a deletion of more than a row counts for its whole partition. Used by the writer loop alone, but for what the comments say.
 /// </remarks>
 public sealed class ClockStamps(LocalState state)
@@ -77,7 +77,7 @@ public sealed class ClockStamps(LocalState state)
         ceiling = _durable;
         if (stamp > _durable)
         {
-            Volatile.Write(ref _ceiling, Math.Max(_ceiling, stamp + Step));
+            Volatile.Write(ref _ceiling, Math.Max(_ceiling, new WriteTimestamp(stamp).Plus(Step).Microseconds));
             LocalState.PutStampCeiling(batch, _ceiling);
             ceiling = _ceiling;
         }

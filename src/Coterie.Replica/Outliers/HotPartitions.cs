@@ -1,4 +1,5 @@
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 
 namespace Coterie.Replica.Outliers;
 
@@ -13,7 +14,7 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
 
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly FrequentPartitions _sample = new();
     private long _began = time.GetTimestamp();
     private int _passed;
@@ -32,12 +33,12 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
     private void Take(StorageId table, Token token, ReadOnlySpan<byte> partitionKey)
     {
         // Nobody waits for a sample: where two come at once there is one.
-        if (!_gate.TryEnter())
+        if (!_gate.TryEnter(out var held))
         {
             return;
         }
 
-        try
+        using (held)
         {
             var elapsed = time.GetElapsedTime(_began);
             if (elapsed >= Window)
@@ -48,10 +49,6 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
             }
 
             _sample.Add(table, token, partitionKey);
-        }
-        finally
-        {
-            _gate.Exit();
         }
     }
 

@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Replica.Outliers;
 
 /// <summary>The worst few of one kind that were seen lately, and which of them the log was told of. Knows no clock.</summary>
@@ -9,14 +11,14 @@ internal sealed class OutlierList(TimeSpan memory)
     /// <summary>Of one table, however many of its partitions stand out.</summary>
     private static readonly TimeSpan BetweenLines = TimeSpan.FromMinutes(1);
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Dictionary<(string Keyspace, string Table, string Key), Outlier> _worst = [];
     private readonly Dictionary<(string Keyspace, string Table), DateTimeOffset> _told = [];
 
     /// <summary>The worst first.</summary>
     public IReadOnlyList<Outlier> At(DateTimeOffset now)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             Forget(now);
             return [.. _worst.Values.OrderByDescending(static one => one.Value).ThenBy(static one => one.Key, StringComparer.Ordinal)];
@@ -26,7 +28,7 @@ internal sealed class OutlierList(TimeSpan memory)
     /// <returns>Whether the log is to say so: not again what it has said, as long as it is remembered, and a line a minute for each table.</returns>
     public bool Note(Outlier outlier)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             Forget(outlier.SeenAt);
             var key = (outlier.Keyspace, outlier.Table, outlier.Key);
@@ -50,7 +52,7 @@ internal sealed class OutlierList(TimeSpan memory)
     /// <summary>What was last seen before then is so no more.</summary>
     public void ForgetBefore(DateTimeOffset time)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             foreach (var (key, _) in _worst.Where(one => one.Value.SeenAt < time).ToList())
             {

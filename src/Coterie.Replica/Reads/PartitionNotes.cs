@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
+using Coterie.Model.Threading;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 
@@ -24,7 +25,7 @@ public sealed class PartitionNotes : IWriteListener
     private const int AllStretchesMax = 100_000;
     private const int RangesMax = 400_000;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
 
     /// <summary>How many batches that the engine has now write to keys of such tokens.</summary>
     private readonly int[] _writes = new int[StripeCount];
@@ -40,7 +41,7 @@ public sealed class PartitionNotes : IWriteListener
     /// <summary>For a read of the partition whose keys have this prefix: to be called before it opens its cursor, and ended.</summary>
     internal WriteWatch Watch(ReadOnlySpan<byte> prefix)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var isQuiet = _closed == 0 && _writes[StripeOf(prefix)] == 0;
             var watch = new WriteWatch(prefix.ToArray(), PlaceOf(prefix), isQuiet, Find(prefix)?.Stretches ?? []);
@@ -51,7 +52,7 @@ public sealed class PartitionNotes : IWriteListener
 
     internal void End(WriteWatch watch)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _watches.Remove(watch);
         }
@@ -60,7 +61,7 @@ public sealed class PartitionNotes : IWriteListener
     /// <summary>The partition's stretches, in order, as they are in all that a cursor may see that has been opened since the watch began.</summary>
     internal Stretch[] StretchesOf(WriteWatch watch)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return watch.Stretches;
         }
@@ -69,7 +70,7 @@ public sealed class PartitionNotes : IWriteListener
     /// <summary>All range tombstones of the partition; null: they are not known.</summary>
     internal RangeTree? RangesOf(ReadOnlySpan<byte> prefix)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return Find(prefix) is { Coming: 0 } partition ? partition.Ranges : null;
         }
@@ -78,7 +79,7 @@ public sealed class PartitionNotes : IWriteListener
     /// <summary>Notes a stretch in the place of those that it overlaps, and joins it with its neighbours.</summary>
     internal void Add(WriteWatch watch, Stretch stretch)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!watch.MayNote(stretch))
             {
@@ -120,7 +121,7 @@ public sealed class PartitionNotes : IWriteListener
 
     internal void Add(WriteWatch watch, RangeTree ranges)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (watch.MayNoteRanges && ranges.Count <= RangesMax)
             {
@@ -132,7 +133,7 @@ public sealed class PartitionNotes : IWriteListener
     /// <inheritdoc/>
     public void BeginWrite(StorageBatch batch)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var item in batch)
             {
@@ -162,7 +163,7 @@ public sealed class PartitionNotes : IWriteListener
     /// <inheritdoc/>
     public void EndWrite(StorageBatch batch, bool isApplied)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var item in batch)
             {

@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Replica.Trees;
 
 /// <summary>
@@ -20,7 +22,7 @@ public sealed class ClientsFirst(TimeProvider time, Func<long> served)
     private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(1);
 
     private readonly long _started = time.GetTimestamp();
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private TimeSpan _restsUntil;
 
     private TimeSpan Now => time.GetElapsedTime(_started);
@@ -35,7 +37,7 @@ public sealed class ClientsFirst(TimeProvider time, Func<long> served)
             return TimeSpan.Zero;
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             var now = Now;
             var owed = _restsUntil > now ? _restsUntil - now : TimeSpan.Zero;

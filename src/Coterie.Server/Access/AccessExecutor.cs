@@ -71,7 +71,8 @@ internal sealed class AccessExecutor(ExecutionServices services, IPasswordHasher
             throw ClientErrorException.Invalid(result.Outcome.Message);
         }
 
-        Answer.Begin(request, null, null, result.Warning ?? (result.Outcome.Message.Length > 0 ? result.Outcome.Message : null));
+        request.Warnings = (result.Warning ?? result.Outcome.Message) is { Length: > 0 } warning ? [warning] : [];
+        Answer.Begin(request);
         ResultMessages.WriteVoid(request.Response);
         Answer.End(request, Opcode.Result);
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Model.Threading;
 
 namespace Coterie.Server.Access;
 
@@ -17,7 +18,7 @@ internal sealed class LoginBrake(TimeProvider time)
 
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly long _since = time.GetTimestamp();
     private readonly Dictionary<IPAddress, Guesser> _guessers = [];
 
@@ -26,7 +27,7 @@ internal sealed class LoginBrake(TimeProvider time)
     /// <summary>After how long the next password from there may be looked at. Null: too many wait already.</summary>
     public TimeSpan? Take(IPAddress from)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var now = Now;
             if (!_guessers.TryGetValue(from, out var guesser) || now - guesser.Last > Memory)
@@ -48,7 +49,7 @@ internal sealed class LoginBrake(TimeProvider time)
     /// <summary>It was wrong.</summary>
     public void Fail(IPAddress from)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var now = Now;
             if (_guessers.Count >= AddressesMax)

@@ -1,5 +1,6 @@
 using Coterie.Model;
 using Coterie.Model.Access;
+using Coterie.Model.Threading;
 using Coterie.Server.Errors;
 using Microsoft.Extensions.Logging;
 
@@ -17,7 +18,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
 
     private static readonly TimeSpan BetweenLines = TimeSpan.FromMinutes(1);
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly long _since = time.GetTimestamp();
     private readonly RequestRate _rate = new();
     private readonly LinkedList<TaskCompletionSource> _waiting = [];
@@ -38,7 +39,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
     {
         if (!ReferenceEquals(_role, role))
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 _role = role;
                 LetIn();
@@ -53,7 +54,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
     {
         TimeSpan? wait;
         RoleLimits limits;
-        lock (_gate)
+        using (_gate.Enter())
         {
             limits = _role.RequestLimits;
             wait = limits.RequestsPerSecond == 0 ? TimeSpan.Zero : _rate.TryTake(time.GetElapsedTime(_since), limits.RequestsPerSecond, WaitMax);
@@ -96,7 +97,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
         }
         finally
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 _held--;
             }
@@ -106,7 +107,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
     private async ValueTask<bool> TakePlaceAsync(TimeSpan within)
     {
         LinkedListNode<TaskCompletionSource> place;
-        lock (_gate)
+        using (_gate.Enter())
         {
             place = _waiting.AddLast(new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
             LetIn();
@@ -119,7 +120,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
         }
         catch (TimeoutException)
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 // Not there any more: it was let in at the same moment.
                 if (place.List is null)
@@ -135,7 +136,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
 
     private void End()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _inFlight--;
             LetIn();

@@ -59,6 +59,9 @@ public sealed class ClientRequest
 
     public PayloadRequest Payload { get; set; }
 
+    /// <summary>Sent with the answer.</summary>
+    public string[] Warnings { get; set; } = [];
+
     /// <summary>What somebody wants to know of how it went; null: nothing.</summary>
     internal Trace? Trace { get; set; }
 
@@ -156,6 +159,7 @@ public sealed class ClientRequest
         Mutations.Clear();
         Statements.Clear();
         Payload = default;
+        Warnings = [];
         Trace = null;
     }
 

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Threading.Tasks.Sources;
 using Coterie.Model;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 using Coterie.Server.Sessions;
 
 namespace Coterie.Server.Connections;
@@ -18,7 +19,7 @@ namespace Coterie.Server.Connections;
 /// </remarks>
 internal sealed class ConnectionOutput : IValueTaskSource<bool>
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly PipeWriter _writer;
     private readonly Session _session;
     private readonly TimeProvider _time;
@@ -59,7 +60,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
     public AppendResult Append(ReadOnlySpan<byte> frames)
     {
         var wakes = false;
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_closed)
             {
@@ -89,7 +90,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
     /// <summary>Completes when the client has read enough for it to be worth reading more from it.</summary>
     public ValueTask WaitForRoomAsync()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (HasRoom)
             {
@@ -112,7 +113,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
     public void Finish()
     {
         bool wakes;
-        lock (_gate)
+        using (_gate.Enter())
         {
             _finishing = true;
             wakes = _flusherSleeps;
@@ -179,7 +180,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
     /// <summary>Completes when there is something to flush, or nothing more will come. True if that had to be waited for.</summary>
     private ValueTask<bool> NextAsync()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_filled > 0 || _finishing)
             {
@@ -207,7 +208,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
     {
         TaskCompletionSource? room;
         (byte[], int) taken;
-        lock (_gate)
+        using (_gate.Enter())
         {
             taken = (_filling, _filled);
             if (_filled > 0)
@@ -227,7 +228,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
     private void Close()
     {
         TaskCompletionSource? room;
-        lock (_gate)
+        using (_gate.Enter())
         {
             _closed = true;
             room = _room;

@@ -251,7 +251,6 @@ internal sealed class CqlConnection
 
     private void AnswerWith(ClientRequest request, MalformedDataException e)
     {
-        _services.Counters.Errors.Increment();
         request.Response.BeginFrame(FrameFlags.None);
         CqlErrors.Write(request.Response, e);
         request.Response.EndFrame(Opcode.Error, request.Header.Stream, request.Header.Version);
@@ -295,7 +294,6 @@ internal sealed class CqlConnection
 
     private void Refuse(short stream, ErrorCode code, string message, bool closes)
     {
-        _services.Counters.Errors.Increment();
         _direct.BeginFrame(FrameFlags.None);
         CqlErrors.Write(_direct, code, message);
         _direct.EndFrame(Opcode.Error, stream, Session.Version == 0 ? _services.VersionMax() : Session.Version);
@@ -307,6 +305,11 @@ internal sealed class CqlConnection
     private void Send(ReadOnlySpan<byte> frames)
     {
         _services.Counters.Responses.Increment();
+        if (FrameHeader.OpcodeOf(frames) == Opcode.Error)
+        {
+            _services.Counters.Errors.Increment();
+        }
+
         if (_output.Append(frames) == ConnectionOutput.AppendResult.OverLimit)
         {
             _services.Log.ClientDoesNotRead(RemoteEndPoint);

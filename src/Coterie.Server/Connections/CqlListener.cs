@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Server.Connections;
@@ -11,7 +12,7 @@ namespace Coterie.Server.Connections;
 /// </summary>
 internal sealed class CqlListener(ConnectionServices services, ListenerOptions options) : IAsyncDisposable
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly SortedDictionary<long, CqlConnection> _connections = [];
     private readonly CancellationTokenSource _stopping = new();
     private IAsyncDisposable? _listening;
@@ -35,7 +36,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
     public void Publish(Protocol.EventTypes type, ReadOnlySpan<byte> frame)
     {
         var own = frame.ToArray();
-        lock (_gate)
+        using (_gate.Enter())
         {
             foreach (var connection in _connections.Values)
             {
@@ -51,7 +52,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
     /// <summary>Takes no more clients, lets what is in flight be answered for a while, then breaks what is left.</summary>
     public async ValueTask DisposeAsync()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_isStopping)
             {
@@ -106,7 +107,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
     private bool TryAdd(CqlConnection connection, out long id)
     {
         int count;
-        lock (_gate)
+        using (_gate.Enter())
         {
             id = _nextId++;
             count = _connections.Count;
@@ -129,7 +130,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
     private void Remove(long id)
     {
         TaskCompletionSource? empty = null;
-        lock (_gate)
+        using (_gate.Enter())
         {
             _connections.Remove(id);
             if (_connections.Count == 0)
@@ -147,7 +148,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
     private Task StopConnections()
     {
         CqlConnection[] open;
-        lock (_gate)
+        using (_gate.Enter())
         {
             open = [.. _connections.Values];
             if (open.Length == 0)
@@ -176,7 +177,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
 
     private CqlConnection[] Snapshot()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             return [.. _connections.Values];
         }

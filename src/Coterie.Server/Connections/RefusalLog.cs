@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Connections;
@@ -19,7 +20,7 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
 
     private const string OtherReasons = "for other reasons than these";
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Dictionary<string, Refusals> _refusals = [];
     private bool _isCounting;
 
@@ -33,7 +34,7 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
 
     private bool IsToBeNamed(INetworkConnection connection, string reason)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var kind = _refusals.ContainsKey(reason) || _refusals.Count < ReasonsMax ? reason : OtherReasons;
             if (!_refusals.TryGetValue(kind, out var refusals))
@@ -69,7 +70,7 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
     /// <returns>Whether there may be more to tell in a minute.</returns>
     private bool TellCounts()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             foreach (var (reason, refusals) in _refusals)
             {

@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Server.Connections;
 
 /// <summary>The requests of a node that are not in use, and the budget of those that are.</summary>
@@ -5,14 +7,14 @@ internal sealed class RequestPool(RequestBudget budget)
 {
     private const int KeptMax = 2_048;
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Stack<ClientRequest> _free = new(KeptMax);
 
     public RequestBudget Budget { get; } = budget;
 
     public ClientRequest Rent()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_free.TryPop(out var request))
             {
@@ -26,7 +28,7 @@ internal sealed class RequestPool(RequestBudget budget)
     public void Return(ClientRequest request, long charged)
     {
         Budget.Return(charged);
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_free.Count < KeptMax)
             {

@@ -1,4 +1,5 @@
 using Coterie.Model;
+using Coterie.Model.Threading;
 
 namespace Coterie.Server.Connections;
 
@@ -17,7 +18,7 @@ internal sealed class RequestsInFlight
     /// <summary>How much one answer changes what is expected of the next: an eighth of the difference, as TCP smooths its round trips.</summary>
     private const int Smoothing = 8;
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly StreamSet _streams = new();
     private int _count;
     private long _expected = Limits.CqlAnswerBytesAhead / FirstMax;
@@ -47,7 +48,7 @@ internal sealed class RequestsInFlight
 
     public BeginResult Begin(short stream)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (!_streams.TryAdd(stream))
             {
@@ -75,7 +76,7 @@ internal sealed class RequestsInFlight
     /// <summary>Before its answer can be read, and the client may use the stream again.</summary>
     public void FreeStream(short stream)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _streams.Remove(stream);
         }
@@ -98,7 +99,7 @@ internal sealed class RequestsInFlight
             return ValueTask.CompletedTask;
         }
 
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (HasRoom)
             {
@@ -113,7 +114,7 @@ internal sealed class RequestsInFlight
     /// <summary>Completes when none is in flight.</summary>
     public Task WaitForNoneAsync()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_count == 0)
             {
@@ -129,7 +130,7 @@ internal sealed class RequestsInFlight
     {
         TaskCompletionSource? room = null;
         TaskCompletionSource? none = null;
-        lock (_gate)
+        using (_gate.Enter())
         {
             _count--;
             if (_room is not null && HasRoom)

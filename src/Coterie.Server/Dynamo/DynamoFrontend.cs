@@ -18,7 +18,8 @@ namespace Coterie.Server.Dynamo;
 /// <param name="Body">It stays as it is until the request is answered.</param>
 /// <param name="Login">Who has signed it; null where nobody logs in.</param>
 /// <param name="Endpoint">The host and port that the client has reached.</param>
-public readonly record struct DynamoRequest(string Operation, ReadOnlyMemory<byte> Body, Login? Login, IPEndPoint From, string Endpoint);
+/// <param name="Region">The one that it was signed for; null if it names none.</param>
+public readonly record struct DynamoRequest(string Operation, ReadOnlyMemory<byte> Body, Login? Login, IPEndPoint From, string Endpoint, string? Region = null);
 
 /// <summary>What DynamoDB's clients see of this node: compiles a request, checks that its role may do it, and gives the plan to its executor.</summary>
 public sealed class DynamoFrontend
@@ -38,7 +39,6 @@ public sealed class DynamoFrontend
     public async Task<DynamoAnswer> AnswerAsync(DynamoRequest request)
     {
         var (began, kind) = (_services.Time.GetTimestamp(), RequestKind.Other);
-        _services.Counters.Requests.Increment();
         try
         {
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
@@ -56,7 +56,7 @@ public sealed class DynamoFrontend
         }
         catch (Exception e)
         {
-            return DynamoAnswer.Of(Failed(request, e));
+            return DynamoAnswer.Of(kind != RequestKind.Other && e is DynamoException { Status: >= 500 } && await DeletedTableAsync(request) is { } deleted ? deleted : Failed(request, e));
         }
         finally
         {
@@ -84,7 +84,23 @@ public sealed class DynamoFrontend
         }
     }
 
-    private DynamoScope ScopeOf(in DynamoRequest request) => new(_parts.Tables.Catalog, _services.Time.GetUtcNow(), _services.Ids, _defaultMode, _sizeOf, request.Endpoint);
+    /// <summary>Replicas refuse a table that has just been deleted, perhaps before this node knows of it. Returns the error for that; null if the request's tables still exist.</summary>
+    private async Task<DynamoException?> DeletedTableAsync(DynamoRequest request)
+    {
+        try
+        {
+            await _services.Truncations.CatchUpAsync();
+            DynamoCompiler.Compile(request.Operation, request.Body, ScopeOf(request));
+            return null;
+        }
+        catch (Exception e) when (e is DynamoException or OperationCanceledException or ObjectDisposedException)
+        {
+            return e is DynamoException { Type: DynamoException.NotFoundType } notFound ? notFound : null;
+        }
+    }
+
+    private DynamoScope ScopeOf(in DynamoRequest request) =>
+        new(_parts.Tables.Catalog, _services.Time.GetUtcNow(), _services.Ids, _defaultMode, _sizeOf, request.Endpoint) { Region = request.Region ?? DynamoScope.LocalRegion };
 
     private void CheckAccess(in DynamoRequest request, DynamoPlan plan)
     {
@@ -166,12 +182,6 @@ public sealed class DynamoFrontend
         else if (error.Type == DynamoException.AccessDeniedType)
         {
             _services.Audit.Note(new AuditEvent(AuditKind.Refused, request.Login?.Role, request.From, e.Message));
-        }
-
-        // A condition that does not hold is an outcome, as in CQL, and no error to be alerted about.
-        if (error is not ({ Type: DynamoException.ConditionFailedType } or { Reasons: not null }))
-        {
-            _services.Counters.Errors.Increment();
         }
 
         if (e is BrokenInvariantException)

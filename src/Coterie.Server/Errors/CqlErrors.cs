@@ -5,6 +5,7 @@ using Coterie.Cql;
 using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Metadata;
+using Coterie.Model.Time;
 using Coterie.Server.Protocol;
 
 namespace Coterie.Server.Errors;
@@ -26,7 +27,7 @@ public static class CqlErrors
         CqlInvalidException => ErrorCode.Invalid,
         CqlConfigurationException => ErrorCode.Configuration,
         CqlFunctionException => ErrorCode.FunctionFailure,
-        OverLimitException => ErrorCode.Invalid,
+        OverLimitException or LastTimestampException => ErrorCode.Invalid,
         MalformedDataException => ErrorCode.Protocol,
         OperationCanceledException => ErrorCode.Overloaded,
 

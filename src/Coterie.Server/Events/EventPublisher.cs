@@ -4,6 +4,7 @@ using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
 using Coterie.Server.Connections;
 using Coterie.Server.Protocol;
 
@@ -34,7 +35,7 @@ internal sealed class EventPublisher : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly NodeInfo _self;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly SortedDictionary<NodeId, Task> _probes = [];
     private Task _announcing = Task.CompletedTask;
     private bool _isAnnouncing;
@@ -52,7 +53,7 @@ internal sealed class EventPublisher : IAsyncDisposable
 
     public void Start()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _metadata.Changed += OnMetadata;
             Unannounced().ForEach(node => _announced.Add(node.Id));
@@ -67,7 +68,7 @@ internal sealed class EventPublisher : IAsyncDisposable
         _liveness.Changed -= OnLiveness;
         _stopping.Cancel();
         Task[] probes;
-        lock (_gate)
+        using (_gate.Enter())
         {
             probes = [.. _probes.Values, _announcing];
         }
@@ -83,7 +84,7 @@ internal sealed class EventPublisher : IAsyncDisposable
             Publish(EventTypes.SchemaChange, change.WriteEvent);
         }
 
-        lock (_gate)
+        using (_gate.Enter())
         {
             foreach (var node in after.Nodes.Values)
             {
@@ -153,7 +154,7 @@ internal sealed class EventPublisher : IAsyncDisposable
                     await Task.Delay(ProbePause, _time, _stopping.Token);
                 }
 
-                lock (_gate)
+                using (_gate.Enter())
                 {
                     if (Unannounced().Find(node => node.Id == next.Id) is { } still)
                     {
@@ -173,7 +174,7 @@ internal sealed class EventPublisher : IAsyncDisposable
     /// <summary>By their ids, so that all nodes announce them in one order. Null: the turns have ended.</summary>
     private NodeInfo? NextInTurn()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var next = Unannounced().FirstOrDefault();
             _isAnnouncing = next is not null;
@@ -194,7 +195,7 @@ internal sealed class EventPublisher : IAsyncDisposable
             return;
         }
 
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (!_stopping.IsCancellationRequested && (!_probes.TryGetValue(id, out var running) || running.IsCompleted))
             {

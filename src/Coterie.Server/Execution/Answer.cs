@@ -17,8 +17,8 @@ internal static class Answer
 
     public static void Begin(ClientRequest request) => Begin(request, null, null);
 
-    /// <summary>Begins an answer that carries the vote, if there is one, and a warning, if there is one.</summary>
-    public static void Begin(ClientRequest request, Vote? vote, ClusterMetadata? metadata, string? warning = null)
+    /// <summary>Begins an answer that carries the vote, if there is one, and the request's warnings.</summary>
+    public static void Begin(ClientRequest request, Vote? vote, ClusterMetadata? metadata)
     {
         if (vote is not null)
         {
@@ -29,7 +29,7 @@ internal static class Answer
         var frame = request.Response;
         frame.BeginFrame((request.Trace is { IsAskedFor: true } ? FrameFlags.Tracing : FrameFlags.None)
             | (vote is null ? FrameFlags.None : FrameFlags.CustomPayload)
-            | (warning is null ? FrameFlags.None : FrameFlags.Warning));
+            | (request.Warnings.Length == 0 ? FrameFlags.None : FrameFlags.Warning));
         if (request.Trace is { IsAskedFor: true } trace)
         {
             Span<byte> id = stackalloc byte[16];
@@ -37,9 +37,9 @@ internal static class Answer
             frame.Write(id);
         }
 
-        if (warning is not null)
+        if (request.Warnings.Length > 0)
         {
-            frame.WriteStringList([warning]);
+            frame.WriteStringList(request.Warnings);
         }
 
         if (vote is not null)

@@ -18,6 +18,9 @@ namespace Coterie.Server.Execution;
 /// </summary>
 internal sealed class BatchExecutor(ExecutionServices services, ModificationExecutor modifications, ConditionalExecutor conditional, MutationSender sender, LeaderBatches leaderBatches)
 {
+    /// <summary>A larger batch over several partitions gets a warning. The same as Cassandra's default.</summary>
+    private const int WarnAboveBytes = 5 * 1024;
+
     public async ValueTask ExecuteMessageAsync(ClientRequest request, BatchKind kind)
     {
         Refuse(request.Statements.Count);
@@ -133,6 +136,12 @@ internal sealed class BatchExecutor(ExecutionServices services, ModificationExec
         {
             Answer.Void(request, null, null);
             return;
+        }
+
+        if (request.Mutations is { Count: > 1, Bytes: > WarnAboveBytes and var bytes } mutations)
+        {
+            var tables = Enumerable.Range(0, mutations.Count).Select(mutations.Table).Distinct().Take(10).Select(static table => $"{table.Keyspace}.{table.Name}");
+            request.Warnings = [$"Batch for [{string.Join(", ", tables)}] is of size {bytes}, exceeding specified threshold of {WarnAboveBytes} by {bytes - WarnAboveBytes}."];
         }
 
         if (LeaderBasedRules.NeedsHolds(services.Metadata.Current, request.Mutations, isLogged: kind == BatchKind.Logged))

@@ -39,6 +39,7 @@ internal sealed class ConditionalExecutor(ExecutionServices services)
         foreach (var (plan, values) in statements)
         {
             LeaderBasedRules.CheckStatement(keyspace, plan.GivesTimestamp(values));
+            values.BeginExecution(services.Time.GetUtcNow());
         }
 
         var formed = new FormationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());

@@ -40,6 +40,8 @@ internal sealed record ExecutionServices
 
     public required IBatchCoordinator Batches { get; init; }
 
+    public StoredTimestamps StoredTimestamps => new(Reads, Time);
+
     public LargeRequests Large { get; } = new();
 
     public required SystemTableReader SystemTables { get; init; }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coterie.Model;
+using Coterie.Model.Threading;
 using Coterie.Server.Connections;
 using Coterie.Server.Prepared;
 
@@ -18,7 +19,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
     /// <summary>Statements whose answers are large; of more nothing is known.</summary>
     private const int StatementsMax = 1_000;
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Queue<(long Bytes, TaskCompletionSource Turn)> _waiting = [];
     private readonly ConcurrentDictionary<PreparedId, int> _answers = [];
     private long _bytes;
@@ -37,7 +38,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
         }
 
         TaskCompletionSource turn;
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_waiting.Count == 0 && HasRoom(bytes))
             {
@@ -83,7 +84,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
 
     private void End(long bytes)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _bytes -= bytes;
             while (_waiting.TryPeek(out var next) && HasRoom(next.Bytes))

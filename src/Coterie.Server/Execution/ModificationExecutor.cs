@@ -39,7 +39,8 @@ internal sealed class ModificationExecutor(ExecutionServices services, Condition
         var plan = (ModificationPlan)compiled.Plan;
         var keyspace = KeyspaceOf(compiled);
         LeaderBasedRules.CheckStatement(keyspace, plan.GivesTimestamp(values));
-        IReadOnlyList<PartitionRows> prior = [];
+        values.BeginExecution(services.Time.GetUtcNow());
+        List<PartitionRows>? prior = null;
         foreach (var command in PriorReads(request, plan, values))
         {
             var requirement = Consistencies.OfRead(request, compiled.Requirements);
@@ -51,10 +52,10 @@ internal sealed class ModificationExecutor(ExecutionServices services, Condition
                 return false;
             }
 
-            prior = prior.Count == 0 ? outcome.Partitions : [.. prior, .. outcome.Partitions];
+            (prior ??= []).AddRange(outcome.Partitions);
         }
 
-        Append(request, plan, values, stamp, prior);
+        Append(request, plan, values, stamp, (IReadOnlyList<PartitionRows>?)prior ?? []);
         return true;
     }
 

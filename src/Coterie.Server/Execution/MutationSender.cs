@@ -26,10 +26,8 @@ internal sealed class MutationSender(ExecutionServices services)
             outcome = await services.Retry.AfterAsync(outcome, RequestOf(request, compiled, 0));
         }
 
-        if (outcome.NewerStamp is { } newer)
+        if (outcome.NewerStamp is { } newer && await TryStampAboveAsync(newer, request, compiled))
         {
-            StampAbove(newer, request);
-
             // Its first stamp has been applied.
             outcome = (await WriteAllAsync(request, compiled)).WithoutPromise;
         }
@@ -53,9 +51,8 @@ internal sealed class MutationSender(ExecutionServices services)
         {
             var hasCounted = outcome.Outcome.Required > 0;
             outcome = await WriteSomeAsync(request, compiled, increments: false);
-            if (outcome.NewerStamp is { } newer)
+            if (outcome.NewerStamp is { } newer && await TryStampAboveAsync(newer, request, compiled))
             {
-                StampAbove(newer, request);
                 outcome = (await WriteSomeAsync(request, compiled, increments: false)).WithoutPromise;
             }
 
@@ -69,9 +66,8 @@ internal sealed class MutationSender(ExecutionServices services)
     public async ValueTask WriteLoggedAsync(ClientRequest request, CompiledStatement compiled)
     {
         var (outcome, type) = await TryWriteLoggedAsync(request, compiled);
-        if (outcome.NewerStamp is { } newer)
+        if (outcome.NewerStamp is { } newer && await TryStampAboveAsync(newer, request, compiled))
         {
-            StampAbove(newer, request);
             outcome = (await TryWriteLoggedAsync(request, compiled)).Outcome.WithoutPromise;
         }
 
@@ -104,12 +100,19 @@ internal sealed class MutationSender(ExecutionServices services)
         return some is [var only] ? await services.Retry.WriteAsync(only) : JointOutcome.Of(await services.Retry.WriteAllAsync(some));
     }
 
-    /// <summary>All of the request by the same, so that it stays newer or older than another write as a whole.</summary>
-    private void StampAbove(WriteTimestamp newer, ClientRequest request)
+    /// <summary>Shifts all mutations by the same amount, so that the request stays newer or older than another write as a whole. False: they have already won.</summary>
+    private async Task<bool> TryStampAboveAsync(WriteTimestamp bound, ClientRequest request, CompiledStatement compiled)
     {
+        var writes = RequestsOf(request, compiled).Where(static write => !write.IsIncrement);
+        if ((await Task.WhenAll(writes.Select(write => services.StoredTimestamps.NewerThanAsync(write, bound)))).Max() is not { } newer)
+        {
+            return false;
+        }
+
         var stamp = request.Mutations.ClockStamp!.Value;
         request.Mutations.Postpone(stamp.MovedAbove(newer).Microseconds - stamp.Microseconds);
         services.Clock.Observe(request.Mutations.ClockStamp.Value);
+        return true;
     }
 
     private WriteRequest[] RequestsOf(ClientRequest request, CompiledStatement compiled)

@@ -259,10 +259,15 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         request.IsParsed = true;
         var keyspace = own ?? request.Session.Keyspace;
         var id = PreparedId.Of(keyspace, text);
+        var fresh = _services.Compiler.Compile(text, keyspace);
+        if (keyspace is not null && !fresh.Plan.DependsOnUse)
+        {
+            id = _services.Prepared.Ids.Choose(request.Connection.RemoteEndPoint.Address, id, PreparedId.Of(null, text), fresh.Metadata.FormatLevel);
+        }
+
         Span<byte> idBytes = stackalloc byte[PreparedId.Size];
         id.Write(idBytes);
-        var prepared = _services.Prepared.Find(idBytes)
-            ?? _services.Prepared.Add(new PreparedStatement(id, keyspace, text, _services.Compiler.Compile(text, keyspace)));
+        var prepared = _services.Prepared.Add(new PreparedStatement(id, keyspace, text, fresh));
         var compiled = prepared.ForPreparation(_services.Compiler);
         request.Trace?.Execute("Preparing CQL3 query", "The statement is compiled", new TraceSubject("PREPARE", keyspace, null, null), new SortedDictionary<string, string> { ["query"] = TraceParameters.Cut(PasswordText.Hide(text, compiled.Plan)) });
         Answer.Begin(request);
@@ -328,11 +333,15 @@ internal sealed class RequestDispatcher : IRequestDispatcher
 
     private void Fail(ClientRequest request, Exception e)
     {
-        _services.Counters.Errors.Increment();
         if (e is MalformedDataException && request.IsParsed)
         {
             // The message was well formed, so the damage is here and not the client's.
             e = new BrokenRequestException(e.Message);
+        }
+
+        if (e is UnpreparedException unprepared)
+        {
+            _services.Prepared.Ids.Missed(request.Connection.RemoteEndPoint.Address, unprepared.Id.Span);
         }
 
         if (CqlErrors.IsUnexpected(e))

@@ -40,8 +40,8 @@ internal sealed class ResultPage
 
     public Vote? Vote { get; set; }
 
-    /// <summary>Where the next page begins; null if there is none.</summary>
-    public PagePosition? Rest => _restOfGroups ?? (IsFull && _limitLeft > 0 && _command < _reads.Count ? new PagePosition(_command, _limitLeft, _after) { Taken = _taken } : null);
+    /// <summary>Where the next page begins; null if there is none. As in Cassandra, a full page always has a next one, which may be empty, unless the LIMIT is reached.</summary>
+    public PagePosition? Rest => _restOfGroups ?? (IsFull && _limitLeft > 0 ? new PagePosition(_command, _limitLeft, _after) { Taken = _taken } : null);
 
     private bool IsFull => _pageLeft == 0;
 
@@ -200,11 +200,16 @@ internal sealed class ResultPage
         }
     }
 
-    public void Finish()
+    public void Finish(bool isGrouped)
     {
         if (_isAggregate)
         {
-            Count = _projector!.Finish(_rows!);
+            var hasEnded = _projector!.EndOfGroups is not null;
+            Count = _projector.Finish(_rows!);
+            if (!hasEnded && isGrouped && _projector.EndOfGroups is { Left: > 0 } end)
+            {
+                _restOfGroups = new PagePosition(_reads.Count, end.Left, null);
+            }
         }
     }
 

@@ -21,7 +21,8 @@ internal sealed class SchemaExecutor(ExecutionServices services)
 
         var result = await services.Changer.ChangeAsync(Owned(request, plan.Change), services.Stopping);
         ThrowIfRefused(result.Outcome, plan);
-        Answer.Begin(request, null, null, Warning(result, plan.Change));
+        request.Warnings = [.. new[] { plan.Warning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning }.OfType<string>()];
+        Answer.Begin(request);
         if (plan.ChangeType is { } change && result.Outcome.Changed)
         {
             new SchemaChangeMessage(change, plan.Keyspace, plan.Type ?? plan.Table, plan.Type is not null).WriteResult(request.Response);
@@ -47,11 +48,8 @@ internal sealed class SchemaExecutor(ExecutionServices services)
         Answer.End(request, Opcode.Result);
     }
 
-    private static string? Warning(ChangeResult result, MetadataChange change) =>
-        change is AlterKeyspace { Replication: not null } alter && result.Outcome.Metadata.Keyspaces.TryGetValue(alter.Name, out var keyspace)
-            && LeavingRules.Warning(result.Outcome.Metadata, keyspace) is { } shortage
-            ? string.Join("; ", new[] { shortage, result.Warning }.OfType<string>())
-            : result.Warning;
+    private static string? Shortage(ClusterMetadata metadata, MetadataChange change) =>
+        change is AlterKeyspace { Replication: not null } alter && metadata.Keyspaces.TryGetValue(alter.Name, out var keyspace) ? LeavingRules.Warning(metadata, keyspace) : null;
 
     private static MetadataChange Owned(ClientRequest request, MetadataChange change) =>
         change is CreateKeyspace or CreateTable && request.Session.Login is { } login ? new MadeBy(change, login.Role) : change;

@@ -73,7 +73,9 @@ internal sealed class SelectExecutor(ExecutionServices services)
     private void Begin(ResultPage page, ClientRequest request, in StatementContext statement)
     {
         var plan = (SelectPlan)statement.Compiled.Plan;
-        var now = services.NowSecondsOf(request.Parameters) ?? services.Time.GetUtcNow().ToUnixTimeSeconds();
+        var moment = services.Time.GetUtcNow();
+        var now = services.NowSecondsOf(request.Parameters) ?? moment.ToUnixTimeSeconds();
+        statement.Values.BeginExecution(moment);
         try
         {
             var limit = plan.Limit(statement.Values);
@@ -87,7 +89,7 @@ internal sealed class SelectExecutor(ExecutionServices services)
             var position = new PagePosition(0, limit, null);
             if (request.Parameters.PagingState is { IsEmpty: false } state && (!plan.IsAggregate || plan.IsGrouped))
             {
-                position = Paging().Read(state.Span, statement.Id, statement.Values, plan.Table.Id);
+                position = Paging().Read(state.Span, statement.Id, statement.Values, plan.Table.Id).Within(plan, statement.Values, reads);
             }
 
             page.Begin(reads, projector, position, plan.PartitionLimit(statement.Values), request.Parameters.PageSize, plan.IsAggregate, request.Rows);
@@ -125,7 +127,7 @@ internal sealed class SelectExecutor(ExecutionServices services)
 
     private void Finish(ClientRequest request, in StatementContext statement, ResultPage page)
     {
-        page.Finish();
+        page.Finish(((SelectPlan)statement.Compiled.Plan).IsGrouped);
         var state = page.Rest is { } rest
             ? Paging().Write(rest, statement.Id, statement.Values, statement.Compiled.Table!.Id, statement.Compiled.Metadata.FormatLevel)
             : [];

@@ -18,6 +18,9 @@ internal sealed class Truncations(IMetadataView metadata, Func<ValueTask> catchU
         // Where some replicas refuse and others do not answer, that is a timeout.
         outcome.Result is RequestResult.Failure or RequestResult.Timeout ? new ValueTask<TableSchema?>(FindAsync(table)) : default;
 
+    /// <summary>Fetches the metadata that replicas have shown to have, by refusing a table or otherwise.</summary>
+    public ValueTask CatchUpAsync() => catchUp();
+
     private async Task<TableSchema?> FindAsync(TableSchema table)
     {
         await catchUp();

@@ -1,6 +1,7 @@
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
+using Coterie.Model.Threading;
 
 namespace Coterie.Server.Items;
 
@@ -10,7 +11,7 @@ namespace Coterie.Server.Items;
 /// </summary>
 internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<ItemRow[], StoredItem?[]>, bool, Task> compareAndSet)
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
 
     /// <summary>The items that are being changed, with the changes that have come since.</summary>
     private readonly Dictionary<ItemKey, List<Waiter>> _waiting = [];
@@ -19,7 +20,7 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
     public Task ChangeAsync(DynamoTable table, ItemKey key, Func<ItemRow, StoredItem?> change, bool expectsNothing)
     {
         var waiter = new Waiter(change);
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_waiting.TryGetValue(key, out var others))
             {
@@ -53,7 +54,7 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
 
     private List<Waiter> TakeNext(ItemKey key)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _waiting.Remove(key, out var next);
             if (next!.Count > 0)

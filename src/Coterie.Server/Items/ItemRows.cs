@@ -69,7 +69,7 @@ internal sealed class ItemRows(ExecutionServices services)
 
     /// <summary>A blind write. An eventual table is always writable: where no majority can be had, one replica will do.</summary>
     /// <param name="row">Any that the mutation writes.</param>
-    /// <returns>See <see cref="WriteOutcome.NewerStamp"/>.</returns>
+    /// <returns>See <see cref="StoredTimestamps.NewerThanAsync"/>.</returns>
     public async ValueTask<WriteTimestamp?> WriteAsync(DynamoTable table, RowKey row, ReadOnlyMemory<byte> mutation, bool isStampedByClock = false)
     {
         var request = new WriteRequest(table.Keyspace, row.Table, row.Token, mutation, Required(table, ConsistencyLevel.Quorum), services.Timeouts.Write, WantVote: false)
@@ -84,7 +84,7 @@ internal sealed class ItemRows(ExecutionServices services)
 
         // Throttling promises that nothing was written, and without a leader some replicas may have it.
         Check((table.Mode == TableMode.Eventual && written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise : written).Outcome);
-        return written.NewerStamp;
+        return written.NewerStamp is { } bound ? await services.StoredTimestamps.NewerThanAsync(request, bound) : null;
     }
 
     public Task AddEntriesAsync(DynamoTable table, IEnumerable<RowKey> entries) => Task.WhenAll(entries.Select(entry => WriteEntryAsync(table, entry, isRemoved: false)));

@@ -5,7 +5,7 @@ using System.Text;
 namespace Coterie.Server.Prepared;
 
 /// <summary>
-/// The identity of a statement: the first 16 bytes of SHA-256 over its session's keyspace and its text. A pure function, so every node gives
+/// The identity of a statement: the first 16 bytes of SHA-256 over its session's keyspace, if it needs one, and its text. A pure function, so every node gives
 /// the same id and a driver that prepares again gets the id it had. SHA-256 rather than something faster, because whoever could make two
 /// texts with one id could make another client run a statement it did not write.
 /// </summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coterie.Model;
+using Coterie.Model.Threading;
 
 namespace Coterie.Server.Prepared;
 
@@ -11,7 +12,7 @@ namespace Coterie.Server.Prepared;
 internal sealed class PreparedStatements(int countMax, long bytesMax)
 {
     private readonly ConcurrentDictionary<PreparedId, PreparedStatement> _byId = new();
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Queue<PreparedStatement> _inOrder = new();
     private long _bytes;
 
@@ -21,6 +22,8 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
     }
 
     public int Count => _byId.Count;
+
+    public PreparedIdChoice Ids { get; } = new();
 
     public PreparedStatement? Find(ReadOnlySpan<byte> id)
     {
@@ -40,7 +43,7 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
     /// <summary>Adds the statement, or returns the one of its id that is there already.</summary>
     public PreparedStatement Add(PreparedStatement statement)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_byId.TryGetValue(statement.Id, out var known))
             {

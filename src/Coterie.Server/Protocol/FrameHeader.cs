@@ -10,6 +10,9 @@ public readonly record struct FrameHeader(byte Version, FrameFlags Flags, short 
 {
     public const int Size = 9;
 
+    /// <summary>Of the frame that begins with these bytes.</summary>
+    public static Opcode OpcodeOf(ReadOnlySpan<byte> frame) => (Opcode)frame[4];
+
     /// <summary>The stream of what the server sends unasked.</summary>
     public const short EventStream = -1;
 

@@ -27,6 +27,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     private readonly HybridClock _clock;
     private readonly Formation _formation;
     private readonly AddressKeeper _addresses;
+    private readonly SecondClusterWatch _secondCluster;
     private readonly Lazy<Task> _stop;
     private readonly CancellationTokenSource _stopping = new();
     private Task _leaving = Task.CompletedTask;
@@ -47,6 +48,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Search = new MemberSearch(Identity(), Metadata, Messenger, Messenger.ToldBy, node.CreateLogger<MemberSearch>());
         _addresses = new AddressKeeper(Settings(), Metadata, Search, CatchUpAsync, node.Time, node.Fail, node.CreateLogger<AddressKeeper>());
         _formation = new Formation(Settings(), Metadata, Search, Formats, Messenger, node.Time, node.NextRandom(), node.Parts.Ids, node.CreateLogger<Formation>());
+        _secondCluster = new SecondClusterWatch(Settings(), Metadata, CreateMessenger, node.Fail, node.CreateLogger<MemberSearch>());
         Liveness = CreateLiveness();
         lateLiveness.Set(Liveness);
         Proposals = new RingProposals(self, Metadata, Metadata, Liveness, node.CreateLogger<RingProposals>());
@@ -100,7 +102,15 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Messenger.AnswersMembers = _addresses.IsSettled;
         await Messenger.StartAsync(Metadata, new MetadataAddressBook(Metadata), cancellationToken);
         Liveness.Start();
+        var formsAlone = !Metadata.Current.IsFormed && _node.Options is { Joins: false, InitialNodes.Length: 1, FormsNewCluster: false };
         await _formation.RunAsync(cancellationToken);
+        if (formsAlone)
+        {
+            Messenger.OtherClusterRefused += _secondCluster.OnCaller;
+            _node.Start(_secondCluster);
+        }
+
+        NotePeers(Metadata.Current);
         Metadata.Recall();
         await _addresses.SettleAsync(cancellationToken);
         Messenger.AnswersMembers = true;
@@ -181,6 +191,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     {
         _stopping.Cancel();
         await _leaving;
+        await _secondCluster.DisposeAsync();
         await _addresses.DisposeAsync();
         await Drops.DisposeAsync();
         await Ring.DisposeAsync();
@@ -213,7 +224,14 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         {
             _leaving = LeaveAsync();
         }
+        else if (!ReferenceEquals(before.Nodes, after.Nodes))
+        {
+            NotePeers(after);
+        }
     }
+
+    private void NotePeers(ClusterMetadata metadata) =>
+        _node.Parts.PeersChanged?.Invoke([.. metadata.Nodes.Values.Where(node => node.Id != Self).Select(static node => node.PeerAddress)]);
 
     private async Task LeaveAsync()
     {

@@ -46,7 +46,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
             messenger, metadata, maps, node.Time, self, agreement, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.AgreementsAreKnown, node.CreateLogger<AgreementHandover>());
         var counting = new CounterCoordinator(messenger, maps, liveness, node.Time, self, options.Coordinator, _writes, cluster.CatchUpAsync);
         replica.Counts.Set(new CountHandler(
-            new CountingParts(messenger, metadata, _writes, clock, node.Time, self, replica.Counting.Of, maps, options.Coordinator, node.CreateLogger<CountHandler>())));
+            new CountingParts(messenger, metadata, _writes, agreement.Writes, clock, node.Time, self, replica.Counting.Of, maps, options.Coordinator, node.CreateLogger<CountHandler>())));
         var coordinators = new LeaderCoordinators(messenger, maps, liveness, replica.Groups, node.Time, self, node.Parts.Ids, counters, options.Leaders, _reads, counting, agreement, lines, cluster.CatchUpAsync);
         Truncations = new Truncations(metadata, cluster.CatchUpAsync);
         Members = coordinators.Members;

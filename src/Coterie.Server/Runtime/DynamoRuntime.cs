@@ -1,6 +1,7 @@
 using Coterie.Model;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
+using Coterie.Model.Threading;
 using Coterie.Server.Dynamo;
 using Coterie.Server.Execution;
 using Coterie.Server.Items;
@@ -14,7 +15,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     private readonly NodeContext _node;
     private readonly ClusterRuntime _cluster;
     private readonly BackgroundLoop[] _loops;
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
 
     /// <summary>Null: the loops have not been needed yet.</summary>
     private Task? _started;
@@ -40,7 +41,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _cluster.Metadata.Changed -= StartIfNeeded;
-        lock (_gate)
+        using (_gate.Enter())
         {
             _started ??= Task.CompletedTask;
         }
@@ -54,7 +55,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
 
     private void StartIfNeeded(ClusterMetadata before, ClusterMetadata after)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_started is null && after.Keyspaces.Values.Any(static keyspace => keyspace.Tables.Values.Any(static table => table.Options.Items is not null)))
             {

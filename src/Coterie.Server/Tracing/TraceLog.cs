@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Coterie.Cql.Plans;
 using Coterie.Model;
 using Coterie.Model.Ids;
+using Coterie.Model.Threading;
 using Coterie.Server.Connections;
 
 namespace Coterie.Server.Tracing;
@@ -13,14 +14,14 @@ internal sealed class TraceLog(NodeId self, TimeProvider time, IdSource ids, ITr
 {
     private const int NodeBytes = 6;
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Queue<Trace> _traces = [];
 
     public IReadOnlyList<Trace> Traces
     {
         get
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 return [.. _traces];
             }
@@ -65,7 +66,7 @@ internal sealed class TraceLog(NodeId self, TimeProvider time, IdSource ids, ITr
             return;
         }
 
-        lock (_gate)
+        using (_gate.Enter())
         {
             _traces.Enqueue(trace);
             if (_traces.Count > Limits.TracesMax)

@@ -1,5 +1,6 @@
 using Coterie.Model;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Cache;
 
@@ -28,7 +29,7 @@ internal sealed class CacheShard
     /// <summary>Whoever must not wait for the disk must not walk through more than this either.</summary>
     private const int AtOnceBytesMax = 64 * 1024;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly (uint Version, int Writes)[] _stripes = new (uint, int)[StripeCount];
     private readonly CacheSegment?[] _segments;
     private readonly int _segmentBytes;
@@ -54,7 +55,7 @@ internal sealed class CacheShard
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return _segments.Count(static segment => segment is not null) * (long)_segmentBytes + _heads.Length * sizeof(int);
             }
@@ -64,7 +65,7 @@ internal sealed class CacheShard
     /// <summary>True: <paramref name="found"/> is the answer. False: the engine has to be asked, and with the permit what it says may be put in.</summary>
     public bool TryGet(ulong hash, ReadOnlySpan<byte> key, PooledBuffer destination, bool cachedOnly, IRowSelector? selector, out GetResult found, out CachePermit permit)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var position = Find(hash, key);
             if (position >= 0 && cachedOnly && EntryAt(position) is var one && (one.IsTooLong || one.Value.Length > AtOnceBytesMax))
@@ -92,7 +93,7 @@ internal sealed class CacheShard
     /// <summary>Whether there was no room for the row when it was read.</summary>
     public bool IsTooLong(ulong hash, ReadOnlySpan<byte> key)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var position = Find(hash, key);
             return position >= 0 && EntryAt(position).IsTooLong;
@@ -107,7 +108,7 @@ internal sealed class CacheShard
             return;
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (permit.Closings != _closings || permit.Version != StripeOf(hash).Version)
             {
@@ -129,7 +130,7 @@ internal sealed class CacheShard
     /// <summary>A batch is about to write this key.</summary>
     public void Hide(ulong hash, ReadOnlySpan<byte> key)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             ref var stripe = ref StripeOf(hash);
             stripe.Version++;
@@ -145,7 +146,7 @@ internal sealed class CacheShard
     /// <summary>A batch has written this key, or has not come to it.</summary>
     public void Show(ulong hash, in StorageBatch.Item item, bool isApplied, RowMergeFunction merge, PooledBuffer merged)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             StripeOf(hash).Writes--;
             var position = Find(hash, item.Key);
@@ -179,7 +180,7 @@ internal sealed class CacheShard
     /// <summary>A batch is about to write a range of keys: whatever lies in it, nothing is answered from here until it has ended.</summary>
     public void Close()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _closed++;
             _closings++;
@@ -195,7 +196,7 @@ internal sealed class CacheShard
 
     public void Open()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _closed--;
         }

@@ -1,5 +1,6 @@
 using Coterie.Model;
 using Coterie.Model.Formats;
+using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Memory;
 
@@ -12,7 +13,7 @@ namespace Coterie.Storage.Memory;
 /// </remarks>
 public sealed class MemoryDisk
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
 
     // Oldest first. Invariant: a batch leaves the list only together with all older ones, into the synced state or, by a crash, into nothing.
     private readonly List<UnsyncedBatch> _unsynced = [];
@@ -41,7 +42,7 @@ public sealed class MemoryDisk
     {
         get
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 return _unsynced.Count;
             }
@@ -62,7 +63,7 @@ public sealed class MemoryDisk
     public int Crash(Random random, bool isMachineDown = true)
     {
         ArgumentNullException.ThrowIfNull(random);
-        lock (_lock)
+        using (_lock.Enter())
         {
             Generation++;
             var least = isMachineDown || _hasSyncFailed ? 0 : _unsynced.TakeWhile(static batch => batch.After is not null).Count();
@@ -90,7 +91,7 @@ public sealed class MemoryDisk
     /// <summary>Another disk with what this one would have after a loss of power now: a copy that somebody made of the data.</summary>
     public MemoryDisk Copy()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return new MemoryDisk { _state = _synced, _synced = _synced, Format = Format, _raising = Format };
         }
@@ -99,7 +100,7 @@ public sealed class MemoryDisk
     /// <exception cref="StorageTooNewException">It has a format level above the newest that whoever opens it reads. Nothing was changed.</exception>
     internal int Open(FormatLevel newest)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_raising > newest)
             {
@@ -121,7 +122,7 @@ public sealed class MemoryDisk
     /// <summary>What a write to the system does. <see cref="FinishRaise"/> is the fsync.</summary>
     internal void BeginRaise(FormatLevel level)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _raising = level > _raising ? level : _raising;
         }
@@ -129,7 +130,7 @@ public sealed class MemoryDisk
 
     internal void FinishRaise(FormatLevel level)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             Format = level > Format ? level : Format;
         }
@@ -141,7 +142,7 @@ public sealed class MemoryDisk
 
     internal long Append(StorageBatch batch, RowMergeFunction merge)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             var id = _nextBatch++;
             _unsynced.Add(new UnsyncedBatch(id, batch.Copy(), merge));
@@ -155,7 +156,7 @@ public sealed class MemoryDisk
     /// <summary>What a write to the system does: everything up to the batch can be read.</summary>
     internal void ShowThrough(long id)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var batch in _unsynced.TakeWhile(batch => batch.Id <= id).Where(static batch => batch.After is null))
             {
@@ -167,7 +168,7 @@ public sealed class MemoryDisk
     /// <summary>What an fsync does: everything up to the batch is now in the synced state.</summary>
     internal void SyncThrough(long id)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             ShowThrough(id);
             var count = _unsynced.TakeWhile(batch => batch.Id <= id).Count();

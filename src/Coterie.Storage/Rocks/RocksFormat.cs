@@ -1,4 +1,5 @@
 using Coterie.Model.Formats;
+using Coterie.Model.Threading;
 using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
@@ -10,7 +11,7 @@ namespace Coterie.Storage.Rocks;
 /// </remarks>
 internal sealed class RocksFormat : IDisposable
 {
-    private readonly Lock _raising = new();
+    private readonly TrackedLock _raising = new();
     private readonly nint _db;
     private readonly nint _options;
     private readonly SpaceGuard _space;
@@ -47,7 +48,7 @@ internal sealed class RocksFormat : IDisposable
     /// <exception cref="StorageFailedException">The disk failed; the level is the old one or the new one when the store is opened again.</exception>
     public void Raise(FormatLevel level, FormatLevel? from, Action? before)
     {
-        lock (_raising)
+        using (_raising.Enter())
         {
             if (level <= Level && !(from < Level))
             {

@@ -1,4 +1,5 @@
 using Coterie.Model;
+using Coterie.Model.Threading;
 using Coterie.Storage.Files;
 
 namespace Coterie.Storage.Rocks;
@@ -16,7 +17,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     private const string Going = ".going";
     private const string Lent = ".lent";
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly string _root = RootOf(store);
 
     /// <summary>Removes what a crash has left half made or half removed.</summary>
@@ -40,7 +41,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
             return SnapshotResult.BadName;
         }
 
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (Directory.Exists(PathOf(name)))
             {
@@ -60,7 +61,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     /// <summary>As <see cref="Make"/>, in the place of one that has the name.</summary>
     public void Replace(string name)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             Remove(name);
             Link(name);
@@ -72,7 +73,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     /// <exception cref="StorageFailedException">It could not be made.</exception>
     public LentStore Lend()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             ClearHalf(Lent);
             Link(Lent);
@@ -84,7 +85,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     /// <exception cref="StorageFailedException">It could not be removed.</exception>
     public bool Clear(string name)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return SnapshotName.IsValid(name) && Remove(name);
         }
@@ -93,7 +94,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     /// <summary>The oldest first.</summary>
     public List<StoreSnapshot> List()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return [.. Names().Select(Describe).OrderBy(static one => one.Made).ThenBy(static one => one.Name, StringComparer.Ordinal)];
         }

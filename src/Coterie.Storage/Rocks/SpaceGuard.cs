@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Coterie.Model.Threading;
 using Microsoft.Win32.SafeHandles;
 
 namespace Coterie.Storage.Rocks;
@@ -24,7 +25,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin)
 
     private readonly DriveInfo _drive = new(path);
     private readonly string _reserve = Path.Combine(path, ReserveFile);
-    private readonly Lock _proving = new();
+    private readonly TrackedLock _proving = new();
 
     /// <summary>What was free when the reserve was there; null if it was not.</summary>
     private long? _provenAt;
@@ -49,7 +50,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin)
 
     private bool HasReserve(long free)
     {
-        lock (_proving)
+        using (_proving.Enter())
         {
             if (_provenAt is not { } before || Math.Abs(before - free) >= freeBytesMin / PartsOfReserve)
             {

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Coterie.Model.Rows;
+using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Trees;
 
@@ -16,14 +17,14 @@ public sealed class LeafSurvey
     /// <summary>Passed under one lock: some ten microseconds.</summary>
     private const int LeavesPerStep = 256;
 
-    private readonly Lock _lock;
+    private readonly TrackedLock _lock;
     private readonly SortedDictionary<uint, LeafIndex> _tables;
     private readonly Func<uint, LeafIndex> _indexOf;
 
     /// <param name="owner">The lock of who owns the leaves.</param>
     /// <param name="tables">Under that lock.</param>
     /// <param name="indexOf">The same, and one is made of what is not there yet. Under that lock.</param>
-    internal LeafSurvey(Lock owner, SortedDictionary<uint, LeafIndex> tables, Func<uint, LeafIndex> indexOf)
+    internal LeafSurvey(TrackedLock owner, SortedDictionary<uint, LeafIndex> tables, Func<uint, LeafIndex> indexOf)
     {
         _lock = owner;
         _tables = tables;
@@ -33,7 +34,7 @@ public sealed class LeafSurvey
     /// <summary>The storage ids of tables that have leaves.</summary>
     public IReadOnlyList<uint> Tables()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return [.. _tables.Keys];
         }
@@ -181,7 +182,7 @@ public sealed class LeafSurvey
     /// <summary>Where to go on; null: at the end.</summary>
     private byte[]? Take(Func<uint, LeafIndex?> indexOf, byte[] from, byte[] upper, List<LeafView> step)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (indexOf(BinaryPrimitives.ReadUInt32BigEndian(from)) is not { } index)
             {

@@ -3,6 +3,7 @@ using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Rows;
+using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Trees;
@@ -27,7 +28,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>From so many writes on a leaf is cut although it is still being written to.</summary>
     private const int OversizeWrites = 2_048;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly SortedDictionary<uint, LeafIndex> _tables = [];
     private readonly RecentWrites _recent = new(time, options.RecentWindow, options.RecentMax);
 
@@ -74,7 +75,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>Called about once a second: what was recent grows old.</summary>
     public void Tick()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_recent.TryRotate())
             {
@@ -88,7 +89,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>Of each table that nobody has written to for a moment the last batch that did.</summary>
     public TableMarks Marks()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return new TableMarks(_start, _tables.Where(table => table.Value.LastBatch <= _settled).ToDictionary(static table => table.Key, static table => table.Value.LastBatch));
         }
@@ -97,7 +98,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>For each key whether it was written a moment ago.</summary>
     public void AreRecent(ReadOnlySpan<ulong> keyHashes, Span<bool> recent)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             for (var i = 0; i < keyHashes.Length; i++)
             {
@@ -115,7 +116,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     public List<LeafView> TakeDirty(long entriesMax, Func<uint, bool> isCompared)
     {
         var views = new List<LeafView>();
-        lock (_lock)
+        using (_lock.Enter())
         {
             var entries = 0L;
             for (var left = Math.Min(_dirty.Count, LookedAtMax); left > 0 && entries < entriesMax; left--)
@@ -149,7 +150,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>It is still to be read.</summary>
     public void GiveBack(Leaf leaf)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _dirty.Enqueue(leaf);
         }
@@ -160,7 +161,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// </summary>
     public bool TryBeginDating(Leaf leaf)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (leaf.LastBatch > _committed)
             {
@@ -175,7 +176,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>All of the leaf has been looked at since, and nothing that was there is older than this (milliseconds).</summary>
     public void EndDating(Leaf leaf, long oldest)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             leaf.SetOldest(Math.Min(oldest, leaf.OldestNoted));
         }
@@ -195,7 +196,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>Forgets a table that is no more, once its rows and leaves are removed from the disk. Nothing may be written to it any more.</summary>
     public void Forget(uint table)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _tables.Remove(table);
             _last = null;
@@ -220,7 +221,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>On the writer loop, when the batch holds everything else: marks what it writes, and lets the optimistic writes decide.</summary>
     internal void AppendMarks(StorageBatch batch)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _filled++;
             MarkFrom(batch, 0);
@@ -256,7 +257,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// </summary>
     internal void NoteRecent(StorageBatch batch)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             foreach (var item in batch.From(0))
             {
@@ -271,7 +272,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>On the writer loop, when the batch has become durable, or has not.</summary>
     internal void OnBatchEnded(bool durable)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (durable)
             {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Coterie.Model;
+using Coterie.Model.Threading;
 using Coterie.Storage.Trees;
 using Microsoft.Extensions.Logging;
 
@@ -74,6 +75,8 @@ public sealed partial class StorageWriter : IStorageWriter
     /// <summary>Set before anything is written.</summary>
     public IReadOnlyList<IBatchFollower> Followers { get; set; } = [];
 
+    public ProgressMark Progress { get; } = new("the storage writer");
+
     public StorageWriterCounts Counts => new(
         _queue.Reader.Count,
         Volatile.Read(ref _queuedBytes),
@@ -129,10 +132,12 @@ public sealed partial class StorageWriter : IStorageWriter
     {
         while (await _queue.Reader.WaitToReadAsync())
         {
-            while (FillBatch())
+            for (Progress.Step(); FillBatch(); Progress.Step())
             {
                 await CommitBatchAsync();
             }
+
+            Progress.Rest();
         }
 
         if (_hasUnsynced && !_failed)

@@ -62,14 +62,14 @@ internal sealed class Database
     public int Write(string text, params object?[] values)
     {
         var stamp = new StampContext(new WriteTimestamp(NextTimestamp++), new FormationTime(NowSeconds * 1000));
-        var bound = Values.Bind(values);
+        var bound = Bind(values);
         _mutations.Clear();
         if (Compile(text) is BatchPlan batch)
         {
             stamp = batch.Timestamp(bound) is { } given ? stamp with { Timestamp = given } : stamp;
             foreach (var (plan, first) in batch.Statements)
             {
-                Append(plan, Values.Bind([.. values.Skip(first).Take(plan.Markers.Length)]), stamp);
+                Append(plan, Bind([.. values.Skip(first).Take(plan.Markers.Length)]), stamp);
             }
         }
         else
@@ -91,8 +91,8 @@ internal sealed class Database
         var formed = new FormationTime(NowSeconds * 1000);
         var plan = Compile(text);
         IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements = plan is BatchPlan batch
-            ? [.. batch.Statements.Select(one => (one.Plan, Values.Bind([.. values.Skip(one.FirstMarker).Take(one.Plan.Markers.Length)])))]
-            : [(Assert.IsAssignableFrom<ModificationPlan>(plan), Values.Bind(values))];
+            ? [.. batch.Statements.Select(one => (one.Plan, Bind([.. values.Skip(one.FirstMarker).Take(one.Plan.Markers.Length)])))]
+            : [(Assert.IsAssignableFrom<ModificationPlan>(plan), Bind(values))];
         var write = new ConditionalWrite(statements, plan is BatchPlan, formed, IsLeaderBased);
         var rows = _store.Read(write.Read);
         _mutations.Clear();
@@ -116,7 +116,7 @@ internal sealed class Database
     public List<string> Read(string text, params object?[] values)
     {
         var plan = Compile<SelectPlan>(text);
-        var bound = Values.Bind(values);
+        var bound = Bind(values);
         var projector = plan.CreateProjector(bound, NowSeconds);
         var rows = new ArrayBufferWriter<byte>();
         var left = plan.IsAggregate ? int.MaxValue : plan.Limit(bound);
@@ -137,6 +137,13 @@ internal sealed class Database
         return Split(plan, rows.WrittenSpan.ToArray(), count, projector);
     }
 
+    private BoundValues Bind(object?[] values)
+    {
+        var bound = Values.Bind(values);
+        bound.BeginExecution(DateTimeOffset.FromUnixTimeSeconds(NowSeconds));
+        return bound;
+    }
+
     /// <summary>As the one replica that there is.</summary>
     private ReadOnlySpan<byte> Count(ReadOnlyMemory<byte> increment, in StampContext stamp)
     {
@@ -145,7 +152,7 @@ internal sealed class Database
         increments.Add(increment);
         var known = _store.Read(increments.Read(increment.Span, NowSeconds)).SingleOrDefault();
         var sums = new ArrayBufferWriter<byte>();
-        increments.Write(known, new CountingTerms(CounterElement.KeyOf(default(CountingId)), 0, 1, TimeSpan.MaxValue), stamp.Timestamp, stamp.Formed, increment.Span, sums);
+        increments.Write(known, CounterElement.KeyOf(default(CountingId)), stamp.Timestamp, stamp.Formed, increment.Span, sums);
         return sums.WrittenSpan;
     }
 

@@ -21,7 +21,7 @@ public sealed class CounterIncrementsTests
     private static readonly byte[] Other = CounterElement.KeyOf(new CountingId(new Guid(2, 0, 0, new byte[8])));
     private static readonly Guid Id = new(3, 0, 0, new byte[8]);
     private static readonly byte[] IdElement = CounterElement.KeyOf(Id);
-    private static readonly byte[] OldIds = CounterElement.KeyOfOldIds(Own);
+    private static readonly byte[] OldIds = CounterElement.KeyOfFoldedIds.ToArray();
     private static readonly ColumnId Column = new(0);
 
     [Fact]
@@ -69,60 +69,69 @@ public sealed class CounterIncrementsTests
         increments.Add(Increment((First, 5)), Id);
         increments.Add(Increment((First, 5)), Id);
         var known = Known((First, Row((Own, 10, 40), (IdElement, 5, 50))));
-        Assert.Equal([Shown(First, Row((IdElement, 5, 60)))], Write(known, increments, stamp: 60, Terms(owns: true)));
+        Assert.Equal([Shown(First, Row((IdElement, 5, 60)))], Write(known, increments, stamp: 60));
         increments.Add(Increment((First, 1)));
-        Assert.Equal([Shown(First, Row((Own, 11, 60), (IdElement, 5, 60)))], Write(known, increments, stamp: 60, Terms(owns: true)));
+        Assert.Equal([Shown(First, Row((Own, 11, 60), (IdElement, 5, 60)))], Write(known, increments, stamp: 60));
     }
 
-    /// <summary>Written at 49, and kept for 100.</summary>
     [Theory]
-    [InlineData(16, 150, true, true)]
-    [InlineData(16, 149, true, false)]
-    [InlineData(15, 150, true, false)]
-    [InlineData(16, 150, false, false)]
-    public void Old_ids_go_over_into_the_sum_of_one_replica(int ids, long stamp, bool owns, bool goOver)
+    [InlineData(16, 50, true, true)]
+    [InlineData(16, 49, true, false)]
+    [InlineData(15, 50, true, false)]
+    [InlineData(16, 50, false, false)]
+    public void Old_ids_are_folded_by_one_replica(int ids, long before, bool owns, bool areFolded)
     {
         var old = OwnedByFirst(ids);
-        var increments = new CounterIncrements();
-        increments.Add(Increment((First, 1)), Id);
-        var known = Known((First, Row([(Own, 10, 40), .. old.Select(static key => (key, 5L, 49L)), (OldIds, 7, 45)])));
-        var parts = Parts(Write(known, increments, stamp, new CountingTerms(Own, owns ? 0 : 1, 3, TimeSpan.FromMicroseconds(100))));
+        var row = Row([(Own, 10, 40), .. old.Select(static key => (key, 5L, 49L)), (OldIds, 7, 45)]);
+        var fold = new IdFold(owns ? 0 : 1, 3, new WriteTimestamp(before));
+        var parts = Parts(Folded(fold, row));
+        Assert.Equal(areFolded, fold.IsDue(row));
         Assert.DoesNotContain(Convert.ToHexString(Own), parts);
-        Assert.Equal(goOver ? 7 + (5 * ids) : null, parts.GetValueOrDefault(Convert.ToHexString(OldIds)));
-        Assert.All(old, key => Assert.Equal(goOver, parts.TryGetValue(Convert.ToHexString(key), out var value) && value is null));
+        Assert.Equal(areFolded ? 7 + (5 * ids) : null, parts.GetValueOrDefault(Convert.ToHexString(OldIds)));
+        Assert.All(old, key => Assert.Equal(areFolded, parts.TryGetValue(Convert.ToHexString(key), out var value) && value is null));
     }
 
     [Fact]
-    public void A_sum_of_old_ids_brings_the_deletions_of_those_before_again()
+    public void A_fold_repeats_the_tombstones_of_earlier_folds()
     {
-        var old = OwnedByFirst(17);
-        var increments = new CounterIncrements();
-        increments.Add(Increment((First, 1)), Id);
-        var row = new ArrayBufferWriter<byte>();
-        var writer = new RowWriter(row);
-        writer.BeginCollection(Column, Deletion.None);
-        foreach (var key in old)
-        {
-            writer.Element(key, key == old[0]
-                ? new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(45), Formed = new FormationTime(9) }
-                : new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(49), Value = new byte[8] });
-        }
+        var old = OwnedByFirst(32);
+        var row = Row([.. old.Select(static (key, i) => (key, 1L, i < 16 ? 49L : 59L))]);
+        var first = Merged(row, Folded(new IdFold(0, 3, new WriteTimestamp(50)), row));
 
-        writer.Finish();
-        var parts = Parts(Write(Known((First, row.WrittenSpan.ToArray())), increments, stamp: 150, new CountingTerms(Own, 0, 3, TimeSpan.FromMicroseconds(100))));
+        // A replica that missed the first fold gets only the second.
+        var parts = Parts(Merged(row, Folded(new IdFold(0, 3, new WriteTimestamp(60)), first)));
+
         Assert.All(old, key => Assert.Null(parts[Convert.ToHexString(key)]));
+        Assert.Equal(32, parts[Convert.ToHexString(OldIds)]);
+    }
+
+    [Fact]
+    public void A_deletion_that_a_fold_has_not_seen_removes_its_sum()
+    {
+        var row = Row([.. OwnedByFirst(16).Select(static key => (key, 1L, 49L))]);
+        var folded = Folded(new IdFold(0, 3, new WriteTimestamp(50)), row);
+        Assert.DoesNotContain(Parts(Merged(Merged(row, Deleted(50)), folded)), static part => part.Value is not null);
+    }
+
+    [Fact]
+    public void A_retry_of_a_folded_id_counts_nothing()
+    {
+        var old = OwnedByFirst(16);
+        var row = Row([.. old.Select(static key => (key, 1L, 49L))]);
+        row = Merged(row, Folded(new IdFold(0, 3, new WriteTimestamp(50)), row));
+        var increments = new CounterIncrements();
+        increments.Add(Increment((First, 1)), new Guid(old[0].AsSpan(1), bigEndian: true));
+        var retry = Convert.FromHexString(Assert.Single(Write(Known((First, row)), increments, stamp: long.MaxValue)).Split(' ')[1]);
+        Assert.Equal(16, Parts(Merged(row, retry)).Values.Sum());
     }
 
     [Fact]
     public void A_row_has_room_for_so_many_ids()
     {
         var ids = Enumerable.Range(1, Limits.CounterIdsMax).Select(static id => (CounterElement.KeyOf(new Guid(id, 0, 0, new byte[8])), 1L, 5L)).ToArray();
-        var terms = Terms(owns: true);
-        Assert.True(CounterIncrements.IsFullOfIds(Known((First, Row(ids))), terms, new WriteTimestamp(105)));
-        Assert.False(CounterIncrements.IsFullOfIds(Known((First, Row(ids[1..]))), terms, new WriteTimestamp(105)));
-
-        // What is old makes room with the next change.
-        Assert.False(CounterIncrements.IsFullOfIds(Known((First, Row(ids))), terms, new WriteTimestamp(106)));
+        Assert.True(CounterIncrements.IsFullOfIds(Row(ids)));
+        Assert.False(CounterIncrements.IsFullOfIds(Row(ids[1..])));
+        Assert.False(CounterIncrements.IsFullOfIds(Merged(Row(ids), Folded(new IdFold(0, 3, new WriteTimestamp(6)), Row(ids)))));
     }
 
     [Fact]
@@ -163,13 +172,13 @@ public sealed class CounterIncrementsTests
             increments.Add(one);
         }
 
-        return Write(known, increments, stamp, Terms(owns: false));
+        return Write(known, increments, stamp);
     }
 
-    private static List<string> Write(PartitionRows? known, CounterIncrements increments, long stamp, CountingTerms terms)
+    private static List<string> Write(PartitionRows? known, CounterIncrements increments, long stamp)
     {
         var written = new ArrayBufferWriter<byte>();
-        increments.Write(known, terms, new WriteTimestamp(stamp), new FormationTime(1), Increment((First, 1)), written);
+        increments.Write(known, Own, new WriteTimestamp(stamp), new FormationTime(1), Increment((First, 1)), written);
         MutationReader.Validate(written.WrittenSpan);
         var rows = new List<string>();
         var reader = new MutationReader(written.WrittenSpan);
@@ -215,22 +224,34 @@ public sealed class CounterIncrementsTests
         return row.WrittenSpan.ToArray();
     }
 
-    /// <summary>Of a replica that adds to its sum what is older than 100 microseconds, or of another one.</summary>
-    private static CountingTerms Terms(bool owns)
+    /// <summary>The row that a fold writes; empty if none is due.</summary>
+    private static byte[] Folded(IdFold fold, byte[] row)
     {
-        var owner = CountingTerms.OwnerOf(IdElement, 3);
-        return new CountingTerms(Own, owns ? owner : (owner + 1) % 3, 3, TimeSpan.FromMicroseconds(100));
+        var written = new ArrayBufferWriter<byte>();
+        return fold.TryWrite(row, DateTimeOffset.UnixEpoch.AddSeconds(1), written) ? written.WrittenSpan.ToArray() : [];
+    }
+
+    private static byte[] Merged(byte[] left, byte[] right)
+    {
+        var merged = new ArrayBufferWriter<byte>();
+        RowMerge.Merge(left, right, merged);
+        return merged.WrittenSpan.ToArray();
     }
 
     /// <summary>Ids in the order of their keys, other than <see cref="Id"/>, that go over into the sum of the replica in the first place of three.</summary>
     private static List<byte[]> OwnedByFirst(int count) =>
-        [.. Enumerable.Range(100, 1_000).Select(static id => CounterElement.KeyOf(new Guid(id, 0, 0, new byte[8]))).Where(static key => CountingTerms.OwnerOf(key, 3) == 0).Take(count)];
+        [.. Enumerable.Range(100, 1_000).Select(static id => CounterElement.KeyOf(new Guid(id, 0, 0, new byte[8]))).Where(static key => IdFold.OwnerOf(key, 3) == 0).Take(count)];
 
-    /// <summary>The elements of a mutation of one row, with their values; null: deleted.</summary>
-    private static Dictionary<string, long?> Parts(List<string> rows)
+    /// <summary>The elements of a row, with their values; null: deleted.</summary>
+    private static Dictionary<string, long?> Parts(byte[] row)
     {
         var parts = new Dictionary<string, long?>(StringComparer.Ordinal);
-        var reader = new RowReader(Convert.FromHexString(Assert.Single(rows).Split(' ')[1]));
+        if (row.Length == 0)
+        {
+            return parts;
+        }
+
+        var reader = new RowReader(row);
         while (reader.MoveNext())
         {
             if (reader.Part == RowPart.Element)

@@ -10,7 +10,7 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Execution;
 
-/// <summary>A paging state is good for the statement, the values and the table that it was given for.</summary>
+/// <summary>A paging state is valid for the table that it was given for, in any statement that can continue from its position.</summary>
 public sealed class PagingStateTests
 {
     private static readonly PreparedId Statement = PreparedId.Of("k", "SELECT * FROM t");
@@ -26,13 +26,68 @@ public sealed class PagingStateTests
         Assert.Equal(ErrorCode.Invalid, Assert.Throws<ClientErrorException>(() => _paging.Read(state, Statement, new(), Guid.Empty)).Code);
     }
 
-    [Fact]
-    public void While_members_know_no_other_it_does_not_say_its_table()
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(7, 3)]
+    public void Below_level_9_it_is_written_as_before_and_valid_for_one_statement(int taken, int version)
     {
-        var position = new PagePosition(3, 5, null);
-        var state = _paging.Write(position, Statement, new(), Table, FormatLevel.Zero);
-        Assert.Equal(1, state[0]);
-        Assert.Equal(position, _paging.Read(state, Statement, new(), Guid.Empty));
+        var position = new PagePosition(3, 5, null) { Taken = taken };
+        var state = _paging.Write(position, Statement, new(), Table, new FormatLevel(8));
+        Assert.Equal(version, state[0]);
+        Assert.Equal(position, _paging.Read(state, Statement, new(), Table));
+        Assert.Throws<ClientErrorException>(() => _paging.Read(state, PreparedId.Of("k", "another"), new(), Table));
+    }
+
+    /// <summary>The first page ends after c = 1. Null: the state is refused.</summary>
+    [Theory]
+    [InlineData("WHERE p = 1 AND c >= 0", new[] { 2, 3 })]
+    [InlineData("WHERE p = 1 AND c > 2", new[] { 3 })]
+    [InlineData("WHERE p = 1 AND c < 1", new int[0])]
+    [InlineData("WHERE p = 1 AND c = 0", new int[0])]
+    [InlineData("WHERE p = 1 AND c IN (0, 3)", new[] { 3 })]
+    [InlineData("WHERE p = 1 ORDER BY c DESC", new[] { 0 })]
+    [InlineData("WHERE p = 1 AND c > 2 ORDER BY c DESC", new int[0])]
+    [InlineData("WHERE p = 1 LIMIT 1", new[] { 2 })]
+    [InlineData("WHERE p IN (0, 1)", new[] { 2, 3 })]
+    [InlineData("WHERE c = 3 ALLOW FILTERING", new[] { 3 })]
+    [InlineData("WHERE p = 2", null)]
+    [InlineData("WHERE token(p) > token(1)", null)]
+    [InlineData("WHERE p = 1 GROUP BY p", null)]
+    public async Task Another_statement_continues_from_it_within_its_own_restrictions(string restrictions, int[]? expected)
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await cluster.ConnectAsync();
+        await Schema.CreateAsync(client);
+        await FillAsync(client);
+
+        var next = await PageAsync(client, (await PageAsync(client, null)).Rows().PagingState, restrictions);
+
+        Assert.Equal(expected, next.IsError && next.Error().Code == ErrorCode.Invalid ? null : Enumerable.Range(0, next.Rows().Rows.Count).Select(row => next.Rows().Int(row, "c")));
+    }
+
+    /// <summary>As Cassandra 5.0.9 answers.</summary>
+    [Theory]
+    [InlineData("GROUP BY p, c", new[] { 2, 2, 0 })]
+    [InlineData("GROUP BY p, c LIMIT 4", new[] { 2, 2 })]
+    [InlineData("WHERE s = 'a'", new[] { 2, 2, 0 })]
+    [InlineData("WHERE p = 1", new[] { 2, 2, 0 })]
+    public async Task A_full_last_page_is_followed_by_an_empty_one(string restrictions, int[] expected)
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await cluster.ConnectAsync();
+        await Schema.CreateAsync(client);
+        await client.RunAsync("CREATE INDEX ON k.w (s)", "UPDATE k.w SET s = 'a' WHERE p = 1");
+        await FillAsync(client);
+        var (sizes, state) = (new List<int>(), (byte[]?)null);
+        do
+        {
+            var page = (await PageAsync(client, state, restrictions)).Rows();
+            sizes.Add(page.Rows.Count);
+            state = page.PagingState;
+        }
+        while (state is not null);
+
+        Assert.Equal(expected, sizes);
     }
 
     [Fact]
@@ -61,9 +116,9 @@ public sealed class PagingStateTests
         }
     }
 
-    private static Task<Frame> PageAsync(TestClient client, byte[]? state) => client.AskAsync(Opcode.Query, Body(w =>
+    private static Task<Frame> PageAsync(TestClient client, byte[]? state, string restrictions = "WHERE p = 1") => client.AskAsync(Opcode.Query, Body(w =>
     {
-        w.WriteBytes(Text("SELECT c FROM k.w WHERE p = 1"));
+        w.WriteBytes(Text($"SELECT c FROM k.w {restrictions}"));
         WriteParameters(w, ConsistencyLevel.Quorum, [], pageSize: 2, state);
     }));
 }

@@ -40,7 +40,41 @@ public sealed class ThreeNodesTests
         (await client.QueryAsync("ALTER KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}")).Reader(out var warnings, out _);
         Assert.Equal(["Keyspace 'k' is to keep 3 replicas in the cluster, which will have 2 nodes when 127.0.0.3:9042 is gone"], warnings);
         (await client.QueryAsync("ALTER KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}")).Reader(out warnings, out _);
-        Assert.Empty(warnings);
+        Assert.Equal(["The replication factor of keyspace 'k' is lowered from 3 to 1; the other copies will be deleted"], warnings);
+    }
+
+    [Theory]
+    [InlineData("'class': 'NetworkTopologyStrategy'", null)]
+    [InlineData("'class': 'NetworkTopologyStrategy', 'datacenter1': 2", "lowered from 3 to 2 in datacenter1")]
+    [InlineData("'class': 'SimpleStrategy'", "lowered from 3 to 1")]
+    [InlineData("'class': 'NetworkTopologyStrategy', 'replication_factor': 2", "To change the factor of datacenter1, give it by name")]
+    public async Task A_factor_that_is_lowered_or_ignored_gets_a_warning(string replication, string? warning)
+    {
+        await using var cluster = await TestCluster.StartAsync(nodes: 3);
+        await using var client = await cluster.ConnectAsync();
+
+        (await client.RunAsync("CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}", $"ALTER KEYSPACE k WITH replication = {{{replication}}}")).Reader(out var warnings, out _);
+
+        Assert.Equal(warning is null ? 0 : 1, warnings.Count);
+        Assert.All(warnings, sent => Assert.Contains(warning!, sent, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Every_error_answer_is_counted_once_and_a_failed_condition_is_none()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await cluster.ConnectAsync();
+        await Schema.CreateAsync(client);
+        var errors = cluster.Nodes[0].Counters.Server.Errors;
+        await client.RunAsync("UPDATE k.t SET v = 'a' WHERE id = 1 IF EXISTS");
+        Assert.Equal(0, errors.Value);
+
+        foreach (var statement in new[] { "SELECT * FROM k.t WHERE id = 1", "DELETE FROM k.t WHERE id = 1", "SELECT nothing" })
+        {
+            Assert.True((await client.QueryAsync(statement, ConsistencyLevel.Three)).IsError);
+        }
+
+        Assert.Equal(3, errors.Value);
     }
 
     [Fact]

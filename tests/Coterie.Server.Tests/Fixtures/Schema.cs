@@ -8,6 +8,10 @@ internal static class Schema
 
     public const string Wide = "CREATE TABLE IF NOT EXISTS k.w (p int, c int, s text static, v text, PRIMARY KEY (p, c))";
 
+    /// <param name="consistency"><c>eventual</c> or <c>global</c>.</param>
+    public static string KeyspaceOf(int copies, string consistency = "eventual") =>
+        $"CREATE KEYSPACE k WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {copies}}} AND consistency = '{consistency}'";
+
     public static async Task CreateAsync(TestClient client)
     {
         foreach (var statement in new[] { Keyspace, Table, Wide })

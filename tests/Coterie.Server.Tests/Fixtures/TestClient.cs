@@ -118,6 +118,22 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
 
     public Task<Frame> QueryAsync(string text, params byte[]?[] values) => QueryAsync(text, ConsistencyLevel.Quorum, values);
 
+    /// <summary>Runs statements that must succeed, and returns the last answer.</summary>
+    public async Task<Frame> RunAsync(params string[] statements)
+    {
+        Frame? answer = null;
+        foreach (var statement in statements)
+        {
+            answer = await QueryAsync(statement);
+            Assert.False(answer.IsError, answer.IsError ? $"{statement[..Math.Min(statement.Length, 200)]}: {answer.Error()}" : "");
+        }
+
+        return answer!;
+    }
+
+    /// <summary>The first column of each row, which is an int.</summary>
+    public async Task<List<int>> IntsAsync(string select) => [.. (await RunAsync(select)).Rows().Rows.Select(static row => System.Buffers.Binary.BinaryPrimitives.ReadInt32BigEndian(row[0]))];
+
     public Task<Frame> QueryAsync(string text, ConsistencyLevel level, params byte[]?[] values) =>
         AskAsync(Opcode.Query, Body(w =>
         {

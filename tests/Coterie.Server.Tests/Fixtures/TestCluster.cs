@@ -15,10 +15,9 @@ internal sealed class TestCluster : IAsyncDisposable
 
     private readonly List<CoterieNode> _nodes = [];
     private readonly List<MemoryEngine> _engines = [];
+    private readonly TimeProvider? _expiry;
 
-    private TestCluster()
-    {
-    }
+    private TestCluster(TimeProvider? expiry) => _expiry = expiry;
 
     public MemoryNetwork Network { get; } = new();
 
@@ -31,9 +30,9 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public IReadOnlyList<CoterieNode> Nodes => _nodes;
 
-    public static async Task<TestCluster> StartAsync(int nodes = 1, Func<NodeOptions, NodeOptions>? configure = null, TimeProvider? time = null)
+    public static async Task<TestCluster> StartAsync(int nodes = 1, Func<NodeOptions, NodeOptions>? configure = null, TimeProvider? time = null, TimeProvider? expiry = null)
     {
-        var cluster = new TestCluster();
+        var cluster = new TestCluster(expiry);
         for (var i = 0; i < nodes; i++)
         {
             cluster.Add(i, nodes, configure ?? (options => options), time ?? TimeProvider.System);
@@ -86,6 +85,7 @@ internal sealed class TestCluster : IAsyncDisposable
         return new CoterieNode(new NodeParts
         {
             Time = time,
+            ExpiryTime = _expiry,
             Network = Network,
             Engine = engine,
             Ids = new SeededIds(_engines.Count),

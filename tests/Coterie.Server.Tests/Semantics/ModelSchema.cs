@@ -14,6 +14,19 @@ internal enum Shape
     TextMap,
 }
 
+/// <summary>What orders the writes of a generated table.</summary>
+public enum WriteOrder
+{
+    /// <summary>The statements' own timestamps, in any order.</summary>
+    Client,
+
+    /// <summary>The nodes' clocks. The later write wins, and some have conditions.</summary>
+    Server,
+
+    /// <summary>The same by a leader.</summary>
+    Leader,
+}
+
 internal enum Role
 {
     Partition,
@@ -58,8 +71,13 @@ internal sealed record ModelSchema(string Name, IReadOnlyList<ModelColumn> Colum
     /// <summary>The column that has an index; null: none.</summary>
     public ModelColumn? Indexed { get; init; }
 
+    public WriteOrder Order { get; init; }
+
+    /// <summary>Added to the model's timestamps, which are small, to give those of the statements.</summary>
+    public long FirstTimestamp { get; init; }
+
     /// <summary>The same table after its columns have changed.</summary>
-    public ModelSchema With(IReadOnlyList<ModelColumn> columns) => new(Name, columns, DefaultTimeToLive) { Indexed = Indexed };
+    public ModelSchema With(IReadOnlyList<ModelColumn> columns) => new(Name, columns, DefaultTimeToLive) { Indexed = Indexed, Order = Order, FirstTimestamp = FirstTimestamp };
 
     public string CreateTable
     {
@@ -69,11 +87,12 @@ internal sealed record ModelSchema(string Name, IReadOnlyList<ModelColumn> Colum
             var key = $"({string.Join(", ", Partition.Select(c => c.Name))}){string.Concat(Clustering.Select(c => $", {c.Name}"))}";
             var order = string.Join(", ", Clustering.Select(c => $"{c.Name} {(c.Descending ? "DESC" : "ASC")}"));
             return $"CREATE TABLE {Name} ({columns}, PRIMARY KEY ({key})) WITH default_time_to_live = {DefaultTimeToLive}"
+                + (Order == WriteOrder.Server ? " AND timestamps = 'server'" : "")
                 + (order.Length > 0 ? $" AND CLUSTERING ORDER BY ({order})" : "");
         }
     }
 
-    public static ModelSchema Generate(string name, Random random)
+    public static ModelSchema Generate(string name, WriteOrder order, Random random)
     {
         var columns = new List<ModelColumn>();
         for (var i = 0; i < random.Next(1, 3); i++)
@@ -101,7 +120,12 @@ internal sealed record ModelSchema(string Name, IReadOnlyList<ModelColumn> Colum
         }
 
         var indexed = columns.Where(static column => !column.IsKey && column.Shape != Shape.FrozenSet).ToList();
-        return new ModelSchema(name, columns, random.Next(4) == 0 ? 7 : 0) { Indexed = indexed.Count > 0 && random.Next(2) == 0 ? indexed[random.Next(indexed.Count)] : null };
+        return new ModelSchema(name, columns, random.Next(4) == 0 ? 7 : 0)
+        {
+            Indexed = indexed.Count > 0 && random.Next(2) == 0 ? indexed[random.Next(indexed.Count)] : null,
+            Order = order,
+            FirstTimestamp = random.Next(6) switch { 0 => long.MinValue, 1 => -2_000, 2 => 1L << 62, 3 => long.MaxValue - 3_999, _ => 0 },
+        };
     }
 
     private static Shape KeyShape(Random random) => random.Next(10) switch { < 6 => Shape.Int, < 9 => Shape.Text, _ => Shape.FrozenSet };

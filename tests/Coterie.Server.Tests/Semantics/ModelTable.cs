@@ -35,7 +35,8 @@ internal sealed record MarkerWrite(byte[][] Row, ModelCell Cell) : ModelWrite(Mo
 
 internal sealed record CollectionDeletion(byte[][]? Row, string Column, long Timestamp) : ModelWrite(ModelPartition.Id(Row));
 
-internal sealed record RowsDeletion(Func<byte[][], bool> Covers, long Timestamp) : ModelWrite("rows");
+/// <param name="IsRange">False if it names whole keys.</param>
+internal sealed record RowsDeletion(Func<byte[][], bool> Covers, bool IsRange, long Timestamp) : ModelWrite("rows");
 
 internal sealed record PartitionDeletion(long Timestamp) : ModelWrite("partition");
 

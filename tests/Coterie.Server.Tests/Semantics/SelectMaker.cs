@@ -118,10 +118,11 @@ internal sealed class SelectMaker(ModelTable table, WriteMaker writes, Random ra
         }
 
         var choice = isDistinct || column.IsKey || column.IsMultiCell ? 0 : random.Next(4);
+        choice = choice == 1 && table.Schema.Order != WriteOrder.Client ? 0 : choice;
         statement.Add(choice switch { 1 => $"writetime({column.Name})", 2 => $"ttl({column.Name})", _ => column.Name });
         return choice switch
         {
-            1 => row => Seen(row, column)?.Cell is { } cell ? BigInt(cell.Timestamp) : null,
+            1 => row => Seen(row, column)?.Cell is { } cell ? BigInt(table.Schema.FirstTimestamp + cell.Timestamp) : null,
             2 => row => Seen(row, column)?.Cell is { Kind: ModelKind.Expiring } cell ? ModelValues.Int((int)(cell.ExpiresAt - row.Now)) : null,
             _ => ValueOf(column),
         };

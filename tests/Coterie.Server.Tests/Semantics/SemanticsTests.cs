@@ -1,4 +1,5 @@
 using Coterie.Model.Consistency;
+using Coterie.Model.Schema;
 using Coterie.Server.Protocol;
 using Coterie.Server.Tests.Fixtures;
 
@@ -12,25 +13,31 @@ public sealed class SemanticsTests
 {
     private const int StatementsPerTable = 150;
 
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The cluster has more nodes than copies. Meanwhile ranges move, and in a leaderless keyspace a replica is slow now and then.</summary>
     [Theory]
-    [InlineData(1, 32)]
-    [InlineData(3, 8)]
-    public async Task Whatever_is_written_is_read_as_the_model_reads_it(int nodes, int tables)
+    [InlineData(1, WriteOrder.Client, 24)]
+    [InlineData(4, WriteOrder.Client, 6)]
+    [InlineData(4, WriteOrder.Server, 4)]
+    [InlineData(4, WriteOrder.Leader, 4)]
+    public async Task Whatever_is_written_is_read_as_the_model_reads_it(int nodes, WriteOrder order, int tables)
     {
         var first = int.Parse(Environment.GetEnvironmentVariable("COTERIE_SEMANTICS_SEED") ?? "1", System.Globalization.CultureInfo.InvariantCulture);
         var count = int.Parse(Environment.GetEnvironmentVariable("COTERIE_SEMANTICS_TABLES") ?? "0", System.Globalization.CultureInfo.InvariantCulture);
         var time = new SteppedTime();
-        await using var cluster = await TestCluster.StartAsync(nodes, time: time);
+        await using var cluster = await TestCluster.StartAsync(
+            nodes, static options => options with { Ring = options.Ring with { LookInterval = Moment, GatherFor = Moment, Patience = Moment } }, expiry: time);
         var clients = new List<TestClient>();
         for (var i = 0; i < nodes; i++)
         {
             clients.Add(await cluster.ConnectAsync(i));
         }
 
-        await clients[0].QueryAsync($"CREATE KEYSPACE k WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {nodes}}}");
-        for (var seed = first; seed < first + (count == 0 ? tables : count); seed++)
+        await clients[0].RunAsync(Schema.KeyspaceOf(Math.Min(nodes, 3), order == WriteOrder.Leader ? "global" : "eventual"));
+        for (var seed = first; seed < first + (count == 0 ? Tier.Count(tables, 8 * tables) : count); seed++)
         {
-            await new Run(clients, time, seed).ExecuteAsync();
+            await new Run(cluster, clients, order, time, seed).ExecuteAsync();
         }
 
         foreach (var client in clients)
@@ -40,15 +47,18 @@ public sealed class SemanticsTests
     }
 
     /// <summary>One generated table and what is done to it.</summary>
-    private sealed class Run(List<TestClient> clients, SteppedTime time, int seed)
+    private sealed class Run(TestCluster cluster, List<TestClient> clients, WriteOrder order, SteppedTime time, int seed)
     {
         private readonly Random _random = new(seed);
         private readonly List<string> _history = [];
         private readonly List<ModelColumn> _dropped = [];
 
+        /// <summary>The node that gets no requests from the others for now; -1: none.</summary>
+        private int _slow = -1;
+
         public async Task ExecuteAsync()
         {
-            var schema = ModelSchema.Generate($"k.t{seed}", _random);
+            var schema = ModelSchema.Generate($"k.t{seed}", order, _random);
             var created = await clients[0].QueryAsync(schema.CreateTable);
             Assert.True(created.Opcode == Opcode.Result, created.Opcode == Opcode.Error ? $"{created.Error()}: {schema.CreateTable}" : "");
             if (schema.Indexed is { } indexed)
@@ -64,13 +74,36 @@ public sealed class SemanticsTests
             for (var i = 0; i < StatementsPerTable; i++)
             {
                 time.Step(_random.Next(5) == 0 ? _random.Next(4) : 0);
-                if (_random.Next(20) == 0)
+                if (_slow < 0 && _random.Next(20) == 0)
                 {
                     await AlterAsync(table);
                 }
 
+                await DisturbAsync(i);
                 await WriteAsync(writes.Make(time.NowSeconds));
                 await ReadAsync(selects.Make(time.NowSeconds));
+            }
+        }
+
+        private async Task DisturbAsync(int statement)
+        {
+            var metadata = cluster.Nodes.Select(static node => node.Metadata).MaxBy(static one => one.Epoch.Value)!;
+            var keyspace = metadata.Keyspaces["k"];
+            if (_slow >= 0 && statement % 50 == 15)
+            {
+                cluster.Network.LetGo();
+                _slow = -1;
+            }
+            else if (statement % 50 == 10 && order != WriteOrder.Leader && keyspace is { Replication: SimpleStrategy { ReplicationFactor: 3 }, ToCome: null })
+            {
+                _slow = _random.Next(clients.Count);
+                _history.Add($"-- node {_slow} is slow");
+                cluster.Network.Hold(TestCluster.PeerAddress(_slow));
+            }
+            else if (statement % 100 == 20 && clients.Count > 1)
+            {
+                _history.Add($"ALTER KEYSPACE k WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {(statement < 100 ? 2 : 3)}}}");
+                await Client().RunAsync(_history[^1]);
             }
         }
 
@@ -101,14 +134,19 @@ public sealed class SemanticsTests
             }
         }
 
-        private TestClient Client() => clients[_random.Next(clients.Count)];
+        private TestClient Client() => _random.Next(clients.Count) is var node && node == _slow ? clients[(node + 1) % clients.Count] : clients[node];
 
         private async Task WriteAsync(MadeWrite made)
         {
             _history.Add(Describe(made.Statement, $" @{made.DefaultTimestamp} now {time.NowSeconds}"));
             var answer = await Client().AskAsync(Opcode.Query, TestClient.Body(w => Write(w, made.Statement, 0, null, made.DefaultTimestamp)));
             Assert.True(answer.Opcode == Opcode.Result, answer.Opcode == Opcode.Error ? Explain($"{answer.Error()}") : "");
-            foreach (var (partition, write) in made.Writes)
+            if (made.Holds is { } holds)
+            {
+                Assert.True(answer.Rows()[0, "[applied]"] is [var applied] && applied == (holds ? 1 : 0), Explain($"[applied] must be {holds}"));
+            }
+
+            foreach (var (partition, write) in made.Holds == false ? [] : made.Writes)
             {
                 partition.Add([write]);
             }
@@ -180,10 +218,10 @@ public sealed class SemanticsTests
         private string Explain(string what) => $"seed {seed}: {what}\nafter:\n{string.Join("\n", _history)}";
     }
 
-    /// <summary>The wall clock stands until it is told to go on; timers run as ever.</summary>
+    /// <summary>The clock by which values expire. It stands until it is told to go on, ahead of the real one.</summary>
     private sealed class SteppedTime : TimeProvider
     {
-        private DateTimeOffset _now = new(2031, 5, 6, 7, 8, 9, TimeSpan.Zero);
+        private DateTimeOffset _now = DateTimeOffset.UtcNow.AddDays(1);
 
         public long NowSeconds => _now.ToUnixTimeSeconds();
 

@@ -1,6 +1,6 @@
 namespace Coterie.Server.Tests.Semantics;
 
-/// <summary>A statement being put together: each value is written out or bound, by chance.</summary>
+/// <summary>A statement being put together: each value is written out, computed by a function or bound, by chance.</summary>
 internal sealed class StatementText(Random random)
 {
     private readonly System.Text.StringBuilder _text = new();
@@ -18,7 +18,11 @@ internal sealed class StatementText(Random random)
         return this;
     }
 
-    public StatementText Add(Shape shape, byte[]? value)
+    public StatementText Add(Shape shape, byte[]? value) => shape is Shape.Int or Shape.Text && value is { Length: > 0 } && !ReferenceEquals(value, Unset) && random.Next(10) == 0
+        ? Add($"blobAs{(shape == Shape.Int ? "Int" : "Text")}(0x{Convert.ToHexString(value)})")
+        : AddPlain(shape, value);
+
+    private StatementText AddPlain(Shape shape, byte[]? value)
     {
         if (ReferenceEquals(value, Unset) || random.Next(2) == 0)
         {
@@ -29,7 +33,8 @@ internal sealed class StatementText(Random random)
         return Add(value is null ? "null" : ModelValues.Literal(shape, value));
     }
 
-    public StatementText AddInt(int value) => Add(Shape.Int, ModelValues.Int(value));
+    /// <summary>Never by a function: LIMIT and TTL take none.</summary>
+    public StatementText AddInt(int value) => AddPlain(Shape.Int, ModelValues.Int(value));
 
     public StatementText AddLong(long value)
     {

@@ -6,6 +6,9 @@ internal sealed class WhereMaker(ModelSchema schema, Random random, Func<Shape, 
     /// <summary>Whether the last restriction that was made is one value for this many columns and nothing after them.</summary>
     public int Fixed { get; private set; }
 
+    /// <summary>Whether the last restriction leaves a column open.</summary>
+    public bool IsRange { get; private set; }
+
     public void AddPartition(StatementText statement, byte[][] key) =>
         statement.AddList(" AND ", schema.Partition.Zip(key).Select(k => (Action)(() => statement.Add($"{k.First.Name} = ").Add(k.First.Shape, k.Second))));
 
@@ -15,7 +18,7 @@ internal sealed class WhereMaker(ModelSchema schema, Random random, Func<Shape, 
         var covers = new List<Func<byte[][], bool>>();
         var columns = schema.Clustering;
         var prefix = random.Next(columns.Count + 1);
-        Fixed = 0;
+        (Fixed, IsRange) = (0, prefix < columns.Count);
         for (var i = 0; i < prefix; i++)
         {
             if (i + 1 < prefix && random.Next(5) == 0)

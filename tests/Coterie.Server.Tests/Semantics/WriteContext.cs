@@ -12,11 +12,25 @@ internal sealed record WriteStamp(long Timestamp, long Now, int? TimeToLive, int
     public ModelCell Tombstone() => new(Timestamp, ModelKind.Tombstone, []);
 }
 
-/// <param name="InText">Whether the statement itself says USING TIMESTAMP.</param>
-internal sealed record WriteContext(
-    StatementText Statement, List<(ModelPartition Partition, ModelWrite Write)> Writes, long Timestamp, bool InText, long Now)
+/// <param name="InText">The statement's own USING TIMESTAMP; null if it has none.</param>
+internal sealed record WriteContext(MadeWrite Made, long Timestamp, long? InText, long Now)
 {
-    public void Add(ModelPartition partition, ModelWrite write) => Writes.Add((partition, write));
+    public StatementText Statement => Made.Statement;
+
+    /// <summary>Whether the statement gets a condition, if it is about one row.</summary>
+    public bool IsConditional { get; init; }
+
+    public void Add(ModelPartition partition, ModelWrite write) => Made.Writes.Add((partition, write));
+
+    /// <summary>Adds IF EXISTS or IF NOT EXISTS. Only one statement of a batch gets one, so they cannot contradict each other.</summary>
+    public void If(ModelPartition partition, byte[][]? row, bool exists)
+    {
+        if (IsConditional && row is not null && Made.Holds is null)
+        {
+            Statement.Add(exists ? " IF EXISTS" : " IF NOT EXISTS");
+            Made.Holds = partition.Row(row, Now).IsLive == exists;
+        }
+    }
 
     public WriteStamp Stamp(Random random, int defaultTimeToLive)
     {
@@ -31,9 +45,9 @@ internal sealed record WriteContext(
     public void Using(WriteStamp stamp, Random random)
     {
         var parts = new List<Action>();
-        if (InText)
+        if (InText is { } timestamp)
         {
-            parts.Add(() => Statement.Add("TIMESTAMP ").AddLong(stamp.Timestamp));
+            parts.Add(() => Statement.Add("TIMESTAMP ").AddLong(timestamp));
         }
 
         if (stamp.Said is { } seconds)

@@ -2,7 +2,11 @@ namespace Coterie.Server.Tests.Semantics;
 
 /// <param name="Writes">What it does, by partition.</param>
 /// <param name="DefaultTimestamp">Sent with the request, if the text does not say it.</param>
-internal sealed record MadeWrite(StatementText Statement, List<(ModelPartition Partition, ModelWrite Write)> Writes, long? DefaultTimestamp);
+internal sealed record MadeWrite(StatementText Statement, List<(ModelPartition Partition, ModelWrite Write)> Writes, long? DefaultTimestamp)
+{
+    /// <summary>Whether its condition holds; null if it has none.</summary>
+    public bool? Holds { get; set; }
+}
 
 /// <summary>
 /// Makes statements that write, and says what they do. Timestamps are few, so that ties and late writes are the rule; only what touches lists has
@@ -16,6 +20,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
     private readonly List<long> _used = [1];
     private int _nextPlace;
     private bool _touchesList;
+    private bool _isConditional;
     private byte[][]? _lastPartition;
     private byte[][]? _lastRow;
 
@@ -25,6 +30,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
     {
         _nextPlace = 0;
         _touchesList = false;
+        _isConditional = Schema.Order != WriteOrder.Client && random.Next(3) == 0;
         return random.Next(5) == 0 ? Batch(now) : Single(now);
     }
 
@@ -59,35 +65,47 @@ internal sealed class WriteMaker(ModelTable table, Random random)
 
     private MadeWrite Single(long now)
     {
-        var made = new MadeWrite(new StatementText(random), [], null);
         var parts = Plan(now);
+        var (made, timestamp, inText) = Begin();
+        parts(new WriteContext(made, timestamp, inText, now) { IsConditional = _isConditional });
+        return made;
+    }
+
+    private (MadeWrite Made, long Timestamp, long? InText) Begin()
+    {
         var timestamp = NextTimestamp();
-        var inText = random.Next(3) > 0;
-        parts(new WriteContext(made.Statement, made.Writes, timestamp, inText, now));
-        return made with { DefaultTimestamp = inText ? null : timestamp };
+        long? given = Schema.Order == WriteOrder.Client ? Schema.FirstTimestamp + timestamp : null;
+        var isInText = random.Next(3) > 0;
+        return (new MadeWrite(new StatementText(random), [], isInText ? null : given), timestamp, isInText ? given : null);
     }
 
     private MadeWrite Batch(long now)
     {
-        var made = new MadeWrite(new StatementText(random), [], null);
         var parts = Enumerable.Range(0, random.Next(1, 5)).Select(_ => Plan(now)).ToList();
-        var timestamp = NextTimestamp();
-        var inText = random.Next(3) > 0;
-        made.Statement.Add("BEGIN UNLOGGED BATCH ");
-        if (inText)
+        var (made, timestamp, inText) = Begin();
+        made.Statement.Add(Schema.Order == WriteOrder.Leader || random.Next(2) == 0 ? "BEGIN BATCH " : "BEGIN UNLOGGED BATCH ");
+        if (inText is { } given)
         {
-            made.Statement.Add("USING TIMESTAMP ").AddLong(timestamp).Add(" ");
+            made.Statement.Add("USING TIMESTAMP ").AddLong(given).Add(" ");
         }
 
         foreach (var part in parts)
         {
-            part(new WriteContext(made.Statement, made.Writes, timestamp, false, now));
+            part(new WriteContext(made, timestamp, null, now) { IsConditional = _isConditional });
             made.Statement.Add("; ");
         }
 
         made.Statement.Add("APPLY BATCH");
-        return made with { DefaultTimestamp = inText ? null : timestamp };
+        return made.Holds is null ? made : made with { Writes = [.. made.Writes.Select(static one => (one.Partition, UnderCondition(one.Write)))] };
     }
+
+    /// <summary>As in Cassandra, deleting a partition or a range spares the other writes of a conditional batch.</summary>
+    private static ModelWrite UnderCondition(ModelWrite write) => write switch
+    {
+        PartitionDeletion whole => whole with { Timestamp = whole.Timestamp - 1 },
+        RowsDeletion { IsRange: true } range => range with { Timestamp = range.Timestamp - 1 },
+        _ => write,
+    };
 
     /// <summary>Chooses what to do; whether that touches a list must be known before the timestamp is.</summary>
     private Action<WriteContext> Plan(long now)
@@ -117,6 +135,11 @@ internal sealed class WriteMaker(ModelTable table, Random random)
 
     private long NextTimestamp()
     {
+        if (Schema.Order != WriteOrder.Client)
+        {
+            return _used[0] += 2;
+        }
+
         if (_touchesList)
         {
             long mine;
@@ -146,6 +169,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         var stamp = context.Stamp(random, Schema.DefaultTimeToLive);
         context.Statement.Add($"INSERT INTO {Schema.Name} ({string.Join(", ", all.Select(a => a.Column.Name))}) VALUES (")
             .AddList(", ", all.Select(a => (Action)(() => context.Statement.Add(a.Column.Shape, a.Value)))).Add(")");
+        context.If(partition, row, exists: false);
         context.Using(stamp, random);
         if (!onlyStatic)
         {
@@ -215,6 +239,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         effects.OrderBy(e => OrderOfWriting(e.Column)).ToList().ForEach(e => e.Apply());
         statement.Add(" WHERE ");
         AddKey(statement, partition, row);
+        context.If(partition, row, exists: true);
     }
 
     private Action Assign(ModelPartition partition, byte[][]? row, ModelColumn column, WriteStamp stamp, WriteContext context)
@@ -297,6 +322,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         context.Using(stamp, random);
         statement.Add(" WHERE ");
         AddKey(statement, partition, row);
+        context.If(partition, row, exists: true);
     }
 
     private void DeleteColumn(ModelPartition partition, byte[][]? row, ModelColumn column, WriteStamp stamp, WriteContext context)
@@ -333,7 +359,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         var where = new WhereMaker(Schema, random, KeyValue);
         where.AddPartition(statement, partition.Key);
         var covers = where.AddClustering(statement);
-        context.Add(partition, covers is null ? new PartitionDeletion(stamp.Timestamp) : new RowsDeletion(covers, stamp.Timestamp));
+        context.Add(partition, covers is null ? new PartitionDeletion(stamp.Timestamp) : new RowsDeletion(covers, where.IsRange, stamp.Timestamp));
     }
 
     private void AddKey(StatementText statement, ModelPartition partition, byte[][]? row)
@@ -342,9 +368,9 @@ internal sealed class WriteMaker(ModelTable table, Random random)
             .Select(k => (Action)(() => statement.Add($"{k.First.Name} = ").Add(k.First.Shape, k.Second))));
     }
 
-    /// <summary>Often the one before again: what two statements do to one row is what is of interest.</summary>
+    /// <summary>Often the one before again: what two statements do to one row is what is of interest. A conditional batch has one partition.</summary>
     private ModelPartition Partition() =>
-        table.Partition(_lastPartition = _lastPartition is { } last && random.Next(3) > 0 ? last : PartitionKey());
+        table.Partition(_lastPartition = _lastPartition is { } last && (_isConditional || random.Next(3) > 0) ? last : PartitionKey());
 
     private byte[][] Row() => _lastRow = _lastRow is { } last && random.Next(3) > 0 ? last : [.. Schema.Clustering.Select(c => KeyValue(c.Shape))];
 

@@ -42,6 +42,12 @@ public sealed class CounterTests
     public void What_is_asked_for_again_counts_once() => CounterRun.Insisting.MustHold(8);
 
     [Fact]
+    public void Ids_count_once_while_clocks_are_corrected() => CounterRun.CorrectedClocks.MustHold(8);
+
+    [Fact]
+    public void Ids_count_once_while_the_replication_changes() => MemberRuns.CounterIds.MustHold(8);
+
+    [Fact]
     public void Ids_that_are_forgotten_while_clients_still_ask_are_found() =>
         (CounterRun.Insisting with { Cluster = CounterRun.Insisting.Cluster with { Configure = static options => CounterRun.Kept(options, TimeSpan.Zero) } })
             .MustBeFound(CounterRun.Insisting, 20, TooLittle, TooMuch);

@@ -1,5 +1,6 @@
 using Coterie.Model.Ids;
 using Coterie.Raft;
+using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
@@ -29,6 +30,30 @@ public sealed class LeaderPlacementTests
             ExpectSpread(cluster);
             return cluster.Simulation;
         });
+
+    [Fact]
+    [Quick]
+    public void A_leader_with_a_full_disk_hands_over() => Script.Run(new(), static script =>
+    {
+        script.Must($"CREATE KEYSPACE k WITH replication = {Replication.Three} AND consistency = 'global'", "CREATE TABLE k.t (p int PRIMARY KEY, v bigint)", "INSERT INTO k.t (p, v) VALUES (1, 1)");
+        script.Wait(5);
+        var full = script.Cluster.Nodes.Index().Single(static one => one.Item.Node!.Groups[0].Role == RaftRole.Leader);
+        full.Item.Disk.NoSpace = true;
+
+        // For longer than the pause after which a leader would hand back to the preferred node.
+        for (var value = 2; value < 10; value++)
+        {
+            var began = script.Now;
+            foreach (var statement in new[] { $"UPDATE k.t SET v = {value} WHERE p = 1", $"UPDATE k.t SET v = 0 WHERE p = 1 IF v = {value}", "SELECT v FROM k.t WHERE p = 1" })
+            {
+                script.Must(new CqlRequest(statement, RegisterWorkloadOptions.Quorum), (full.Index + 1) % 3);
+            }
+
+            Assert.InRange(script.Now - began, TimeSpan.Zero, TimeSpan.FromSeconds(5));
+            Assert.NotEqual(RaftRole.Leader, full.Item.Node!.Groups[0].Role);
+            script.Wait(6);
+        }
+    });
 
     private static void ExpectSpread(SimulatedCluster cluster)
     {

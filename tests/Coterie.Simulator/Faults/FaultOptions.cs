@@ -40,6 +40,9 @@ public sealed record FaultOptions
     /// <summary>A wall clock stands still.</summary>
     public int FreezeClock { get; init; } = 1;
 
+    /// <summary>A wall clock is an hour ahead for up to three seconds, and is then corrected.</summary>
+    public int ClockAhead { get; init; }
+
     /// <summary>A node is down for <see cref="AwayMin"/> to <see cref="AwayMax"/>, whatever is mended meanwhile.</summary>
     public int Away { get; init; }
 

@@ -48,6 +48,7 @@ public sealed class FaultPlan
             (options.Remove, Remove),
             (options.Alter, Alter),
             (options.ChangeRack, () => ChangeRack(Draw())),
+            (options.ClockAhead, () => SetClockAhead(Draw())),
             (options.Repair, () => Repair(Draw())),
         ];
         cluster.Simulation.Network.StallChance = options.StallChance;
@@ -172,6 +173,15 @@ public sealed class FaultPlan
         var step = _random.Between(-_options.ClockStepMax, _options.ClockStepMax);
         node.Machine.Clock.Offset += step;
         Note($"stepped the clock of {node.Machine.Name} by {step}");
+    }
+
+    private void SetClockAhead(SimulatedNode node)
+    {
+        Note($"set the clock of {node.Machine.Name} an hour ahead");
+        node.Machine.Clock.Offset += TimeSpan.FromHours(1);
+        _cluster.Simulation.RunFor(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(3)));
+        node.Machine.Clock.Offset -= TimeSpan.FromHours(1);
+        Note($"corrected the clock of {node.Machine.Name}");
     }
 
     private void FillDisk(SimulatedNode node)

@@ -43,6 +43,9 @@ public sealed record CounterRun : ClusterRun
         Span = TimeSpan.FromSeconds(60),
     };
 
+    /// <summary>The same while clocks jump an hour ahead, for a moment each.</summary>
+    public static CounterRun CorrectedClocks { get; } = Insisting with { Faults = Insisting.Faults with { ClockAhead = 3 } };
+
     public CounterWorkloadOptions Workload { get; init; } = new();
 
     public Replication Replication { get; init; } = Replication.Three;

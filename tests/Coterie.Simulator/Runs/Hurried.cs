@@ -3,7 +3,7 @@ using Coterie.Server;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Options of nodes under which what takes an hour takes minutes.</summary>
-internal static class Hurried
+public static class Hurried
 {
     /// <summary>Replicas compare every few seconds, and clocks are trusted to agree to within seconds: deletions can be swept soon.</summary>
     public static NodeOptions Repair(NodeOptions options) => options with

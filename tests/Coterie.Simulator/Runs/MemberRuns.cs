@@ -80,6 +80,9 @@ public static class MemberRuns
 
     public static CounterRun Counters { get; } = Of(new CounterRun());
 
+    /// <summary>Old ids are folded while nodes come and go and the replication factor changes.</summary>
+    public static CounterRun CounterIds { get; } = Of(CounterRun.Insisting) with { Faults = Faults with { Alter = 4, ClockStep = 0, FreezeClock = 0 } };
+
     public static CollectionRun Collections { get; } = Of(new CollectionRun());
 
     /// <summary>Tables that were dropped move with the others, and come back.</summary>

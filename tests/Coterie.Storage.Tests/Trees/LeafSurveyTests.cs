@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Coterie.Model.Rows;
+using Coterie.Model.Threading;
 using Coterie.Storage.Trees;
 
 namespace Coterie.Storage.Tests.Trees;
@@ -14,7 +15,7 @@ public sealed class LeafSurveyTests
     private Action<LeafIndex>? _betweenSteps;
     private int _steps;
 
-    public LeafSurveyTests() => _survey = new LeafSurvey(new Lock(), _tables, table =>
+    public LeafSurveyTests() => _survey = new LeafSurvey(new TrackedLock(), _tables, table =>
     {
         if (++_steps > 1)
         {

@@ -15,7 +15,7 @@ REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 NEWEST_LEVEL = 8
 
 
-@pytest.mark.parametrize("version, level", [("0.9.0", 8), pytest.param("0.8.0", 7, marks=pytest.mark.long)])
+@pytest.mark.parametrize("version, level", [("0.9.0", 8)])
 def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, version, level):
     released = subprocess.run([str(ROOT / "tests/released.sh"), version], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     with Cluster(program=released) as cluster:

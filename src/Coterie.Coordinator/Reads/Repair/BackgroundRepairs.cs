@@ -1,26 +1,25 @@
 using Coterie.Cluster.Ring;
+using Coterie.Model;
 using Coterie.Model.Reads;
+using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Reads.Repair;
 
 /// <summary>Runs the repairs of read_repair = ASYNC, which follow the answer: so many at a time, the rest is left to the next read. Stopping waits for them.</summary>
-internal sealed class BackgroundRepairs(int max, Func<ReadCommand, ReplicaSet, ReadContext, Task> repair) : IAsyncDisposable
+internal sealed class BackgroundRepairs(int max, Counter dropped, Func<ReadCommand, ReplicaSet, ReadContext, Task> repair) : IAsyncDisposable
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _running;
     private bool _stopping;
 
-    /// <summary>Repairs left out because too many were under way.</summary>
-    public long Dropped { get; private set; }
-
     public void Start(ReadCommand command, ReplicaSet replicas, ReadContext context)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_stopping || _running >= max)
             {
-                Dropped++;
+                dropped.Increment();
                 return;
             }
 
@@ -32,7 +31,7 @@ internal sealed class BackgroundRepairs(int max, Func<ReadCommand, ReplicaSet, R
 
     public async ValueTask DisposeAsync()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _stopping = true;
             if (_running == 0)
@@ -52,7 +51,7 @@ internal sealed class BackgroundRepairs(int max, Func<ReadCommand, ReplicaSet, R
         }
         finally
         {
-            lock (_lock)
+            using (_lock.Enter())
             {
                 _running--;
                 if (_stopping && _running == 0)

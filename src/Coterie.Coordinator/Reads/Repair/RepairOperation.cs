@@ -2,6 +2,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads.Reconciliation;
 using Coterie.Model.Reads;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Reads.Repair;
@@ -18,7 +19,7 @@ internal sealed class RepairOperation : IReplySink
     private readonly ReadCommand _command;
     private readonly ReconciledRows _rows;
     private readonly List<byte[]>?[] _mutations;
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly TaskCompletionSource<RequestOutcome> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RepairCore _core;
     private List<byte[]>? _all;
@@ -83,7 +84,7 @@ internal sealed class RepairOperation : IReplySink
         }
 
         int instead;
-        lock (_lock)
+        using (_lock.Enter())
         {
             instead = _core.OnReply(slot, status, reserveMutations: _core.IsDecided || status == ReplyStatus.Ok ? 0 : All().Count);
         }
@@ -118,7 +119,7 @@ internal sealed class RepairOperation : IReplySink
 
     private void CompleteIfDecided()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_core.IsDecided)
             {

@@ -31,6 +31,8 @@ internal sealed class FunctionArguments(FunctionTerm function, TermBinder terms)
     /// <summary>As what it is by itself; a constant as the type that holds it best.</summary>
     public BoundTerm Infer(int place) => terms.InferOrPrefer(function.Arguments[place], terms.NameOfArgument(Name, place));
 
+    public bool IsNull(int place) => function.Arguments[place] is NullTerm;
+
     /// <summary>Of a list that is written out.</summary>
     public int ItemsOf(int place) => function.Arguments[place] is ListTerm list ? list.Items.Length : throw new CqlInvalidException($"Invalid argument {place} of system.{Name}: a vector is needed");
 

@@ -1,6 +1,8 @@
 using Coterie.Cql.Plans;
+using Coterie.Cql.Plans.Functions;
 using Coterie.Cql.Syntax;
 using Coterie.Model.Ids;
+using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
@@ -17,7 +19,8 @@ internal sealed class FunctionBinder(IdSource ids)
             ?? MaskFunctions.TryBind(arguments)
             ?? JsonFunctions.TryBind(arguments)
             ?? VectorFunctions.TryBind(arguments)
-            ?? BlobConversion(arguments)
+            ?? (BoundTerm?)BlobConversion(arguments)
+            ?? Token(arguments, terms.Table)
             ?? throw new CqlInvalidException($"Unknown or unsupported function '{function.Name}'");
     }
 
@@ -38,6 +41,22 @@ internal sealed class FunctionBinder(IdSource ids)
         }
 
         return function;
+    }
+
+    /// <summary>The token that a partition key with these values has in the statement's table.</summary>
+    private static ComputedTerm? Token(FunctionArguments arguments, TableSchema? table)
+    {
+        if (arguments.Name != "token" || table is null)
+        {
+            return null;
+        }
+
+        arguments.Require(table.PartitionKey.Length);
+        return arguments.Compute(NativeType.BigInt, [.. table.PartitionKey.Select((column, place) => arguments.As(place, column.Type))], values =>
+        {
+            var key = new PartitionKeys([.. table.PartitionKey.Zip(values, static (column, value) => KeyPart.Equal(column, new ConstantTerm(column.Type, value)))]);
+            return Numbers.FromInteger(NativeType.BigInt, key.Token(new TermContext(new BoundValues())).Value);
+        });
     }
 
     /// <summary><c>intAsBlob(5)</c>, <c>blob_as_int(0x00000005)</c>, and so for every native type.</summary>

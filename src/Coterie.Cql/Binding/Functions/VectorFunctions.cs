@@ -25,7 +25,7 @@ internal static class VectorFunctions
         }
 
         arguments.Require(2);
-        var type = (arguments.TryInfer(0)?.Type ?? arguments.TryInfer(1)?.Type) as VectorType ?? new VectorType(NativeType.Float, arguments.ItemsOf(0));
+        var type = (arguments.TryInfer(0)?.Type ?? arguments.TryInfer(1)?.Type) as VectorType ?? new VectorType(NativeType.Float, arguments.ItemsOf(arguments.IsNull(0) ? 1 : 0));
         if (!type.Element.Equals(NativeType.Float))
         {
             throw new CqlInvalidException($"Function system.{arguments.Name} requires a float vector argument, but found one of type {type.CqlName}");

@@ -57,9 +57,10 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
     {
         var first = (long)left.Precision - left.Scale - (right.Precision - (long)right.Scale);
         var scale = (int)Math.Min(Math.Max(Math.Max(QuotientDigits - first, QuotientDigits), Math.Max(left.Scale, right.Scale)), QuotientScaleMax);
-        var dividend = new BigDecimal(left.Unscaled, left.Scale - right.Scale).At(scale);
-        var quotient = BigInteger.DivRem(dividend, right.Unscaled, out var rest);
-        quotient += BigInteger.Abs(rest) * 2 >= BigInteger.Abs(right.Unscaled) ? dividend.Sign * right.Unscaled.Sign : 0;
+        var places = (long)scale + right.Scale - left.Scale;
+        var (dividend, divisor) = left.Unscaled.IsZero ? (0, right.Unscaled) : (left.Unscaled * Power(Math.Max(0, places)), right.Unscaled * Power(Math.Max(0, -places)));
+        var quotient = BigInteger.DivRem(dividend, divisor, out var rest);
+        quotient += BigInteger.Abs(rest) * 2 >= BigInteger.Abs(divisor) ? dividend.Sign * divisor.Sign : 0;
         return new BigDecimal(quotient, scale).WithoutTrailingZeros();
     }
 

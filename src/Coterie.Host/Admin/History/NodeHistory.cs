@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Coterie.Model;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Server;
 
@@ -14,7 +15,7 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
 {
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Queue<(long At, HistorySample Sample)> _samples = new();
     private (long At, NodeReading Reading)? _before;
 
@@ -23,7 +24,7 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
 
     public HistoryReport Report()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             Forget();
             return new HistoryReport(Period.TotalSeconds, [.. _samples.Select(one => one.Sample with { SecondsAgo = Math.Round(time.GetElapsedTime(one.At).TotalSeconds, 1) })]);
@@ -37,7 +38,7 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
         if (_before is { } before && now.At > before.At)
         {
             var sample = Between(before.Reading, now.Reading, time.GetElapsedTime(before.At, now.At).TotalSeconds);
-            lock (_gate)
+            using (_gate.Enter())
             {
                 _samples.Enqueue((now.At, sample));
                 Forget();

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
+using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Network.Tls;
@@ -17,7 +18,7 @@ internal sealed partial class NodeCertificates
     private readonly CertificateFiles _files;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private Loaded _current;
     private UInt128 _seen;
     private string? _told;
@@ -41,7 +42,7 @@ internal sealed partial class NodeCertificates
     {
         get
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 if (_time.GetElapsedTime(_lookedAt) >= BetweenLooks)
                 {

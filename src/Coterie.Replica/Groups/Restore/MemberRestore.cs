@@ -137,8 +137,10 @@ internal sealed class MemberRestore : IAsyncDisposable
 
     private async Task FetchAsync(RowsFetch fetch, RowsRemoval removal, LogPosition? position)
     {
+        // The caller holds a lock, and no message may be sent under one.
+        await Task.Yield();
         var stamp = await fetch.RunAsync(removal, _stopping.Token);
-        lock (_member.Gate)
+        using (_member.Gate.Enter())
         {
             if (stamp is { } fetched && _position == position)
             {
@@ -157,7 +159,7 @@ internal sealed class MemberRestore : IAsyncDisposable
         var end = RestoreWrite.End(_store, position, _membership, position is { } restart && _core.Log.Has(restart), stamp);
         IsRestarting = position is not null;
         var isEnded = _parts.Writer.TryEnqueue(end) && await end.Done == WriteResult.Durable;
-        lock (_member.Gate)
+        using (_member.Gate.Enter())
         {
             IsRestarting = false;
             if (!isEnded || _position != position)
@@ -215,6 +217,8 @@ internal sealed class MemberRestore : IAsyncDisposable
 
     private async Task AskAsync(PassiveReturn back, NodeId? leader)
     {
+        // The caller holds a lock, and no message may be sent under one.
+        await Task.Yield();
         try
         {
             await back.AskAsync(leader, _stopping.Token);
@@ -231,7 +235,7 @@ internal sealed class MemberRestore : IAsyncDisposable
         var end = RestoreWrite.EndPassive(_store, new HardState(_core.Term, _core.Vote), _parts.LastLoss);
         if (_parts.Writer.TryEnqueue(end) && await end.Done == WriteResult.Durable)
         {
-            lock (_member.Gate)
+            using (_member.Gate.Enter())
             {
                 _isPassiveKept = false;
             }

@@ -14,7 +14,7 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
     /// <summary>To one that has lost its disk.</summary>
     public TermReply TermFor(NodeId asker)
     {
-        lock (member.Gate)
+        using (member.Gate.Enter())
         {
             var core = member.Core;
             var index = member.Group.Seats.SeatOf(asker);
@@ -32,7 +32,7 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
     /// <summary>The greatest stamp of what is here, if all rows up to the index are; else null.</summary>
     public long? StampIfApplied(long index)
     {
-        lock (member.Gate)
+        using (member.Gate.Enter())
         {
             return state.Applied >= index && !member.IsClosed ? member.Stamps.Greatest : null;
         }

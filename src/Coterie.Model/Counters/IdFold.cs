@@ -1,0 +1,109 @@
+using System.Buffers;
+using System.IO.Hashing;
+using Coterie.Model.Ids;
+using Coterie.Model.Reads;
+using Coterie.Model.Rows;
+using Coterie.Model.Time;
+
+namespace Coterie.Model.Counters;
+
+/// <summary>Folds old increments with ids into one sum for each counter, and deletes their elements. Pure. See docs/decisions/0019-counters.md.</summary>
+/// <remarks>
+/// The result must be written by Paxos, on the row that it was computed from: two folds of one id would count it twice.
+/// A replica that has the sum must also have the tombstones of all ids in it. It may have missed earlier folds, so each one repeats the tombstones that are not yet swept.
+/// </remarks>
+/// <param name="Place">This node's index among the replicas.</param>
+/// <param name="Replicas">The number of replicas.</param>
+/// <param name="Before">Only ids that were written before this time are folded.</param>
+public readonly record struct IdFold(int Place, int Replicas, WriteTimestamp Before)
+{
+    /// <summary>A fold waits for this many ids, because it costs a Paxos round and repeats the tombstones.</summary>
+    internal const int IdsLeast = 16;
+
+    /// <summary>The index of the replica that folds an id. This shares the work, and keeps clear of nodes of 0.9.0, which fold their own share without Paxos.</summary>
+    /// <param name="element">The key of the id's element.</param>
+    public static int OwnerOf(ReadOnlySpan<byte> element, int replicas) => (int)(XxHash3.HashToUInt64(element) % (ulong)replicas);
+
+    /// <summary>Whether any counter of the row has enough old ids.</summary>
+    public bool IsDue(ReadOnlySpan<byte> row) => DueColumns(row).Count > 0;
+
+    /// <summary>Writes the row that folds the old ids. False: there are too few, and nothing was written.</summary>
+    public bool TryWrite(ReadOnlySpan<byte> row, DateTimeOffset now, IBufferWriter<byte> destination)
+    {
+        var columns = DueColumns(row);
+        if (columns.Count == 0)
+        {
+            return false;
+        }
+
+        var timestamp = NewestTimestamp.Later(new WriteTimestamp(now.Microseconds()), NewestTimestamp.Of(row).Next());
+        var tombstone = new Cell { Kind = CellKind.Tombstone, Timestamp = timestamp, Formed = new FormationTime(now.ToUnixTimeMilliseconds()) };
+        var writer = new RowWriter(destination);
+        foreach (var column in columns)
+        {
+            writer.BeginCollection(column, Deletion.None);
+            WriteColumn(row, column, tombstone, ref writer);
+        }
+
+        writer.Finish();
+        return true;
+    }
+
+    /// <summary>The sum's timestamp is that of its newest part, not the current time. So a DELETE that races with the fold still removes it.</summary>
+    private void WriteColumn(ReadOnlySpan<byte> row, ColumnId column, scoped in Cell tombstone, scoped ref RowWriter writer)
+    {
+        var (sum, newest) = (0L, WriteTimestamp.None);
+        var reader = new RowReader(row);
+        while (reader.MoveNext())
+        {
+            if (reader.Part != RowPart.Element || reader.Column != column)
+            {
+                continue;
+            }
+
+            var cell = reader.Cell;
+            if (IsOld(reader.ElementKey, cell))
+            {
+                (sum, newest) = (unchecked(sum + CounterElement.Read(cell.Value)), NewestTimestamp.Later(newest, cell.Timestamp));
+                writer.Element(reader.ElementKey, tombstone);
+            }
+            else if (cell.Kind == CellKind.Tombstone && CounterElement.IsOfId(reader.ElementKey))
+            {
+                writer.Element(reader.ElementKey, cell);
+            }
+            else if (cell.Kind == CellKind.Plain && reader.ElementKey.SequenceEqual(CounterElement.KeyOfFoldedIds))
+            {
+                (sum, newest) = (unchecked(sum + CounterElement.Read(cell.Value)), NewestTimestamp.Later(newest, cell.Timestamp.Next()));
+            }
+        }
+
+        CounterElement.Write(ref writer, CounterElement.KeyOfFoldedIds, sum, newest);
+    }
+
+    private List<ColumnId> DueColumns(ReadOnlySpan<byte> row)
+    {
+        var (due, count) = (new List<ColumnId>(), 0);
+        if (row.IsEmpty)
+        {
+            return due;
+        }
+
+        var reader = new RowReader(row);
+        while (reader.MoveNext())
+        {
+            if (reader.Part != RowPart.Element)
+            {
+                count = 0;
+            }
+            else if (IsOld(reader.ElementKey, reader.Cell) && ++count == IdsLeast)
+            {
+                due.Add(reader.Column);
+            }
+        }
+
+        return due;
+    }
+
+    private bool IsOld(ReadOnlySpan<byte> element, in Cell cell) =>
+        cell.Kind == CellKind.Plain && CounterElement.IsOfId(element) && cell.Timestamp.CompareTo(Before) < 0 && OwnerOf(element, Replicas) == Place;
+}

@@ -1,0 +1,67 @@
+using Coterie.Model.Consistency;
+using Coterie.Processes.Fixtures;
+
+namespace Coterie.Processes.Members;
+
+/// <summary>A cluster has grown from one node, whose InitialNodes still names only itself.</summary>
+public sealed class FirstNodeTests : IDisposable
+{
+    private const string Select = "SELECT v FROM shop.cart WHERE id = 1";
+
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task It_rejoins_after_losing_its_disk_or_its_store_and_a_stray_cluster_stops_no_other_node()
+    {
+        var nodes = NodeConfiguration.Growing(_directory.Path, first: 1, joining: 2);
+        await using var first = await nodes[0].StartUpAsync();
+        await using var second = nodes[1].Start("--join", nodes[0].Peer.ToString());
+        await using var third = nodes[2].Start("--join", nodes[0].Peer.ToString());
+        await Task.WhenAll(second.LineAsync(" Up: "), third.LineAsync(" Up: "), first.LineAsync("InitialNodes names only this one"));
+        await NodeMetrics.AtRestAsync(nodes[0]);
+        await using var client = await Client.ConnectAsync(nodes[1].Cql);
+        await client.CreateTableAsync(replicas: 3);
+        await client.EventuallyAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'kept')", ConsistencyLevel.All);
+        Assert.Contains("names only itself in InitialNodes", (await CoterieCommand.RunAsync("status", "--admin", nodes[0].Admin.ToString())).Output, StringComparison.Ordinal);
+
+        await KillAsync(first, nodes[0].StoreDirectory);
+        await using var withoutStore = await nodes[0].StartUpAsync();
+        await ExpectRejoinedAsync(nodes[0]);
+        Assert.DoesNotContain(withoutStore.Lines, static line => line.Contains("formed a new cluster", StringComparison.Ordinal));
+
+        await KillAsync(withoutStore, nodes[0].DataDirectory);
+        await using var withoutDisk = nodes[0].Start();
+        await withoutDisk.LineAsync("The store is empty, but the cluster knows this node");
+        await ExpectRejoinedAsync(nodes[0]);
+        Assert.Single(Directory.GetDirectories(nodes[0].DataDirectory, "store.second-cluster-*"));
+
+        // A cluster that the operator has asked for stays, also after a restart, although the old members keep connecting to it.
+        await KillAsync(withoutDisk, nodes[0].DataDirectory);
+        foreach (var settings in new string[][] { ["--FormNewCluster=true"], [] })
+        {
+            await using var own = await nodes[0].StartUpAsync(settings);
+            await Until.TrueAsync("the old members have called several times", async () => await NodeMetrics.OfAsync(nodes[0], "coterie_transport_refusals_total") >= 6);
+            Assert.Empty(Directory.GetDirectories(nodes[0].DataDirectory, "store.*"));
+            own.Signal(PosixSignalNumber.Terminate);
+            Assert.Equal(0, await own.ExitAsync());
+        }
+
+        Assert.Single((await client.EventuallyAsync(Select, ConsistencyLevel.Quorum)).Rows);
+    }
+
+    private static async Task KillAsync(CoterieProcess node, string lost)
+    {
+        node.Signal(PosixSignalNumber.Kill);
+        await node.ExitAsync();
+        Directory.Delete(lost, recursive: true);
+    }
+
+    private static async Task ExpectRejoinedAsync(NodeConfiguration node)
+    {
+        await Until.TrueAsync("it has all its data", async () => await NodeMetrics.OfAsync(node, NodeMetrics.IncompleteGroups) == 0);
+        await using var client = await Client.ConnectAsync(node.Cql);
+        Assert.Equal("kept", Client.Text((await client.EventuallyAsync(Select, ConsistencyLevel.All)).Rows[0][0]));
+    }
+}

@@ -1,0 +1,48 @@
+using Coterie.Model.Formats;
+using Coterie.Server.Errors;
+using Coterie.Server.Prepared;
+using Coterie.Server.Tests.Fixtures;
+
+namespace Coterie.Server.Tests.Execution;
+
+public sealed class PreparedIdTests
+{
+    private const string Qualified = "SELECT id FROM k.t";
+
+    [Theory]
+    [InlineData(Qualified, 9, false)]
+    [InlineData(Qualified, 8, true)]
+    [InlineData("SELECT id FROM t", 9, true)]
+    [InlineData("BEGIN BATCH DELETE FROM k.t WHERE id = 1; DELETE FROM t WHERE id = 2; APPLY BATCH", 9, true)]
+    public async Task The_id_includes_the_session_s_keyspace_only_if_the_statement_or_older_nodes_need_it(string text, ushort level, bool includesKeyspace)
+    {
+        await using var cluster = await TestCluster.StartAsync(configure: options => options with { Formats = options.Formats with { Program = new FormatLevel(level) } });
+        await using var client = await cluster.ConnectAsync();
+        await client.RunAsync(Schema.Keyspace, Schema.Table, "USE k");
+
+        Assert.Equal(IdOf(includesKeyspace ? "k" : null, text), await client.PrepareAsync(text));
+    }
+
+    /// <summary>The node has restarted, and the client holds an id from before or after the upgrade.</summary>
+    [Theory]
+    [InlineData("k")]
+    [InlineData(null)]
+    public async Task A_client_that_prepares_again_gets_the_id_that_it_holds(string? keyspaceInId)
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await cluster.ConnectAsync();
+        await client.RunAsync(Schema.Keyspace, Schema.Table, "USE k");
+        var held = IdOf(keyspaceInId, Qualified);
+
+        Assert.Equal(ErrorCode.Unprepared, (await client.ExecuteAsync(held)).Error().Code);
+        Assert.Equal(held, await client.PrepareAsync(Qualified));
+        Assert.False((await client.ExecuteAsync(held)).IsError);
+    }
+
+    private static byte[] IdOf(string? keyspace, string text)
+    {
+        var id = new byte[PreparedId.Size];
+        PreparedId.Of(keyspace, text).Write(id);
+        return id;
+    }
+}

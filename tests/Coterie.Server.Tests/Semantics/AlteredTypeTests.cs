@@ -1,0 +1,44 @@
+using Coterie.Server.Tests.Fixtures;
+
+namespace Coterie.Server.Tests.Semantics;
+
+/// <summary>A value that was stored before its type got a field equals the same value with that field null, wherever values are compared.</summary>
+public sealed class AlteredTypeTests
+{
+    [Theory]
+    [InlineData("eventual")]
+    [InlineData("global")]
+    public async Task Generated_statements_find_values_from_before_and_after_each_new_field(string consistency)
+    {
+        await using var cluster = await TestCluster.StartAsync(nodes: 3);
+        await using var client = await cluster.ConnectAsync();
+        await client.RunAsync(
+            Schema.KeyspaceOf(2, consistency),
+            "CREATE TYPE k.u (a int)",
+            "CREATE TABLE k.t (p int, c frozen<u>, id int, f frozen<u>, l list<frozen<u>>, n list<frozen<tuple<u, int>>>, PRIMARY KEY (p, c))",
+            "CREATE INDEX ON k.t (f)",
+            "CREATE INDEX ON k.t (l)");
+        var random = new Random(1);
+        var model = new SortedDictionary<int, (int Field, List<int> List)>();
+        for (var i = 0; i < Tier.Count(80, 1_000); i++)
+        {
+            var (id, value) = (random.Next(3), random.Next(3));
+            var (row, udt, (field, list)) = ($"WHERE p = 1 AND c = {{a: {id}}}", $"{{a: {value}}}", model.GetValueOrDefault(id, (-1, [])));
+            var choice = field < 0 ? 0 : random.Next(8);
+            var statement = choice switch
+            {
+                <= 2 => $"UPDATE k.t SET id = {id}, f = {udt}, l = l + [{udt}], n = n + [({udt}, 0)] {row}",
+                <= 4 => $"UPDATE k.t SET l = l - [{udt}], n = n - [({udt}, 0)] {row}",
+                5 => $"UPDATE k.t SET f = {udt} {row} IF f IN ({{a: {field}}}) AND l = [{string.Join(", ", list.Select(static one => $"{{a: {one}}}"))}]",
+                _ => $"ALTER TYPE k.u ADD f{i} int",
+            };
+            await client.RunAsync(statement);
+            model[id] = (choice is <= 2 or 5 ? value : field, choice <= 2 ? [.. list, value] : choice <= 4 ? list.FindAll(one => one != value) : list);
+
+            Assert.Equal(model.Keys.Where(key => model[key].Field == value), await client.IntsAsync($"SELECT id FROM k.t WHERE f = {udt}"));
+            Assert.Equal(model.Keys.Where(key => model[key].List.Contains(value)), await client.IntsAsync($"SELECT id FROM k.t WHERE l CONTAINS {udt}"));
+            Assert.Equal(model.Keys.Where(key => model[key].List.Contains(value)), await client.IntsAsync($"SELECT id FROM k.t WHERE n CONTAINS ({udt}, 0) ALLOW FILTERING"));
+            Assert.Equal(model.Keys.Where(key => key == value || key == id), await client.IntsAsync($"SELECT id FROM k.t WHERE p = 1 AND c IN ({udt}, {{a: {id}}})"));
+        }
+    }
+}

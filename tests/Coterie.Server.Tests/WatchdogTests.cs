@@ -1,0 +1,58 @@
+using Coterie.Model.Threading;
+using Coterie.Server.Runtime;
+
+namespace Coterie.Server.Tests;
+
+public sealed class WatchdogTests
+{
+    [Fact]
+    public void A_loop_that_stops_is_reported_after_a_minute_and_given_up_after_three()
+    {
+        ProgressMark stuck = new("the stuck loop"), busy = new("the busy loop"), resting = new("the resting loop");
+        var watchdog = new Watchdog(() => [stuck, busy, resting]);
+        stuck.Step();
+        resting.Step();
+        resting.Rest();
+
+        LookFor(seconds: 60);
+        Assert.Null(watchdog.Problem);
+        LookFor(seconds: 5);
+        Assert.Equal(("no progress for over a minute in: the stuck loop", false), (watchdog.Problem, watchdog.IsHopeless));
+        LookFor(seconds: 120);
+        Assert.True(watchdog.IsHopeless);
+        stuck.Step();
+        LookFor(seconds: 5);
+        Assert.Equal((null, false), (watchdog.Problem, watchdog.IsHopeless));
+
+        void LookFor(int seconds)
+        {
+            for (var i = 0; i < seconds / Watchdog.Interval.TotalSeconds; i++)
+            {
+                busy.Step();
+                watchdog.Look();
+            }
+        }
+    }
+
+    [Fact]
+    public void A_lock_that_is_never_released_is_named()
+    {
+        var gate = new TrackedLock("Forgetful.cs", "_gate");
+        var watchdog = new Watchdog(static () => TrackedLock.LongWaits);
+        var waiter = new Thread(() => gate.Enter().Dispose());
+        using (gate.Enter())
+        {
+            waiter.Start();
+            Assert.True(SpinWait.SpinUntil(
+                () =>
+                {
+                    watchdog.Look();
+                    return watchdog.Problem?.Contains("waits for the lock Forgetful._gate", StringComparison.Ordinal) == true;
+                },
+                TimeSpan.FromMinutes(1)));
+        }
+
+        waiter.Join();
+        Assert.DoesNotContain(TrackedLock.LongWaits, static wait => wait.Name.Contains("Forgetful", StringComparison.Ordinal));
+    }
+}

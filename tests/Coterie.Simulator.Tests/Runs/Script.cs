@@ -1,0 +1,73 @@
+using System.Buffers.Binary;
+using System.Net;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Workloads;
+
+namespace Coterie.Simulator.Tests.Runs;
+
+/// <summary>A started cluster and one client, for a test that goes step by step.</summary>
+internal sealed class Script
+{
+    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+
+    private readonly SimulatedProcess _client;
+
+    private Script(ulong seed, SimulatedClusterOptions options)
+    {
+        Cluster = new SimulatedCluster(seed, options);
+        Cluster.Start(Limit);
+        _client = new SimulatedMachine(Cluster.Simulation, "client", 100, new IPAddress([10, 0, 1, 1]), new SimulatedClock()).Start();
+    }
+
+    public SimulatedCluster Cluster { get; }
+
+    /// <summary>By the client's clock.</summary>
+    public DateTimeOffset Now => _client.Time.GetUtcNow();
+
+    public static void Run(SimulatedClusterOptions options, Action<Script> steps) => Seeds.Run(3, seed =>
+    {
+        var script = new Script(seed, options);
+        steps(script);
+        return script.Cluster.Simulation;
+    });
+
+    /// <summary>Repeats the request until it gets a definite answer.</summary>
+    public CqlAnswer Ask(CqlRequest request, int node = 0) => Cluster.Simulation.Insist(_client, [Cluster.CqlAddresses[node]], request, Limit);
+
+    public CqlAnswer Must(CqlRequest request, int node = 0)
+    {
+        var answer = Ask(request, node);
+        Assert.True(answer.Outcome == CqlOutcome.Ok, $"{request.Statement}: {answer.Text}");
+        return answer;
+    }
+
+    /// <summary>At QUORUM.</summary>
+    public void Must(params string[] statements) => Array.ForEach(statements, statement => Must(new CqlRequest(statement, RegisterWorkloadOptions.Quorum)));
+
+    /// <summary>The first column of each row, which has 8 bytes.</summary>
+    public List<long> Longs(string select, ushort level = RegisterWorkloadOptions.Quorum) =>
+        [.. Must(new CqlRequest(select, level)).Rows.Select(static row => BinaryPrimitives.ReadInt64BigEndian(row[0]))];
+
+    public void Wait(double seconds) => Cluster.Simulation.RunFor(TimeSpan.FromSeconds(seconds));
+
+    public void CutOff(SimulatedNode node)
+    {
+        foreach (var other in Cluster.Nodes.Where(other => other != node))
+        {
+            Cluster.Simulation.Network.CutBothWays(node.Machine.Address, other.Machine.Address);
+        }
+    }
+
+    public void RestartAll()
+    {
+        foreach (var node in Cluster.Nodes)
+        {
+            node.Crash(silent: false);
+            node.Start();
+        }
+
+        Cluster.AwaitServing(Limit);
+    }
+}
