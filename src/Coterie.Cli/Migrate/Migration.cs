@@ -34,9 +34,10 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
             throw new FormatException($"there is no keyspace {unknown} in the source");
         }
 
+        var masks = await ColumnMasks.CheckAsync(_source, links.Source.Credentials?.User, schema, cancellationToken);
         var copy = new SchemaCopy(_target, new ReplicationFit(target.Datacenters, settings.Replication));
         var found = settings.VerifyOnly ? await copy.MatchAsync(schema, mayAddColumns: false, cancellationToken) : await copy.ApplyAsync(schema, cancellationToken);
-        output.ShowPlan(source, target, found.Count, copy.Skipped);
+        output.ShowPlan(source, target, found.Count, [.. copy.Skipped, .. masks]);
         var tables = new List<TableCopy>();
         foreach (var (table, targetId) in found)
         {
@@ -55,7 +56,11 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
 
     private async Task<TableCopy> PrepareAsync(TableDefinition table, Guid targetId, MigrationState? state, CancellationToken cancellationToken)
     {
-        var shape = new TableShape(table, await TellsManyAsync(table, cancellationToken));
+        var columns = new TableShape(table, sourceTellsMany: false).Values;
+        var shape = new TableShape(table, await TellsTimeAsync(table, columns.FirstOrDefault(static column => column.Kind == CellKind.Whole), cancellationToken))
+        {
+            SourceTellsFrozen = await TellsTimeAsync(table, columns.FirstOrDefault(static column => column.IsFrozenCollection), cancellationToken),
+        };
         var any = await _target.ExecuteAsync(shape.SelectKeys(1), cancellationToken);
         var known = state?.Tables.GetValueOrDefault(table.FullName);
         if (known is null || known.SourceId != table.Id || known.TargetId != targetId)
@@ -68,15 +73,14 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
         return new TableCopy(shape, any.Columns ?? [], known);
     }
 
-    /// <summary>Whether the source tells the write times of what has many cells; versions before 5.0 refuse to.</summary>
-    private async Task<bool> TellsManyAsync(TableDefinition table, CancellationToken cancellationToken)
+    /// <summary>Whether the source gives the write time of a column, if the table has one of its kind. Older versions refuse it for collections.</summary>
+    private async Task<bool> TellsTimeAsync(TableDefinition table, ValueColumn? column, CancellationToken cancellationToken)
     {
-        var many = new TableShape(table, sourceTellsMany: false).Values.FirstOrDefault(static column => column.Kind == CellKind.Whole);
         try
         {
-            if (many is not null)
+            if (column is not null)
             {
-                await _source.ExecuteAsync($"SELECT writetime({CqlText.QuotedName(many.Name)}) FROM {SchemaStatements.Name(table.Keyspace, table.Name)} LIMIT 1", cancellationToken);
+                await _source.ExecuteAsync($"SELECT writetime({CqlText.QuotedName(column.Name)}) FROM {SchemaStatements.Name(table.Keyspace, table.Name)} LIMIT 1", cancellationToken);
             }
 
             return true;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Coterie.Cli.Migrate;
 using Coterie.Cli.Migrate.Links;
 using Coterie.Cli.Migrate.Progress;
@@ -12,6 +13,7 @@ namespace Coterie.Cli.Tests.Migrate;
 /// <summary>Between two clusters of Coterie, which answers as Cassandra does.</summary>
 public sealed class MigrationTests : IDisposable
 {
+    private const string Keyspace = "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}";
     private const string Row = "WHERE p = 1 AND c = 1";
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-migrate-");
@@ -30,7 +32,7 @@ public sealed class MigrationTests : IDisposable
         await using var target = await PatientCluster.StartAsync(1);
         await ExecuteAsync(
             source,
-            "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
+            Keyspace,
             "CREATE TYPE k.place (street text, zip int)",
             "CREATE TABLE k.t (p int, c int, s text static, a int, b text, m map<text, int>, l list<int>, u place, PRIMARY KEY (p, c)) WITH CLUSTERING ORDER BY (c DESC)",
             "CREATE TABLE k.\"Keys\" (id int PRIMARY KEY)",
@@ -77,7 +79,7 @@ public sealed class MigrationTests : IDisposable
     {
         await using var source = await PatientCluster.StartAsync(1);
         await using var target = await PatientCluster.StartAsync(1);
-        string[] schema = ["CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", "CREATE TABLE k.t (id int PRIMARY KEY, a int)"];
+        string[] schema = [Keyspace, "CREATE TABLE k.t (id int PRIMARY KEY, a int)"];
         await ExecuteAsync(source, [.. schema, "INSERT INTO k.t (id, a) VALUES (1, 1) USING TIMESTAMP 1000"]);
         await ExecuteAsync(target, [.. schema, "INSERT INTO k.t (id, a) VALUES (2, 1) USING TIMESTAMP 1000"]);
 
@@ -94,7 +96,7 @@ public sealed class MigrationTests : IDisposable
     {
         await using var source = await PatientCluster.StartAsync(1);
         await using var target = await PatientCluster.StartAsync(1);
-        string[] schema = ["CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", "CREATE TABLE k.t (id int PRIMARY KEY, m map<text, int>, l list<int>)"];
+        string[] schema = [Keyspace, "CREATE TABLE k.t (id int PRIMARY KEY, m map<text, int>, l list<int>)"];
         await ExecuteAsync(source, [.. schema, "INSERT INTO k.t (id, m, l) VALUES (1, {'x': 1, 'y': 2}, [1, 2])", "INSERT INTO k.t (id, m, l) VALUES (2, {'x': 1}, [1])"]);
         await ExecuteAsync(target, schema);
 
@@ -121,6 +123,42 @@ public sealed class MigrationTests : IDisposable
         }
     }
 
+    /// <summary>Cassandra 3 refused it until CASSANDRA-17628.</summary>
+    [Fact]
+    public async Task Frozen_collections_are_copied_from_a_source_that_refuses_their_write_times()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, Keyspace, "CREATE TABLE k.t (id int PRIMARY KEY, a int, f frozen<list<int>>)", "INSERT INTO k.t (id, a, f) VALUES (1, 1, [1, 2]) USING TIMESTAMP 1000");
+        using var old = new RewritingProxy(source.ContactPoints[0], static text => text.Replace("writetime(\"f\")", "writetime(id)", StringComparison.Ordinal));
+
+        Assert.True(await MigrateAsync(source, target, through: old.Address), _output.ToString());
+        Assert.Equal("1000 [1, 2]", await TextAsync(target, "SELECT writetime(a), f FROM k.t"));
+
+        await ExecuteAsync(source, "UPDATE k.t SET f = [0] WHERE id = 1");
+        Assert.True(await MigrateAsync(source, target, through: old.Address), _output.ToString());
+        Assert.Equal("[0]", await TextAsync(target, "SELECT f FROM k.t"));
+    }
+
+    [Fact]
+    public async Task Nothing_is_copied_if_the_source_may_mask_a_column()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(
+            source,
+            Keyspace,
+            "CREATE TABLE k.t (id int PRIMARY KEY, secret text)",
+            "CREATE TABLE k.masks (keyspace_name text PRIMARY KEY, table_name text, column_name text)",
+            "INSERT INTO k.masks (keyspace_name, table_name, column_name) VALUES ('k', 't', 'secret')");
+        using var masking = new RewritingProxy(source.ContactPoints[0], static text => text.Replace("system_schema.column_masks", "k.masks", StringComparison.Ordinal));
+
+        var refusal = await Assert.ThrowsAsync<FormatException>(() => MigrateAsync(source, target, through: masking.Address));
+
+        Assert.Contains("k.t has masked columns (secret)", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("", await TextAsync(target, "SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'k'"));
+    }
+
     private static async Task ExecuteAsync(CoterieCluster cluster, params string[] statements)
     {
         foreach (var statement in statements)
@@ -135,13 +173,13 @@ public sealed class MigrationTests : IDisposable
         return string.Join("; ", result.Rows.Select(row => string.Join(' ', row.Zip(result.Columns!, static (value, column) => ValueText.Format(column.Type, value)))));
     }
 
-    private async Task<bool> MigrateAsync(CoterieCluster source, CoterieCluster target, bool verifyOnly = false)
+    private async Task<bool> MigrateAsync(CoterieCluster source, CoterieCluster target, bool verifyOnly = false, IPEndPoint? through = null)
     {
         var settings = new MigrateSettings("", null, null, "", [], new Dictionary<string, int>(), null, 2, Path.Combine(_directory.FullName, "state"), verifyOnly);
-        await using var migration = new Migration(settings, Links(source, target), new MigrateOutput(_output, isTerminal: false, TimeProvider.System), TimeProvider.System);
+        await using var migration = new Migration(settings, Links(source, target, through), new MigrateOutput(_output, isTerminal: false, TimeProvider.System), TimeProvider.System);
         return await migration.RunAsync(CancellationToken.None);
     }
 
-    private static MigrationLinks Links(CoterieCluster source, CoterieCluster target) =>
-        new(source.ContactPoints[0], target.ContactPoints[0], new Retries(TimeProvider.System), new RowRate(null, TimeProvider.System));
+    private static MigrationLinks Links(CoterieCluster source, CoterieCluster target, IPEndPoint? through = null) =>
+        new(through ?? source.ContactPoints[0], target.ContactPoints[0], new Retries(TimeProvider.System), new RowRate(null, TimeProvider.System));
 }

@@ -17,7 +17,10 @@ internal enum CellKind
     Whole,
 }
 
-internal sealed record ValueColumn(string Name, bool IsStatic, CellKind Kind, bool IsMap);
+internal sealed record ValueColumn(string Name, bool IsStatic, CellKind Kind, bool IsMap)
+{
+    public bool IsFrozenCollection { get; init; }
+}
 
 /// <summary>A table as rows are read from it and written to it.</summary>
 internal sealed class TableShape
@@ -43,6 +46,9 @@ internal sealed class TableShape
         _tokenOfKey = $"token({string.Join(", ", PartitionKey.Select(CqlText.QuotedName))})";
     }
 
+    /// <summary>The source knows <c>writetime</c> and <c>ttl</c> of frozen collections. Cassandra 3 refused them until CASSANDRA-17628.</summary>
+    public bool SourceTellsFrozen { get; init; } = true;
+
     public string FullName { get; }
 
     public IReadOnlyList<string> PartitionKey { get; }
@@ -55,7 +61,7 @@ internal sealed class TableShape
     public IReadOnlyList<ValueColumn> Values { get; }
 
     /// <summary>Whether the answer has write time and TTL after the column's value.</summary>
-    public bool IsStamped(ValueColumn column, bool ofSource) => column.Kind == CellKind.Single || !ofSource || _sourceTellsMany;
+    public bool IsStamped(ValueColumn column, bool ofSource) => !ofSource || (column.Kind == CellKind.Single ? SourceTellsFrozen || !column.IsFrozenCollection : _sourceTellsMany);
 
     /// <summary>The rows of the tokens that are greater than the first and not greater than the last.</summary>
     public string Select(TokenRange range, bool ofSource)
@@ -100,7 +106,7 @@ internal sealed class TableShape
         var kind = isMap || column.Type.StartsWith("set<", StringComparison.Ordinal) ? _sourceTellsMany ? CellKind.Elements : CellKind.Whole
             : IsOneCell(column.Type) ? CellKind.Single
             : CellKind.Whole;
-        return new ValueColumn(column.Name, column.Role == ColumnRole.Static, kind, isMap);
+        return new ValueColumn(column.Name, column.Role == ColumnRole.Static, kind, isMap) { IsFrozenCollection = column.Type.Split('<') is ["frozen", "list" or "set" or "map", ..] };
     }
 
     /// <summary>Not a list, and not a user-defined type, which is called by its name alone.</summary>
