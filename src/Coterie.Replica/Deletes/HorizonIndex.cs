@@ -249,16 +249,17 @@ public sealed class HorizonIndex
     private List<GroupEntry> Entries(StorageId table, string keyspace)
     {
         var entries = new List<GroupEntry>();
-        foreach (var group in _maps.For(keyspace)?.Groups ?? [])
+        var groups = _maps.For(keyspace)?.Groups ?? [];
+        foreach (var group in groups)
         {
-            entries.Add(group.Contains(_self) ? OwnEntry(table, group) : new GroupEntry(table, group, GroupState.Fresh(group.Nodes), isMember: false));
+            entries.Add(group.Contains(_self) ? OwnEntry(table, group, groups) : new GroupEntry(table, group, GroupState.Fresh(group.Nodes), isMember: false));
         }
 
         return entries;
     }
 
     /// <summary>If nothing is stored no exchange has been heard of, or the store that had it is lost, or this node is new here.</summary>
-    private GroupEntry OwnEntry(StorageId table, ReplicaGroup group)
+    private GroupEntry OwnEntry(StorageId table, ReplicaGroup group, IReadOnlyList<ReplicaGroup> groups)
     {
         if (_store.States.TryGetValue(HorizonStore.KeyOf(table, group), out var state))
         {
@@ -282,9 +283,16 @@ public sealed class HorizonIndex
         }
 
         // Away for so long that what it knew cannot be found by its name any more: it has missed at least as much.
-        var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table;
+        var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table && HasStateOfUnknownGroup(table, groups);
         var first = _losses.FirstStateOf(table, group);
         return new GroupEntry(table, group, isForgotten ? first.WithLoss(_self, _time.GetUtcNow().ToUnixTimeMilliseconds()) : first, isMember: true);
+    }
+
+    /// <summary>A table that has had no exchange yet has no state at all, and so has lost none.</summary>
+    private bool HasStateOfUnknownGroup(StorageId table, IReadOnlyList<ReplicaGroup> groups)
+    {
+        var known = groups.SelectMany(static group => group.Tenure.Before.Select(static past => past.Name).Append(group.Name)).Select(name => HorizonStore.KeyOf(table, name));
+        return _store.States.Keys.Where(key => HorizonStore.TableOf(key) == table).Except(known, StringComparer.Ordinal).Any();
     }
 
     private static ReplyStatus AnswersReads(GroupEntry entry) =>

@@ -215,7 +215,7 @@ public sealed class SemanticsTests
         private static string Describe(StatementText statement, string rest) =>
             $"{statement.Text}{rest} [{string.Join(", ", statement.Values.Select(v => ReferenceEquals(v, StatementText.Unset) ? "unset" : SelectMaker.Show(v)))}]";
 
-        private string Explain(string what) => $"seed {seed}: {what}\nafter:\n{string.Join("\n", _history)}";
+        private string Explain(string what) => $"seed {seed}: {what}\nafter:\n{string.Join("\n", _history)}\nwarnings:\n{string.Join("\n", cluster.Warnings.All.TakeLast(20))}";
     }
 
     /// <summary>The clock by which values expire. It stands until it is told to go on, ahead of the real one.</summary>
