@@ -57,7 +57,7 @@ public sealed class AgreementMistakeTests
     [Fact]
     public void A_doubt_that_a_start_does_not_find_is_found_by_plain_reads()
     {
-        var run = Contended with { Workload = Contended.Workload with { ReadConsistency = RegisterWorkloadOptions.Quorum } };
+        var run = Contended with { Faults = Contended.Faults with { KillAll = 30 }, Workload = Contended.Workload with { ReadConsistency = RegisterWorkloadOptions.Quorum } };
         (run with { Cluster = run.Cluster with { Engine = static engine => new OverlookedDoubts(engine) } }).MustBeFound(run, 40, Broken);
     }
 

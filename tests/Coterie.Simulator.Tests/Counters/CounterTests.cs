@@ -47,10 +47,13 @@ public sealed class CounterTests
     [Fact]
     public void Ids_count_once_while_the_replication_changes() => MemberRuns.CounterIds.MustHold(8);
 
+    /// <summary>A folded id counts again only on a replica that missed its tombstone, so links are cut often.</summary>
     [Fact]
-    public void Ids_that_are_forgotten_while_clients_still_ask_are_found() =>
-        (CounterRun.Insisting with { Cluster = CounterRun.Insisting.Cluster with { Configure = static options => CounterRun.Kept(options, TimeSpan.Zero) } })
-            .MustBeFound(CounterRun.Insisting, 20, TooLittle, TooMuch);
+    public void Ids_that_are_forgotten_while_clients_still_ask_are_found()
+    {
+        var run = CounterRun.Insisting with { Faults = CounterRun.Insisting.Faults with { Cut = 12, CutOneWay = 20 } };
+        (run with { Cluster = run.Cluster with { Configure = static options => CounterRun.Kept(options, TimeSpan.Zero) } }).MustBeFound(run, 20, TooLittle, TooMuch);
+    }
 
     [Fact]
     public void A_sum_that_goes_on_from_an_older_one_is_found() =>
