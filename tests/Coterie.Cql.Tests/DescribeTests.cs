@@ -34,6 +34,18 @@ public sealed class DescribeTests
         Assert.Equal(shown, Describe("DESCRIBE KEYSPACE \"Odd\" WITH INTERNALS", shown.Aggregate(start, Apply)));
     }
 
+    [Fact]
+    public void Internals_include_the_dropped_columns()
+    {
+        string[] statements = [Schema[0], "CREATE TABLE t (k int PRIMARY KEY, back int, gone text)", "ALTER TABLE t DROP back", "ALTER TABLE t DROP gone", "ALTER TABLE t ADD back int"];
+        var metadata = statements.Aggregate(_db.Metadata with { FormatLevel = FormatLevel.Newest }, Apply);
+
+        Assert.Matches(
+            """(?s)gone text\n\).*;\nALTER TABLE "Odd".t DROP back USING TIMESTAMP \d+;\nALTER TABLE "Odd".t ADD back int;\nALTER TABLE "Odd".t DROP gone USING TIMESTAMP \d+;$""",
+            Assert.Single(Describe("DESCRIBE TABLE t WITH INTERNALS", metadata)));
+        Assert.DoesNotContain("gone", Assert.Single(Describe("DESCRIBE TABLE t", metadata)), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("DESCRIBE TABLE \"select\"", 3)]
     [InlineData("DESC \"select\"", 3)]
