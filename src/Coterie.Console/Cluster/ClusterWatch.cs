@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.WebConsole.Cluster;
 
 /// <summary>
@@ -15,7 +17,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ClusterPoll _poll;
     private readonly CancellationTokenSource _ending = new();
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Task _loop;
     private TaskCompletionSource _wanted = Signal();
     private TaskCompletionSource<ClusterMoment> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -33,7 +35,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
     public async Task<ClusterMoment> NextAsync(long seen, CancellationToken cancellationToken)
     {
         Task<ClusterMoment> next;
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_last is { } last && last.Number > seen && _time.GetElapsedTime(_lastAt) < Pace)
             {
@@ -51,7 +53,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
         }
         finally
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 _waiting--;
             }
@@ -60,7 +62,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _ending.Cancel();
             _next.TrySetCanceled();
@@ -102,7 +104,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
 
     private void Fail(Exception problem)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _next.TrySetException(problem);
             _next = new TaskCompletionSource<ClusterMoment>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -112,7 +114,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
 
     private void Publish(ClusterMoment moment)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_ending.IsCancellationRequested)
             {
@@ -127,7 +129,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
 
     private void RestIfUnwatched()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_waiting == 0 && !_ending.IsCancellationRequested)
             {

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Coterie.Clients.Cql;
 using Coterie.Clients.Workloads;
+using Coterie.Model.Threading;
 
 namespace Coterie.WebConsole.Lab;
 
@@ -28,7 +29,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly Channel<(Func<Task<string?>> What, TaskCompletionSource<string?> Done)> _commands =
         Channel.CreateBounded<(Func<Task<string?>>, TaskCompletionSource<string?>)>(CommandsMax);
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly Dictionary<string, LabProcess> _seen = new(StringComparer.Ordinal);
     private readonly HashSet<string> _changing = new(StringComparer.Ordinal);
     private readonly Task _loops;
@@ -50,7 +51,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 
     public LabSnapshot Look()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             NoteLook();
             var nodes = _nodes.Places.Select(Report).ToList();
@@ -75,7 +76,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     public async Task<LabSnapshot> LookAsync()
     {
         Task asked;
-        lock (_gate)
+        using (_gate.Enter())
         {
             NoteLook();
             asked = _asked.Task;
@@ -235,7 +236,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     /// <param name="asked">When the nodes were asked, by the time of the run.</param>
     private void Note(Dictionary<string, LabHealth> health, int groups, TimeSpan? asked)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             foreach (var place in _nodes.Places)
             {
@@ -282,7 +283,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 
     private void Begin(string node, LabAction action)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _changing.Add(node);
             if (action is LabAction.Kill or LabAction.Pause or LabAction.CutOff && _run is { Phase: LabPhase.Writing } run)
@@ -295,7 +296,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 
     private void End(string node)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _changing.Remove(node);
             _seen[node] = _nodes.StateOf(node);
@@ -307,7 +308,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 
     private void SetRun(LabRun? run, string? problem)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             (_run, _problem) = (run, problem);
         }
@@ -315,7 +316,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 
     private void Stop(string? problem)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _problem = problem;
             _run?.Stop();

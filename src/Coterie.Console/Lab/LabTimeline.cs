@@ -1,4 +1,5 @@
 using Coterie.Clients.Lab;
+using Coterie.Model.Threading;
 
 namespace Coterie.WebConsole.Lab;
 
@@ -24,7 +25,7 @@ internal sealed class LabTimeline
     /// <summary>What begins later while a node is away is not its doing: the others have agreed on who leads, and nobody asks it any more.</summary>
     private static readonly TimeSpan FaultCounted = TimeSpan.FromSeconds(10);
 
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly List<TimeSpan> _acknowledged = [];
     private readonly List<(TimeSpan From, TimeSpan To)> _gaps = [];
     private readonly List<int> _bars = [];
@@ -36,7 +37,7 @@ internal sealed class LabTimeline
     /// <summary>A write that has ended. One that was not acknowledged is drawn when it was sent: that it failed may be known much later.</summary>
     public void Add(LabWrite write)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var bar = (int)((write.Outcome == LabOutcome.Acknowledged ? write.Ended : write.Due) / Bar);
             while (_bars.Count <= bar)
@@ -62,7 +63,7 @@ internal sealed class LabTimeline
     /// <param name="now">Now; or when it ended.</param>
     public LabStreamReport Report(long sent, TimeSpan now, LabFinding? finding)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             // What is acknowledged after the end, since it was in flight, makes what passed until the end no shorter.
             var until = CountUntil(now);
@@ -95,7 +96,7 @@ internal sealed class LabTimeline
     /// <param name="now">Now; or when it ended. A gap that goes on ends here.</param>
     public IReadOnlyList<LabCost> CostsOf(IReadOnlyList<LabFault> faults, TimeSpan now)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             return [.. faults.Select((_, place) => CostOf(faults, place, now))];
         }

@@ -1,3 +1,4 @@
+using Coterie.Model.Threading;
 using Coterie.Quorum;
 using Coterie.Quorum.Reports;
 using Coterie.Quorum.Staleness;
@@ -16,7 +17,7 @@ internal sealed class Predictions
     /// <summary>Larger clusters get fewer trials, so that each answer takes about as long.</summary>
     private const int TrialsTimesReplicasMax = 900_000;
 
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly SortedDictionary<string, Prediction> _kept = new(StringComparer.Ordinal);
     private readonly Queue<string> _order = [];
 
@@ -24,7 +25,7 @@ internal sealed class Predictions
     {
         // The dead change nothing in the model, nor does how often nodes are up. Delays that were measured twice differ, by their description, and have one name.
         var key = (question.ToWords() with { Dead = "", NodeAvailability = "" }) + question.Delays.Description;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_kept.TryGetValue(key, out var known))
             {
@@ -33,7 +34,7 @@ internal sealed class Predictions
         }
 
         var made = Make(question);
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_kept.TryAdd(key, made))
             {

@@ -1,4 +1,5 @@
 using Coterie.Host.Admin;
+using Coterie.Model.Threading;
 
 namespace Coterie.WebConsole.Repair;
 
@@ -8,13 +9,13 @@ internal sealed class ReplicaStatuses(ConsoleCluster cluster, TimeProvider time)
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(1.5));
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private Task<RepairOverview>? _overview;
     private long _asked;
 
     public Task<RepairOverview> OverviewAsync()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_overview is null || (_overview.IsCompleted && time.GetElapsedTime(_asked) > Fresh))
             {

@@ -1,4 +1,3 @@
-using Coterie.Cluster.Metadata;
 using Coterie.Cql.Plans;
 using Coterie.Model.Access;
 using Coterie.Model.Metadata;

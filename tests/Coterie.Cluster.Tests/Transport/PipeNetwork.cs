@@ -1,13 +1,14 @@
 using System.IO.Pipelines;
 using System.Net;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Tests.Transport;
 
 /// <summary>Byte streams inside the test, on real threads. Keeps what was opened, so that a test can break or damage it.</summary>
 internal sealed class PipeNetwork : INetwork
 {
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private readonly Dictionary<IPEndPoint, Func<INetworkConnection, Task>> _listeners = [];
     private int _port = 40_000;
 
@@ -21,7 +22,7 @@ internal sealed class PipeNetwork : INetwork
         Func<INetworkConnection, Task>? handler;
         PipeConnection near;
         PipeConnection far;
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (!_listeners.TryGetValue(remote, out handler))
             {
@@ -39,7 +40,7 @@ internal sealed class PipeNetwork : INetwork
 
     public ValueTask<IAsyncDisposable> ListenAsync(IPEndPoint local, Func<INetworkConnection, Task> handler, CancellationToken cancellationToken)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _listeners.Add(local, handler);
         }
@@ -49,7 +50,7 @@ internal sealed class PipeNetwork : INetwork
 
     public void StopListening(IPEndPoint local)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _listeners.Remove(local);
         }
@@ -57,7 +58,7 @@ internal sealed class PipeNetwork : INetwork
 
     public PipeConnection Last()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             return Opened[^1];
         }

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Transport;
+using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Tests.Transport;
 
@@ -7,14 +8,14 @@ internal sealed class Waiter(int count = 1) : IReplySink
 {
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly (ReplyStatus Status, byte[] Body)?[] _replies = new (ReplyStatus, byte[])?[count];
-    private readonly Lock _lock = new();
+    private readonly TrackedLock _lock = new();
     private int _left = count;
 
     public bool IsDone => _done.Task.IsCompleted;
 
     public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_replies[slot] is not null)
             {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coterie.Model.Threading;
 using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Runs;
@@ -6,7 +7,7 @@ namespace Coterie.Simulator.Runs;
 /// <summary>What many seeds came to, all together. Seeds are added from several threads.</summary>
 public sealed class Campaign
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly long _begun = Clock.GetTimestamp();
     private readonly List<int> _faults = [];
 
@@ -26,7 +27,7 @@ public sealed class Campaign
     {
         get
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 return _faults.Count == 0 ? 0 : _faults.Order().ElementAt(_faults.Count / 2);
             }
@@ -37,7 +38,7 @@ public sealed class Campaign
     {
         get
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 return _faults.Sum();
             }
@@ -51,7 +52,7 @@ public sealed class Campaign
     public void Add(RunReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
-        lock (_gate)
+        using (_gate.Enter())
         {
             _faults.Add(report.Faults);
             Virtual += report.Simulation.Now;

@@ -1,9 +1,11 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.WebConsole.Quorum.Trial;
 
 /// <summary>Who coordinates which trial. A node that was lost once is not asked again: the others take its turns. Safe from any thread.</summary>
 internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyList<TrialNode> readers)
 {
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly SortedDictionary<string, string> _lost = new(StringComparer.Ordinal);
     private bool _sameNode;
 
@@ -12,7 +14,7 @@ internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyLis
     {
         get
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 return !_sameNode;
             }
@@ -24,7 +26,7 @@ internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyLis
     {
         get
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 return _lost.Count == 0 ? null : $"{string.Join("; ", _lost.Values)}. {(_lost.Count == 1 ? "It is" : "They are")} no longer used.";
             }
@@ -34,7 +36,7 @@ internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyLis
     /// <summary>Null: nobody is left who could.</summary>
     public (TrialNode Writer, TrialNode Reader)? Pick(int trial)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var writing = Left(writers);
             var reading = Left(readers);
@@ -52,7 +54,7 @@ internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyLis
 
     public void Lose(TrialNode node, string why)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _lost.TryAdd(node.Name, $"{node.Name} was lost ({why.TrimEnd('.')})");
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coterie.Model.Threading;
 using Coterie.Quorum;
 using Coterie.Quorum.Reports;
 using Coterie.Quorum.Staleness;
@@ -19,7 +20,7 @@ internal sealed class TrialRun : IDisposable
     private readonly Predictions _predictions;
     private readonly TimeProvider _time;
     private readonly TrialRoster _roster;
-    private readonly Lock _gate = new();
+    private readonly TrackedLock _gate = new();
     private readonly CancellationTokenSource _stopping = new();
     private TrialPhase _phase = TrialPhase.Preparing;
     private TrialTally _tally = new();
@@ -42,7 +43,7 @@ internal sealed class TrialRun : IDisposable
     {
         get
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 return _phase != TrialPhase.Done;
             }
@@ -93,7 +94,7 @@ internal sealed class TrialRun : IDisposable
 
     public TrialLook Look(MeasuredDelays? delays)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var result = _tried ? Result() : null;
             var (done, total) = _phase == TrialPhase.Trying || (_phase == TrialPhase.Done && _tried) ? (_tally.Done, _plan.Trials) : _phase == TrialPhase.Measuring ? (Math.Min(_tally.Done, _total), _total) : (0, 0);
@@ -134,7 +135,7 @@ internal sealed class TrialRun : IDisposable
         }
 
         await RunAsync(TrialPhase.Measuring, lanes, TrialLimits.Measurements, TrialLimits.MeasuringMax, id => Step(id, TrialSide.All, TrialSide.All, 0));
-        lock (_gate)
+        using (_gate.Enter())
         {
             var now = _time.GetUtcNow();
             if (_tally.Delays(now.ToString("HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)) is { } model)
@@ -207,7 +208,7 @@ internal sealed class TrialRun : IDisposable
     /// <summary>Ids are never used twice, so that no read finds the row of another phase.</summary>
     private int Begin(TrialPhase phase, int count)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             (_phase, _total, _tally) = (phase, count, new TrialTally());
             return _next = Math.Max(_next, 0) + TrialLimits.Lanes;
@@ -217,7 +218,7 @@ internal sealed class TrialRun : IDisposable
     /// <returns>False: it is of no use to go on.</returns>
     private bool Add(TrialOutcome outcome)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _tally.Add(outcome);
             if (_tally.FailuresInARow < TrialLimits.FailuresInARowMax)
@@ -236,7 +237,7 @@ internal sealed class TrialRun : IDisposable
 
     private void Enter(TrialPhase phase, int total)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             (_phase, _total) = (phase, total);
         }
@@ -244,7 +245,7 @@ internal sealed class TrialRun : IDisposable
 
     private void Note(string problem)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _problem ??= problem;
         }
