@@ -38,9 +38,13 @@ internal static class CqlCommand
             var interactive = execute is null && !Console.IsInputRedirected && !Console.IsOutputRedirected;
             await using var shell = new CqlShell(server, level, interactive || !Console.IsOutputRedirected);
             await shell.ConnectAsync(cancellationToken);
-            return execute is not null ? await RunScriptAsync(shell, new StringReader(execute), cancellationToken)
-                : interactive ? await InteractAsync(shell, server.ToString(), level)
-                : await RunScriptAsync(shell, Console.In, cancellationToken);
+            if (interactive)
+            {
+                return await InteractAsync(shell, server.ToString(), level);
+            }
+
+            var script = execute is null ? Script.RunAsync(shell, Console.OpenStandardInput(), file: null, cancellationToken) : Script.RunAsync(shell, new StringReader(execute), file: null, cancellationToken);
+            return await script ? ExitCodes.Success : ExitCodes.Failure;
         }
         catch (FormatException e)
         {
@@ -71,9 +75,6 @@ internal static class CqlCommand
         await Console.Error.WriteLineAsync($"coterie: {message}");
         return exitCode;
     }
-
-    private static async Task<int> RunScriptAsync(CqlShell shell, TextReader script, CancellationToken cancellationToken) =>
-        await Script.RunAsync(shell, script, file: null, cancellationToken) ? ExitCodes.Success : ExitCodes.Failure;
 
     private static async Task<int> InteractAsync(CqlShell shell, string server, ConsistencyLevel level)
     {

@@ -202,7 +202,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         }
 
         var path = FilePath.Expand(argument.Length > 2 && argument[0] == '\'' && argument[^1] == '\'' ? argument[1..^1].Replace("''", "'", StringComparison.Ordinal) : argument);
-        using var file = new StreamReader(path);
+        await using var file = File.OpenRead(path);
         _sourcesOpen++;
         try
         {

@@ -25,6 +25,9 @@ public sealed class CellCodec(ValueFormat format, string nullText, EmptyCell emp
     private readonly ArrayBufferWriter<byte> _value = new();
     private readonly StringBuilder _text = new();
 
+    /// <summary>How many texts were written that a spreadsheet would take for formulas.</summary>
+    public long Formulas { get; private set; }
+
     /// <summary>Appends a [value]. Null is sent as a value that is not set: it leaves no tombstone in a new row, and what is there in an old one.</summary>
     /// <exception cref="FormatException">The text is no value of the type.</exception>
     public void Encode(WireType type, ReadOnlySpan<byte> text, bool isQuoted, IBufferWriter<byte> destination)
@@ -42,30 +45,38 @@ public sealed class CellCodec(ValueFormat format, string nullText, EmptyCell emp
         }
         else
         {
-            ScalarText.Encode(type, text, format, _value);
+            ScalarText.Encode(type, format.EscapesFormulas && text is [(byte)'\'', ..] && IsFormula(text) ? text[1..] : text, format, _value);
         }
 
         WriteLength(destination, _value.WrittenCount);
         destination.Write(_value.WrittenSpan);
     }
 
-    public void Write(CsvWriter destination, WireType type, ReadOnlyMemory<byte>? value)
+    /// <param name="isName">Says whether a cell could be taken for a header's. It is then quoted.</param>
+    public void Write(CsvWriter destination, WireType type, ReadOnlyMemory<byte>? value, Func<string, bool>? isName = null)
     {
-        if (value is not { } bytes)
+        if (value is not { Span: var cell })
         {
             destination.Write(_null);
+            return;
         }
-        else if (type.Id is WireTypeId.Varchar or WireTypeId.Ascii)
-        {
-            destination.Write(bytes.Span, isQuoted: bytes.IsEmpty || bytes.Span.SequenceEqual(_null));
-        }
-        else
+
+        if (type.Id is not (WireTypeId.Varchar or WireTypeId.Ascii))
         {
             _text.Clear();
-            Append(type, bytes.Span);
-            var cell = Encoding.UTF8.GetBytes(_text.ToString());
-            destination.Write(cell, isQuoted: cell.AsSpan().SequenceEqual(_null));
+            Append(type, cell);
+            cell = Encoding.UTF8.GetBytes(_text.ToString());
         }
+        else if (IsFormula(cell) && format.EscapesFormulas)
+        {
+            cell = (byte[])[(byte)'\'', .. cell];
+        }
+        else if (IsFormula(cell) && cell[0] != '\'')
+        {
+            Formulas++;
+        }
+
+        destination.Write(cell, isQuoted: cell.IsEmpty || cell.SequenceEqual(_null) || isName?.Invoke(Encoding.UTF8.GetString(cell)) == true);
     }
 
     public bool IsNull(WireType type, ReadOnlySpan<byte> text, bool isQuoted)
@@ -78,6 +89,9 @@ public sealed class CellCodec(ValueFormat format, string nullText, EmptyCell emp
 
         return !isText || empty == EmptyCell.Null || (empty == EmptyCell.ByQuotes && !isQuoted);
     }
+
+    /// <summary>Also behind apostrophes, so that text that begins with one of its own comes back unchanged.</summary>
+    private static bool IsFormula(ReadOnlySpan<byte> text) => text.TrimStart((byte)'\'') is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@', ..];
 
     private static void WriteLength(IBufferWriter<byte> destination, int length)
     {

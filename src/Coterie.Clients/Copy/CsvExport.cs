@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Clients.Csv;
+using Coterie.Model;
 using Coterie.Model.Consistency;
 
 namespace Coterie.Clients.Copy;
@@ -11,47 +12,53 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
 {
     private const int FlushBytes = 256 * 1024;
 
+    private readonly IReadOnlyList<TableColumn> _columns = options.Columns?.Select(table.Column).ToList() ?? table.Columns;
+    private readonly CellCodec _codec = new(options.Values, options.Null, EmptyCell.ByQuotes);
     private long _written;
 
     public long Written => Interlocked.Read(ref _written);
 
-    /// <exception cref="FormatException">The table has no such column.</exception>
+    /// <inheritdoc cref="CellCodec.Formulas"/>
+    public long Formulas => _codec.Formulas;
+
+    /// <exception cref="FormatException">The encoding lacks a character.</exception>
     /// <exception cref="CqlErrorException">The server refused, or did not manage.</exception>
     /// <exception cref="IOException">The file cannot be written, or nobody answers.</exception>
-    public async Task RunAsync(Stream file, CancellationToken cancellationToken)
+    public Task RunAsync(Stream file, CancellationToken cancellationToken) =>
+        RunAsync(file, new TokenRangeScan(server, level, table, _columns, options).PagesAsync(cancellationToken), cancellationToken);
+
+    internal async Task RunAsync(Stream file, IAsyncEnumerable<CqlResult> pages, CancellationToken cancellationToken)
     {
-        var columns = options.Columns?.Select(table.Column).ToList() ?? table.Columns;
-        var text = new ArrayBufferWriter<byte>();
-        var writer = new CsvWriter(text, options.Dialect);
-        var codec = new CellCodec(options.Values, options.Null, EmptyCell.ByQuotes);
-        await using var destination = options.Encoding is null or UTF8Encoding
-            ? file
-            : Encoding.CreateTranscodingStream(file, options.Encoding, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), leaveOpen: true);
-        await file.WriteAsync((options.Encoding?.GetPreamble()).AsMemory(), cancellationToken);
+        var (record, text) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        var writer = new CsvWriter(record, options.Dialect);
+        text.Write(options.Encoding is { } encoding ? encoding.Preamble : []);
         if (options.HasHeader)
         {
-            foreach (var column in columns)
+            foreach (var column in _columns)
             {
                 writer.Write(Encoding.UTF8.GetBytes(column.Name));
             }
 
             writer.EndRecord();
+            Move(record, text);
         }
 
-        await foreach (var page in new TokenRangeScan(server, level, table, columns, options).PagesAsync(cancellationToken))
+        await foreach (var page in pages)
         {
             foreach (var row in page.Rows.Take((int)Math.Min(options.RowsMax - _written, page.Rows.Count)))
             {
+                Func<string, bool>? isName = _written < HeaderDetection.RecordsMax ? table.IsKeyCalled : null;
                 for (var i = 0; i < row.Length; i++)
                 {
-                    codec.Write(writer, page.Columns![i].Type, row[i]);
+                    _codec.Write(writer, page.Columns![i].Type, row[i], isName);
                 }
 
                 writer.EndRecord();
+                Move(record, text);
                 Interlocked.Increment(ref _written);
                 if (text.WrittenCount >= FlushBytes)
                 {
-                    await FlushAsync(text, destination, cancellationToken);
+                    await FlushAsync(text, file, cancellationToken);
                 }
             }
 
@@ -61,8 +68,23 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
             }
         }
 
-        await FlushAsync(text, destination, cancellationToken);
-        await destination.FlushAsync(cancellationToken);
+        await FlushAsync(text, file, cancellationToken);
+        await file.FlushAsync(cancellationToken);
+    }
+
+    /// <summary>Converts a record to the file's encoding.</summary>
+    private void Move(ArrayBufferWriter<byte> record, ArrayBufferWriter<byte> text)
+    {
+        try
+        {
+            text.Write(options.Encoding is null or UTF8Encoding ? record.WrittenSpan : options.Encoding.GetBytes(Encoding.UTF8.GetString(record.WrittenSpan)));
+            record.ResetWrittenCount();
+        }
+        catch (EncoderFallbackException e)
+        {
+            var row = ValueText.Escape(Quoted.Of(Encoding.UTF8.GetString(record.WrittenSpan).TrimEnd()));
+            throw new FormatException($"row {_written + 1} has a character that {options.Encoding!.WebName} lacks: {row}. Spreadsheets also read ENCODING = 'utf-8-sig'", e);
+        }
     }
 
     private static async Task FlushAsync(ArrayBufferWriter<byte> text, Stream destination, CancellationToken cancellationToken)

@@ -32,22 +32,19 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
     public async Task<ImportResult> RunAsync(Stream file, string refusedPath, CancellationToken cancellationToken)
     {
         await using var connections = new RowConnections(server, level);
-        return await RunAsync(file, refusedPath, TypesAsync, connections, cancellationToken);
+        return await RunAsync(file, refusedPath, await TypesAsync(cancellationToken), connections, cancellationToken);
     }
 
-    /// <param name="typesOf">Asked once for the types of the columns that are written, by their names.</param>
-    internal async Task<ImportResult> RunAsync(
-        Stream file, string refusedPath, Func<FileLayout, CancellationToken, Task<IReadOnlyDictionary<string, WireType>>> typesOf, IRowWriter writer, CancellationToken cancellationToken)
+    /// <param name="types">Of all the table's columns, by name.</param>
+    internal async Task<ImportResult> RunAsync(Stream file, string refusedPath, IReadOnlyDictionary<string, WireType> types, IRowWriter writer, CancellationToken cancellationToken)
     {
-        var reader = new CsvReader(CsvEncoding.AsUtf8(file, options.Encoding), CsvDialect.Standard);
-        var sample = reader.Peek();
-        var layout = FileLayout.Find(sample, table, options);
-        var types = await typesOf(layout, cancellationToken);
-        var encoder = new RowEncoder(table, layout, new CellCodec(FormatOf(sample, layout, types), options.Null, options.Empty), types, options.TimeToLive);
+        var reader = new CsvReader(await CsvEncoding.AsUtf8Async(file, options.Encoding, cancellationToken), new CsvDialect(options.Delimiter ?? (byte)',', options.Quote, options.Escape));
+        var layout = new LayoutDetection(table, types, options).Find(reader.Peek());
+        var encoder = new RowEncoder(table, layout, new CellCodec(layout.Values, options.Null, options.Empty), types, options.TimeToLive);
         reader.Use(layout.Dialect);
 
         using var refused = new RefusedRows(refusedPath, layout.Dialect, layout.FieldNames);
-        using var sender = new RowSender(writer, options, table.IsLeaderBased, (row, reason) => refused.Add(row.Line, row.Raw.Span, reason), TimeProvider.System);
+        using var sender = new RowSender(writer, options, table, (row, reason) => refused.Add(row.Line, row.Raw.Span, reason), TimeProvider.System);
         (_written, _refused) = (() => sender.Written, () => refused.Count);
         using var stopping = cancellationToken.Register(sender.Stop);
         var isWhole = await SendAllAsync(new Rows(reader, layout.RecordsBefore + options.SkippedRows, encoder, refused), sender, cancellationToken);
@@ -82,24 +79,11 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
         bool GoesOn() => !cancellationToken.IsCancellationRequested && sender.Failure is null && sender.Refused <= options.RefusedMax;
     }
 
-    private async Task<IReadOnlyDictionary<string, WireType>> TypesAsync(FileLayout layout, CancellationToken cancellationToken)
+    private async Task<IReadOnlyDictionary<string, WireType>> TypesAsync(CancellationToken cancellationToken)
     {
         await using var connection = await CqlClientConnection.ConnectAsync(server, cancellationToken);
-        var columns = layout.Columns.Select(static one => one.Column).ToList();
-        var markers = await connection.MarkersAsync(RowEncoder.StatementOf(table, columns, options.TimeToLive), cancellationToken);
-        return columns.Zip(markers).ToDictionary(static pair => pair.First.Name, static pair => pair.Second.Type);
-    }
-
-    private ValueFormat FormatOf(ReadOnlyMemory<byte> sample, FileLayout layout, IReadOnlyDictionary<string, WireType> types)
-    {
-        var fractions = layout.Columns.Where(one => types[one.Column.Name].Id is WireTypeId.Double or WireTypeId.Float or WireTypeId.Decimal).Select(static one => one.Field).ToList();
-        var separator = options.DecimalSeparator ?? options.Values.ThousandsSeparator switch
-        {
-            '.' => ',',
-            not null => '.',
-            null => DecimalDetection.Find(sample, layout, fractions),
-        };
-        return options.Values with { DecimalSeparator = separator };
+        var markers = await connection.MarkersAsync(RowEncoder.StatementOf(table, table.Columns, options.TimeToLive), cancellationToken);
+        return table.Columns.Zip(markers).ToDictionary(static pair => pair.First.Name, static pair => pair.Second.Type);
     }
 
     /// <summary>The rows of the file, without what comes before them.</summary>

@@ -25,6 +25,12 @@ public sealed class DateTimePattern
         }
     }
 
+    /// <summary>Its times look like numbers of milliseconds.</summary>
+    internal bool IsNumeric => Format(DateTimeOffset.UnixEpoch).All(char.IsAsciiDigit);
+
+    /// <summary>Its dates look like ISO 8601, but are not.</summary>
+    internal bool HasDayAfterYear => _pattern.StartsWith("%Y-%d", StringComparison.Ordinal);
+
     public string Format(DateTimeOffset time)
     {
         var text = new StringBuilder();

@@ -10,11 +10,12 @@ namespace Coterie.Clients.Copy;
 /// </summary>
 internal static partial class DateTimeText
 {
-    /// <summary>A date that the calendar here does not have is written as the number that the wire has, in so many digits.</summary>
-    public const int WireDateDigits = 10;
-
     private const int LengthMax = 64;
     private const long EpochDay = 1L << 31;
+
+    /// <summary>The calendar repeats after 400 years.</summary>
+    private const int CycleYears = 400;
+    private const long CycleDays = 146_097;
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     /// <summary>Milliseconds since the epoch, which a whole number is itself. Without a zone: UTC.</summary>
@@ -27,10 +28,11 @@ internal static partial class DateTimeText
 
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var milliseconds))
         {
-            return text.Length == 8 && IsCompactDate(text) ? throw new FormatException("it may be a date or a number of milliseconds: set DATETIMEFORMAT") : milliseconds;
+            return pattern is { IsNumeric: true } && Math.Abs((double)milliseconds) <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? throw Misfit()
+                : text.Length == 8 && IsCompactDate(text) ? throw new FormatException("it may be a date or a number of milliseconds: set DATETIMEFORMAT") : milliseconds;
         }
 
-        var match = Match(DateTimeForm(), text, "a time such as 2026-04-13 17:05:00.000+0000");
+        var match = Unformatted(text, pattern, "a time such as 2026-04-13 17:05:00.000+0000");
         var date = new DateTimeOffset(DateOf(match, text).ToDateTime(TimeOnly.MinValue), TimeSpan.Zero);
         var zone = (Number(match, "zh") * 60) + Number(match, "zm");
         return date.ToUnixTimeMilliseconds() + (NanosecondsOf(match) / 1_000_000) - ((match.Groups["zs"].Value == "-" ? -zone : zone) * 60_000);
@@ -39,14 +41,16 @@ internal static partial class DateTimeText
     /// <summary>Days, 2^31 being 1970-01-01.</summary>
     public static uint Date(string text, DateTimePattern? pattern)
     {
-        if (text.Length == WireDateDigits && uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var wire))
+        if (ExpandedForm().Match(text) is { Success: true } expanded)
         {
-            return wire;
+            var (cycles, year) = Math.DivRem(long.Parse(expanded.Groups["y"].Value, CultureInfo.InvariantCulture), CycleYears);
+            var day = Date($"{(5 * CycleYears) + year}{expanded.Groups["rest"].Value}", null) + ((cycles - 5) * CycleDays);
+            return day is >= 0 and <= uint.MaxValue ? (uint)day : throw new FormatException("it is out of range");
         }
 
         if (pattern is null || !pattern.TryParse(text, out var time))
         {
-            var match = Match(DateTimeForm(), text, "a date such as 2026-04-13");
+            var match = Unformatted(text, pattern, "a date such as 2026-04-13");
             time = new DateTimeOffset(DateOf(match, text).ToDateTime(TimeOnly.MinValue), TimeSpan.Zero);
             if (NanosecondsOf(match) != 0 || match.Groups["zs"].Success)
             {
@@ -57,10 +61,25 @@ internal static partial class DateTimeText
         return (uint)((time.ToUnixTimeMilliseconds() / 86_400_000) + EpochDay - (time.ToUnixTimeMilliseconds() % 86_400_000 < 0 ? 1 : 0));
     }
 
+    /// <summary>A year before 1 or after 9999 has a sign, as in ISO 8601.</summary>
+    public static string OfDate(uint day)
+    {
+        var (cycles, rest) = Math.DivRem(day - EpochDay, CycleDays);
+        var date = DateTime.UnixEpoch.AddDays(rest);
+        var year = date.Year + (cycles * CycleYears);
+        return string.Create(CultureInfo.InvariantCulture, $"{(year is 0 or > 9999 ? "+" : "")}{year:0000}-{date:MM-dd}");
+    }
+
     /// <summary>Nanoseconds since midnight, which a whole number is itself.</summary>
     public static long TimeOfDay(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var nanoseconds)
         ? nanoseconds
         : NanosecondsOf(Match(TimeForm(), text, "a time of day such as 17:05:00.000000000"));
+
+    /// <summary>Beside a given format, only ISO 8601 is read, which COPY TO uses for dates whatever the format.</summary>
+    private static Match Unformatted(string text, DateTimePattern? pattern, string wanted) =>
+        pattern is null || (text is [_, _, _, _, '-', ..] && !pattern.HasDayAfterYear) ? Match(DateTimeForm(), text, wanted) : throw Misfit();
+
+    private static FormatException Misfit() => new("it does not fit DATETIMEFORMAT");
 
     private static Match Match(Regex pattern, string text, string wanted)
     {
@@ -122,4 +141,7 @@ internal static partial class DateTimeText
 
     [GeneratedRegex(@"\A(?<h>[0-9]{1,2}):(?<n>[0-9]{2})(:(?<s>[0-9]{2})([.,](?<f>[0-9]{1,9}))?)?( ?(?<half>[AaPp][Mm]))?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex TimeForm();
+
+    [GeneratedRegex(@"\A(?<y>[+-][0-9]{4,7})(?<rest>-[0-9]{2}-[0-9]{2})\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex ExpandedForm();
 }

@@ -46,4 +46,10 @@ public sealed record ImportOptions
 
     /// <summary>Rows that are sent and not answered.</summary>
     public int InFlightMax { get; init; } = 2_048;
+
+    /// <summary>Gets a line for the user about what was detected or skipped.</summary>
+    public Action<string> Report { get; init; } = static _ => { };
+
+    /// <summary>Whether a field with this name in the header is left out.</summary>
+    internal bool Skips(string name) => name == FileLayout.ReasonColumn || SkippedColumns.Contains(name);
 }

@@ -10,8 +10,6 @@ namespace Coterie.Clients.Copy;
 /// <summary>Wire values as CQL writes them, whole and exact, so that <see cref="LiteralReader"/> reads the same bytes. <see cref="ValueText"/> is for eyes: it escapes.</summary>
 internal static class LiteralWriter
 {
-    private const long EpochDay = 1L << 31;
-
     public static void Write(StringBuilder text, WireType type, ReadOnlySpan<byte> value)
     {
         switch (type.Id)
@@ -42,7 +40,7 @@ internal static class LiteralWriter
     {
         (not WireTypeId.Blob, 0) => Encoding.ASCII.GetString(ScalarText.Empty),
         (WireTypeId.Timestamp, _) => Timestamp(value),
-        (WireTypeId.Date, _) => Date(value),
+        (WireTypeId.Date, _) => DateTimeText.OfDate(BinaryPrimitives.ReadUInt32BigEndian(value)),
         _ => ValueText.FormatScalar(type, value),
     };
 
@@ -52,15 +50,6 @@ internal static class LiteralWriter
         return milliseconds >= DateTimeOffset.MinValue.ToUnixTimeMilliseconds() && milliseconds <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
             ? ValueText.FormatScalar(WireTypeId.Timestamp, value)
             : milliseconds.ToString(CultureInfo.InvariantCulture);
-    }
-
-    private static string Date(ReadOnlySpan<byte> value)
-    {
-        var wire = BinaryPrimitives.ReadUInt32BigEndian(value);
-        var day = wire - EpochDay + DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber;
-        return day >= 0 && day <= DateOnly.MaxValue.DayNumber
-            ? ValueText.FormatScalar(WireTypeId.Date, value)
-            : wire.ToString($"D{DateTimeText.WireDateDigits}", CultureInfo.InvariantCulture);
     }
 
     private static void WriteElements(StringBuilder text, WireType type, ReadOnlySpan<byte> value)

@@ -1,17 +1,21 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Numerics;
+using System.Text.RegularExpressions;
 using Coterie.Model;
 
 namespace Coterie.Clients.Copy;
 
 /// <summary>Numbers with the separators of the country that they were written in.</summary>
-internal static class NumberText
+internal static partial class NumberText
 {
     // Longer numbers are refused rather than spent time on: reading them takes more than linear time.
     private const int DigitsMax = 10_000;
 
     private const char TypographicMinus = '\u2212';
+
+    /// <summary>Whether its only separator, a point or a comma, could separate thousands.</summary>
+    public static bool MayBeThousands(string number) => Thousands().IsMatch(number);
 
     /// <summary>The same number as programs write it: a point, no separators of thousands, no space around.</summary>
     /// <exception cref="FormatException">It has separators other than the ones said, or in other places.</exception>
@@ -26,7 +30,9 @@ internal static class NumberText
 
         if (format.DecimalSeparator == '.')
         {
-            return number.Contains(',', StringComparison.Ordinal) ? throw new FormatException("it has a comma: set DECIMALSEP or THOUSANDSSEP") : number;
+            return number.Contains(',', StringComparison.Ordinal) ? throw new FormatException("it has a comma: set DECIMALSEP or THOUSANDSSEP")
+                : format.IsPointAmbiguous && MayBeThousands(number) ? throw new FormatException("its point may separate decimals or thousands: set DECIMALSEP = '.' or THOUSANDSSEP = '.'")
+                : number;
         }
 
         return number.Contains('.', StringComparison.Ordinal)
@@ -94,4 +100,7 @@ internal static class NumberText
             ? string.Concat(whole.Replace(thousands.ToString(), "", StringComparison.Ordinal), number.AsSpan(whole.Length))
             : throw new FormatException($"'{thousands}' does not separate thousands in {Quoted.Of(number)}");
     }
+
+    [GeneratedRegex(@"\A[-+\u2212]?[1-9][0-9]{0,2}[.,][0-9]{3}\z")]
+    private static partial Regex Thousands();
 }

@@ -6,8 +6,8 @@ namespace Coterie.Clients.Copy;
 /// <summary>
 /// Has many rows written at once, in batches. What a cluster does not do because it is overloaded or not there is tried again, later and later; each batch has its timestamp from the start, so one that is written twice is written once.
 /// </summary>
-/// <param name="isLeaderBased">Then a batch is of one partition, and since the leader gives the timestamps there, batches of one partition go one after the other.</param>
-internal sealed class RowSender(IRowWriter writer, ImportOptions options, bool isLeaderBased, Action<OutgoingRow, string> refuse, TimeProvider time) : IDisposable
+/// <param name="table">With a leader, a batch is of one partition. If the cluster assigns the timestamps, batches that share a partition go one after the other.</param>
+internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTable table, Action<OutgoingRow, string> refuse, TimeProvider time) : IDisposable
 {
     private const long InFlightBytesMax = 32 * 1024 * 1024;
     private const int BatchRowsMax = 32;
@@ -46,7 +46,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, bool i
 
         if (_batch is null)
         {
-            _batch = new RowBatch(_batchRows, isOfOnePartition: isLeaderBased);
+            _batch = new RowBatch(_batchRows, isOfOnePartition: table.IsLeaderBased);
             _batch.TryAdd(row);
         }
 
@@ -80,10 +80,10 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, bool i
     private async Task SendBatchAsync(RowBatch batch)
     {
         await _gate.EnterAsync(batch.Rows.Count, batch.Bytes);
-        var before = isLeaderBased && batch.Token == _last.Token ? _last.Written : Task.CompletedTask;
+        var before = (table.IsLeaderBased || table.HasServerTimestamps) && batch.Token == _last.Token ? _last.Written : Task.CompletedTask;
 
         // The gate waits for it: what it holds there it gives back at its end, whatever happens.
-        _last = (batch.Token, WriteAfterAsync(before, batch, _timestamp++));
+        _last = (batch.Rows[^1].Place.Token, WriteAfterAsync(before, batch, _timestamp++));
     }
 
     private async Task WriteAfterAsync(Task before, RowBatch batch, long timestamp)

@@ -118,7 +118,13 @@ internal static partial class ScalarText
     private static void WriteFloat(IBufferWriter<byte> destination, string text, ValueFormat format)
     {
         var number = NumberText.Normalize(text, format);
-        var value = float.TryParse(number, NumberStyles.Float, CultureInfo.InvariantCulture, out var read) && float.IsFinite(read) ? read : (float)NumberText.Floating(text, format);
+        var wide = NumberText.Floating(text, format);
+        var value = double.IsFinite(wide) ? float.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture) : (float)wide;
+        if (double.IsFinite(wide) && float.IsInfinity(value))
+        {
+            throw new FormatException("it is too large for a float");
+        }
+
         WriteInt(destination, float.IsNaN(value) ? 0x7FC0_0000 : BitConverter.SingleToInt32Bits(value));
     }
 

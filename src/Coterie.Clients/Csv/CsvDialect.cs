@@ -6,5 +6,8 @@ public readonly record struct CsvDialect(byte Delimiter, byte Quote, byte Escape
 {
     public static CsvDialect Standard { get; } = new((byte)',', (byte)'"', (byte)'"');
 
+    /// <summary>Those that are detected, in the order of preference.</summary>
+    internal static ReadOnlySpan<byte> Delimiters => ",\t;|"u8;
+
     public bool HasEscape => Escape != Quote;
 }

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.IO.Pipelines;
 using System.Text;
 
 namespace Coterie.Clients.Csv;
@@ -5,6 +7,7 @@ namespace Coterie.Clients.Csv;
 /// <summary>Makes UTF-8 of a file in whatever encoding it is. Not said, it is UTF-8 or, by its byte-order mark or the zeros between its letters, UTF-16.</summary>
 public static class CsvEncoding
 {
+    /// <summary>The encoding throws for what it cannot convert, instead of replacing it.</summary>
     /// <exception cref="FormatException">There is no such encoding.</exception>
     public static Encoding Named(string name)
     {
@@ -23,7 +26,8 @@ public static class CsvEncoding
         };
         try
         {
-            return CodePagesEncodingProvider.Instance.GetEncoding(known) ?? Encoding.GetEncoding(known);
+            return CodePagesEncodingProvider.Instance.GetEncoding(known, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback)
+                ?? Encoding.GetEncoding(known, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
         }
         catch (ArgumentException)
         {
@@ -31,24 +35,23 @@ public static class CsvEncoding
         }
     }
 
-    /// <param name="encoding">Null: it is found out, where the source can be read again from its beginning.</param>
-    public static Stream AsUtf8(Stream source, Encoding? encoding)
+    /// <param name="source">It may be a pipe.</param>
+    /// <param name="encoding">Null: it is detected.</param>
+    public static async Task<Stream> AsUtf8Async(Stream source, Encoding? encoding, CancellationToken cancellationToken)
     {
-        var found = encoding ?? (source.CanSeek ? Detect(source) : null);
-        return found is null or UTF8Encoding ? source : Encoding.CreateTranscodingStream(source, found, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
+        var pipe = PipeReader.Create(source, new StreamPipeReaderOptions(bufferSize: 64 * 1024, leaveOpen: true));
+        var first = (await pipe.ReadAtLeastAsync(2, cancellationToken)).Buffer;
+        encoding ??= Detect(first.ToArray());
+        pipe.AdvanceTo(first.Start);
+        return encoding is null or UTF8Encoding ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), encoding, Encoding.UTF8);
     }
 
-    private static Encoding? Detect(Stream source)
+    /// <summary>UTF-8 text may have a zero too, but then not beside each line end.</summary>
+    private static Encoding? Detect(ReadOnlySpan<byte> first) => first switch
     {
-        Span<byte> first = stackalloc byte[4];
-        var length = source.ReadAtLeast(first, first.Length, throwOnEndOfStream: false);
-        source.Position = 0;
-        return length < 2 ? null
-            : (first[0], first[1]) switch
-            {
-                (0xFF, 0xFE) or (not 0, 0) => Encoding.Unicode,
-                (0xFE, 0xFF) or (0, not 0) => Encoding.BigEndianUnicode,
-                _ => null,
-            };
-    }
+        [0xFF, 0xFE, ..] => Named("utf-16"),
+        [0xFE, 0xFF, ..] or [0, not 0, ..] => Named("utf-16BE"),
+        [not 0, 0, ..] when first.Count("\n\0"u8) * 2 >= first.Count((byte)'\n') && first[^1] != '\n' => Named("utf-16"),
+        _ => null,
+    };
 }

@@ -24,8 +24,19 @@ internal sealed class CsvFields(CsvDialect dialect)
 
     public int Count => _fields.Count;
 
-    /// <summary>Whether nothing was written, not even quotes.</summary>
-    public bool AreBlank => _fields.TrueForAll(static one => one is { Length: 0, IsQuoted: false });
+    /// <summary>Whether the record has nothing but delimiters and white space, not even quotes.</summary>
+    public bool AreBlank(ReadOnlySpan<byte> record)
+    {
+        foreach (var field in _fields)
+        {
+            if (field.IsQuoted || record.Slice(field.Start, field.Length).ContainsAnyExcept((byte)' ', (byte)'\t'))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     public void Clear() => _fields.Clear();
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Coterie.Model;
 
 namespace Coterie.Clients.Csv;
@@ -35,17 +36,21 @@ public sealed class CsvReader(Stream source, CsvDialect dialect)
     /// <summary>The record as it was written, without its line end.</summary>
     public ReadOnlySpan<byte> Raw => _buffer.AsSpan(_start - _rawLength, _rawLength).TrimEnd("\r\n"u8);
 
-    /// <summary>What the file begins with, to be looked at before the first record is read; whole lines, if the lines are not very long.</summary>
+    /// <summary>The beginning of the file, before the first record is read. It ends with a whole record, or with a whole line if quotes make no sense in this dialect.</summary>
     public ReadOnlyMemory<byte> Peek()
     {
-        if (!_hasBegun)
+        while (!_hasEnded && _end < Limits.RowBytesMax && _fields.Read(_buffer.AsSpan(_start, _end - _start), isLast: false, out _) == CsvOutcome.NeedsMore)
         {
             Fill();
         }
 
-        var sample = _buffer.AsMemory(_start, _end - _start);
-        var lastEnd = sample.Span.LastIndexOfAny((byte)'\n', (byte)'\r');
-        return _hasEnded || lastEnd < 0 ? sample : sample[..(lastEnd + 1)];
+        var (sample, whole, outcome) = (_buffer.AsMemory(_start, _end - _start), 0, CsvOutcome.Record);
+        while (!_hasEnded && (outcome = _fields.Read(sample.Span[whole..], isLast: false, out var length)) == CsvOutcome.Record)
+        {
+            whole += length;
+        }
+
+        return _hasEnded ? sample : sample[..(outcome == CsvOutcome.NeedsMore && whole > 0 ? whole : sample.Span.LastIndexOfAny((byte)'\n', (byte)'\r') + 1)];
     }
 
     /// <summary>For what is read from now on.</summary>
@@ -60,7 +65,7 @@ public sealed class CsvReader(Stream source, CsvDialect dialect)
     {
         while (TryReadAny())
         {
-            if (Problem is not null || !_fields.AreBlank)
+            if (Problem is not null || !_fields.AreBlank(_buffer.AsSpan(_start - _rawLength, _rawLength)))
             {
                 return true;
             }
@@ -131,13 +136,25 @@ public sealed class CsvReader(Stream source, CsvDialect dialect)
 
         // As much as there is room for: a record that is not complete is read again from its beginning.
         var room = _buffer.AsSpan(_end);
-        var read = source.ReadAtLeast(room, room.Length, throwOnEndOfStream: false);
+        var read = Read(room);
         _end += read;
         _hasEnded = read < room.Length;
         if (!_hasBegun)
         {
             _hasBegun = true;
             _start = _buffer.AsSpan(0, _end).StartsWith(ByteOrderMark) ? ByteOrderMark.Length : 0;
+        }
+    }
+
+    private int Read(Span<byte> room)
+    {
+        try
+        {
+            return source.ReadAtLeast(room, room.Length, throwOnEndOfStream: false);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new IOException($"the file is not valid in its encoding, in or after line {_nextLine}: {e.Message} Check ENCODING", e);
         }
     }
 }

@@ -5,7 +5,8 @@ namespace Coterie.Clients.Csv;
 /// <summary>Writes records of UTF-8 text. Lines end with LF; the spreadsheets that want CR LF read them, too.</summary>
 public sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dialect)
 {
-    private readonly SearchValues<byte> _special = SearchValues.Create([dialect.Delimiter, dialect.Quote, dialect.Escape, (byte)'\n', (byte)'\r']);
+    private static readonly SearchValues<byte> Special = SearchValues.Create([.. CsvDialect.Delimiters, (byte)'\n', (byte)'\r', 0]);
+
     private bool _isFirst = true;
 
     /// <param name="isQuoted">Also if nothing in it needs quotes: a reader tells a text that looks like null from null by them.</param>
@@ -17,9 +18,7 @@ public sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dialec
         }
 
         _isFirst = false;
-
-        // Some readers strip space around fields without quotes.
-        if (isQuoted || field.ContainsAny(_special) || (field.Length > 0 && (field[0] <= (byte)' ' || field[^1] <= (byte)' ')))
+        if (isQuoted || NeedsQuotes(field, dialect))
         {
             WriteQuoted(field);
         }
@@ -34,6 +33,10 @@ public sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dialec
         destination.Write("\n"u8);
         _isFirst = true;
     }
+
+    /// <summary>Also for what a reader could detect as another delimiter or as a byte-order mark, and for space at either end, which some readers strip.</summary>
+    internal static bool NeedsQuotes(ReadOnlySpan<byte> field, CsvDialect dialect) =>
+        field.ContainsAny(Special) || field.ContainsAny(dialect.Delimiter, dialect.Quote, dialect.Escape) || field is [<= (byte)' ', ..] or [.., <= (byte)' '] or [0xEF, 0xBB, 0xBF, ..];
 
     private void WriteQuoted(ReadOnlySpan<byte> field)
     {

@@ -16,7 +16,7 @@ public sealed class CellCodecTests
 
     [Theory]
     [InlineData("ascii", "61", "")]
-    [InlineData("text", "", "22", "0A0D", "2C3B09", "20", "6E756C6C", "C3A9", "5C", "27", "EFBFBD", "3D31")]
+    [InlineData("text", "", "22", "0A0D", "2C3B09", "20", "6E756C6C", "C3A9", "5C", "27", "EFBFBD", "3D31", "273D31", "27272D", "2761")]
     [InlineData("bigint", "7FFFFFFFFFFFFFFF", "8000000000000000", "")]
     [InlineData("blob", "", "00FF")]
     [InlineData("boolean", "00", "01")]
@@ -47,7 +47,7 @@ public sealed class CellCodecTests
         var type = TypeOf(cqlType);
         foreach (var dialect in new[] { CsvDialect.Standard, new CsvDialect((byte)';', (byte)'\'', (byte)'\\') })
         {
-            foreach (var codec in new[] { new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes), new CellCodec(new ValueFormat { DecimalSeparator = ',', True = "ja", False = "nein" }, "null", EmptyCell.ByQuotes) })
+            foreach (var codec in new[] { new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes), new CellCodec(new ValueFormat { DecimalSeparator = ',', EscapesFormulas = true, True = "ja", False = "nein" }, "null", EmptyCell.ByQuotes) })
             {
                 Assert.All(values, value => Assert.Equal(value, ThroughFile(codec, dialect, type, Convert.FromHexString(value))));
                 Assert.Equal("unset", ThroughFile(codec, dialect, type, null));
@@ -61,6 +61,8 @@ public sealed class CellCodecTests
     [InlineData("int", "\u221212", "FFFFFFF4")]
     [InlineData("boolean", " true", "01")]
     [InlineData("date", " 1970-01-01 ", "80000000")]
+    [InlineData("date", "-5877641-06-23", "00000000")]
+    [InlineData("date", "+5881580-07-11", "FFFFFFFF")]
     [InlineData("inet", " 127.0.0.1", "7F000001")]
     [InlineData("blob", "0xff ", "FF")]
     [InlineData("text", " a ", "206120")]
@@ -76,6 +78,9 @@ public sealed class CellCodecTests
     [InlineData("int", "3000000000", "it is not between -2147483648 and 2147483647")]
     [InlineData("double", "1,5", "it has a comma: set DECIMALSEP or THOUSANDSSEP")]
     [InlineData("boolean", "ja", "it is neither 'true' nor 'false': set BOOLSTYLE='yes,no'")]
+    [InlineData("float", "1e39", "it is too large for a float")]
+    [InlineData("date", "1772582400", "it is not a date such as 2026-04-13")]
+    [InlineData("date", "+5881580-07-12", "it is out of range")]
     [InlineData("inet", "localhost", "it is not an IP address")]
     [InlineData("uuid", "1", "it is not a UUID")]
     [InlineData("blob", "ff", "it is not of the form 0x00ff")]
@@ -103,6 +108,18 @@ public sealed class CellCodecTests
             Assert.Equal(Encode(new ValueFormat(), "double", number), Encode(format, "double", text));
         }
     }
+
+    [Fact]
+    public void An_ambiguous_point_is_refused() => Assert.Throws<FormatException>(() => Encode(new ValueFormat { IsPointAmbiguous = true }, "int", "25.000"));
+
+    [Theory]
+    [InlineData("%d/%m/%Y", "12/25/2025", false)]
+    [InlineData("%d/%m/%Y", "25.12.2025", false)]
+    [InlineData("%Y-%d-%m", "2025-12-25", false)]
+    [InlineData("%Y%m%d%H", "2025251200", false)]
+    [InlineData("%d/%m/%Y", "2025-12-25", true)]
+    public void Beside_a_given_format_only_ISO_8601_is_read(string pattern, string text, bool isRead) => Assert.All(
+        ["date", "timestamp"], type => Assert.Equal(isRead, Record.Exception(() => Encode(new ValueFormat { DateTime = new DateTimePattern(pattern) }, type, text)) is not FormatException));
 
     [Fact]
     public void Text_that_is_not_UTF_8_is_refused() =>

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Coterie.Clients.Copy;
 using Coterie.Clients.Cql;
+using Coterie.Clients.Csv;
 using Coterie.Model.Consistency;
 
 namespace Coterie.Clients.Tests.Copy;
@@ -68,19 +69,27 @@ public sealed class CsvImportTests : IDisposable
         Assert.Empty(_directory.GetFiles());
     }
 
+    [Fact]
+    public async Task A_line_of_spaces_is_skipped() => Assert.Equal(new ImportResult(2, 0, null, null), await RunAsync("1,2\n   \n\t\n3,4", new ImportOptions()));
+
+    [Fact]
+    public async Task Bytes_that_the_encoding_lacks_are_not_replaced() =>
+        await Assert.ThrowsAsync<IOException>(() => RunAsync("1,é", new ImportOptions { Encoding = CsvEncoding.Named("ascii") }));
+
     private Task<ImportResult> RunAsync(string text, ImportOptions options) => RunAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), options);
 
     private Task<ImportResult> RunAsync(Stream file, ImportOptions options)
     {
         var types = new Dictionary<string, WireType> { ["id"] = CellCodecTests.TypeOf("int"), ["price"] = CellCodecTests.TypeOf("double") };
         return new CsvImport(new IPEndPoint(IPAddress.None, 0), ConsistencyLevel.One, Table, options)
-            .RunAsync(file, RefusedPath, (_, _) => Task.FromResult<IReadOnlyDictionary<string, WireType>>(types), _writer, CancellationToken.None);
+            .RunAsync(file, RefusedPath, types, _writer, CancellationToken.None);
     }
 
     /// <summary>Fails where the text ends.</summary>
     private sealed class BrokenStream(string text) : MemoryStream(Encoding.UTF8.GetBytes(text))
     {
-        public override int Read(Span<byte> buffer) => Position < Length ? base.Read(buffer) : throw new IOException("the disk is gone");
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            Position < Length ? base.ReadAsync(buffer, cancellationToken) : throw new IOException("the disk is gone");
     }
 
     private sealed class Writer : IRowWriter

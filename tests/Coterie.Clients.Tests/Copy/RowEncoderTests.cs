@@ -70,7 +70,7 @@ public sealed class RowEncoderTests : IDisposable
 
     private static OutgoingRow Encode(string line, CopyTable table, IReadOnlyList<string>? columns)
     {
-        var layout = FileLayout.Find(default, table, new ImportOptions { Delimiter = (byte)',', Columns = columns });
+        var layout = FileLayout.ByPosition(CsvDialect.Standard, columns?.Select(table.Column).ToList() ?? table.Columns, new ImportOptions());
         var types = table.Columns.ToDictionary(static column => column.Name, static column => CellCodecTests.TypeOf(column.Name == "note" ? "text" : "int"));
         var encoder = new RowEncoder(table, layout, new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes), types, timeToLive: 60);
         var reader = new CsvReader(new MemoryStream(Encoding.UTF8.GetBytes(line)), CsvDialect.Standard);

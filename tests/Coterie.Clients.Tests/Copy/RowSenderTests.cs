@@ -102,9 +102,26 @@ public sealed class RowSenderTests
         Assert.Equal(["1 2", "4", "3"], writer.Asked);
     }
 
+    [Fact]
+    public async Task With_server_timestamps_a_batch_waits_for_one_that_ends_in_its_partition()
+    {
+        var writer = new Writer(static (_, _) => null) { Held = new TaskCompletionSource() };
+        using var sender = new RowSender(writer, new ImportOptions(), new CopyTable("k", "t", []) { HasServerTimestamps = true }, static (_, _) => { }, new ImmediateTime());
+        foreach (var (line, key) in ((int, long)[])[(1, 4), (2, 5), (3, 5), (4, 9)])
+        {
+            await sender.SendAsync(Row(line) with { Place = Row(key).Place });
+        }
+
+        var drained = sender.DrainAsync();
+        Assert.Equal(["1 2"], writer.Asked);
+        writer.Held.SetResult();
+        await drained;
+        Assert.Equal(["1 2", "3 4"], writer.Asked);
+    }
+
     private static OutgoingRow Row(long line) => new(line, "INSERT", new byte[8], new byte[8], new RowPlace(new Token(line), line, StaticHash: 0));
 
-    private RowSender Sender(IRowWriter writer, ImportOptions options, bool isLeaderBased = false) => new(writer, options, isLeaderBased, (row, reason) => _refused.Add($"{row.Line}: {reason}"), new ImmediateTime());
+    private RowSender Sender(IRowWriter writer, ImportOptions options, bool isLeaderBased = false) => new(writer, options, new CopyTable("k", "t", []) { IsLeaderBased = isLeaderBased }, (row, reason) => _refused.Add($"{row.Line}: {reason}"), new ImmediateTime());
 
     private sealed class Writer(Func<OutgoingRow, int, Exception?> outcome) : IRowWriter
     {

@@ -23,7 +23,7 @@ public sealed class RowSorterTests
 
     private async Task SendAsync(Func<bool> goesOn)
     {
-        using var sender = new RowSender(new Writer(_lines), new ImportOptions { InFlightMax = 1 }, isLeaderBased: false, static (_, _) => { }, TimeProvider.System);
+        using var sender = new RowSender(new Writer(_lines), new ImportOptions { InFlightMax = 1 }, new CopyTable("k", "t", []), static (_, _) => { }, TimeProvider.System);
         var sorter = new RowSorter(sender, goesOn);
         foreach (var (line, token) in ((int, long)[])[(1, 5), (2, 9), (3, -7), (4, 5), (5, 9)])
         {

@@ -44,30 +44,20 @@ public sealed class CsvReaderTests
     }
 
     [Theory]
-    [InlineData("a,b\n1,2,3\n4,5", ',')]
-    [InlineData("id;price\n1;2,5\n2;3,5", ';')]
-    [InlineData("1;2,5\n2;3,5", ';')]
-    [InlineData("a\tb, c\n1\t2, 3", '\t')]
-    [InlineData("Sales, all of them\n\nid;a;b\n1;2;3\n4;\"5;6\";7", ';')]
-    [InlineData("only", ',')]
-    public void The_delimiter_is_what_cuts_the_lines_alike(string text, char delimiter) =>
-        Assert.Equal((byte)delimiter, DelimiterDetection.Find(Encoding.UTF8.GetBytes(text), CsvDialect.Standard, 2));
-
-    [Theory]
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
-    public void Text_in_UTF_16_is_known_by_its_first_letters(string encoding)
+    public async Task Text_in_UTF_16_is_known_by_its_first_letters(string encoding)
     {
         var bytes = Encoding.GetEncoding(encoding).GetBytes("é,ü");
         byte[] marked = [.. Encoding.GetEncoding(encoding).GetPreamble(), .. bytes];
         byte[] plain = Encoding.GetEncoding(encoding).GetBytes("id,ü");
-        Assert.Equal("1:é|ü", Read(CsvEncoding.AsUtf8(new MemoryStream(marked), encoding: null), CsvDialect.Standard));
-        Assert.Equal("1:id|ü", Read(CsvEncoding.AsUtf8(new MemoryStream(plain), encoding: null), CsvDialect.Standard));
+        Assert.Equal("1:é|ü", Read(await CsvEncoding.AsUtf8Async(new MemoryStream(marked), encoding: null, CancellationToken.None), CsvDialect.Standard));
+        Assert.Equal("1:id|ü", Read(await CsvEncoding.AsUtf8Async(new MemoryStream(plain), encoding: null, CancellationToken.None), CsvDialect.Standard));
     }
 
     [Fact]
-    public void What_spreadsheets_call_ANSI_is_read_if_it_is_said_to_be() =>
-        Assert.Equal("1:é|€", Read(CsvEncoding.AsUtf8(new MemoryStream([0xE9, (byte)',', 0x80]), CsvEncoding.Named("cp1252")), CsvDialect.Standard));
+    public async Task What_spreadsheets_call_ANSI_is_read_if_it_is_said_to_be() =>
+        Assert.Equal("1:é|€", Read(await CsvEncoding.AsUtf8Async(new MemoryStream([0xE9, (byte)',', 0x80]), CsvEncoding.Named("cp1252"), CancellationToken.None), CsvDialect.Standard));
 
     private static string Read(string text, CsvDialect dialect) => Read(new MemoryStream(Encoding.UTF8.GetBytes(text)), dialect);
 

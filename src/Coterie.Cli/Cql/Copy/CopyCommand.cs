@@ -24,7 +24,7 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
 
     private async Task<bool> ImportAsync(CopyStatement statement, CopyTable table, CancellationToken cancellationToken)
     {
-        var import = new CsvImport(server, level, table, CopyOptions.ForImport(statement));
+        var import = new CsvImport(server, level, table, CopyOptions.ForImport(statement) with { Report = Console.Error.WriteLine });
         var path = statement.Path is null ? null : FilePath.Expand(statement.Path);
         var refusedPath = statement.Options.TryGetValue("ERRFILE", out var said) ? FilePath.Expand(said) : Path.ChangeExtension(path ?? "stdin", "refused.csv");
         await using var file = path is null ? Console.OpenStandardInput() : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
@@ -59,6 +59,13 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
         }
 
         progress.Finish("written");
+        if (export.Formulas > 0)
+        {
+            await Console.Error.WriteLineAsync(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{export.Formulas:N0} {(export.Formulas == 1 ? "cell begins" : "cells begin")} with =, +, - or @, which a spreadsheet takes for a formula. To keep such cells as text, use ESCAPEFORMULAS = true with both TO and FROM."));
+        }
+
         return true;
     }
 }

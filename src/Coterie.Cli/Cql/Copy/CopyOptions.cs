@@ -85,7 +85,13 @@ internal sealed class CopyOptions
     private ValueFormat Format()
     {
         var words = Take("BOOLSTYLE", static text => text.Split(',') is { Length: 2 } both ? both : throw new FormatException("must be two words, such as 'yes,no'")) ?? ["True", "False"];
-        return new ValueFormat { True = words[0].Trim(), False = words[1].Trim(), DateTime = Take("DATETIMEFORMAT", static text => new DateTimePattern(text)) };
+        return new ValueFormat
+        {
+            True = words[0].Trim(),
+            False = words[1].Trim(),
+            DateTime = Take("DATETIMEFORMAT", static text => new DateTimePattern(text)),
+            EscapesFormulas = Take<bool?>("ESCAPEFORMULAS", Boolean) ?? false,
+        };
     }
 
     /// <summary>One ASCII character; also as <c>\t</c> and <c>\\</c>, which Cassandra's shell wants.</summary>
