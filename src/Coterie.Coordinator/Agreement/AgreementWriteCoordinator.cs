@@ -12,6 +12,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
+using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
@@ -191,13 +192,12 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             }
 
             // Replicas refuse a fast accept that is older than any of the rows that were read.
-            mutation = await StampAsync(mutation, newest, tally);
-            if (NewestTimestamp.OfMutation(mutation.Span).CompareTo(newest) <= 0)
+            if (await StampAsync(mutation, newest, tally) is not { } stamped || NewestTimestamp.OfMutation(stamped.Span).CompareTo(newest) <= 0)
             {
                 return null;
             }
 
-            var decree = await FormAsync(mutation, rows!, tally);
+            var decree = await FormAsync(stamped, rows!, tally);
             return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), decree, Left, _place.MeetRival)
                 ? TryCommitAccepted(decree) ?? await CommitAsync(decree)
                 : null;
@@ -270,7 +270,12 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
             }
 
-            var decree = await FormAsync(await StampAsync(mutation, newest, tally), rows, tally);
+            if (await StampAsync(mutation, newest, tally) is not { } stamped)
+            {
+                return null;
+            }
+
+            var decree = await FormAsync(stamped, rows, tally);
             return await _owner._proposer.AcceptAsync(_voters, ballot, null, decree, Left, _place.MeetRival) ? await CommitAsync(decree) : null;
         }
 
@@ -345,7 +350,8 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
 
         /// <summary>Gives the mutation a timestamp above everything that it overwrites, deletions too. Otherwise an earlier write from a fast clock would hide it.</summary>
         /// <param name="newest">The newest timestamp in the rows that were read.</param>
-        private async ValueTask<ReadOnlyMemory<byte>> StampAsync(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
+        /// <returns>Null if those rows cannot be read.</returns>
+        private async ValueTask<ReadOnlyMemory<byte>?> StampAsync(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
         {
             if (_request.KeepsTimestamps)
             {
@@ -353,7 +359,13 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             }
 
             var write = new WriteRequest(_request.Keyspace, _request.Table, _request.Read.Token, mutation, _request.Agreement, Left, WantVote: false);
-            var overwritten = await _owner._stored.NewestUnderAsync(write, NewestTimestamp.Later(newest, new WriteTimestamp(tally.Written)));
+            var bound = NewestTimestamp.Later(newest, new WriteTimestamp(tally.Written));
+            var isFarAhead = _owner._stored.IsFarAhead(bound, _request.Table.Options.Timestamps == TimestampSource.Server);
+            if ((isFarAhead ? await _owner._stored.NewestUnderAsync(write, bound) : bound) is not { } overwritten)
+            {
+                return null;
+            }
+
             var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
             MutationShift.Write(mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._time.Microseconds()), overwritten.Next()), _request.Table.Lists, stamped);
             return stamped.WrittenMemory;

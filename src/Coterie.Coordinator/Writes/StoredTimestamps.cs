@@ -14,28 +14,19 @@ namespace Coterie.Coordinator.Writes;
 /// </summary>
 public sealed class StoredTimestamps(IReadCoordinator reads, TimeProvider time)
 {
-    /// <summary>A bound up to this far ahead is used as it is.</summary>
-    private static readonly long TrustedLead = (long)TimeSpan.FromMinutes(1).TotalMicroseconds;
+    /// <summary>Where nodes assign the timestamps, one that is up to this far ahead does no harm: the next write moves above it.</summary>
+    private static readonly long HarmlessLead = (long)TimeSpan.FromMinutes(1).TotalMicroseconds;
 
-    /// <summary>After a successful write: the timestamp above which it must be sent again. Null if it has already won.</summary>
-    /// <param name="bound">See <see cref="WriteOutcome.NewerStamp"/>.</param>
-    public async Task<WriteTimestamp?> NewerThanAsync(WriteRequest written, WriteTimestamp bound)
+    /// <summary>Whether a timestamp must stay in the rows that have it.</summary>
+    /// <param name="areByServer">Whether nodes assign the timestamps of later writes. Otherwise any lead would hide a client's write.</param>
+    public bool IsFarAhead(WriteTimestamp timestamp, bool areByServer = true) => timestamp.Microseconds > time.Microseconds() + (areByServer ? HarmlessLead : 0);
+
+    /// <summary>The newest timestamp in the rows that a write overwrites, up to the bound. Null if they cannot be read.</summary>
+    public async Task<WriteTimestamp?> NewestUnderAsync(WriteRequest write, WriteTimestamp bound)
     {
-        var newest = await NewestUnderAsync(written, bound);
-        return newest == bound || newest.CompareTo(NewestTimestamp.OfMutation(written.Mutation.Span)) > 0 ? newest : null;
-    }
-
-    /// <summary>The newest timestamp in the rows that a write overwrites, up to the bound. Returns the bound itself if that is near the clock, or if the read fails.</summary>
-    public async ValueTask<WriteTimestamp> NewestUnderAsync(WriteRequest write, WriteTimestamp bound)
-    {
-        if (bound.Microseconds <= time.Microseconds() + TrustedLead)
-        {
-            return bound;
-        }
-
         var (began, command, newest) = (time.GetTimestamp(), ReadOf(write), WriteTimestamp.None);
         var requirement = write.Requirement with { HintSuffices = false };
-        while (write.Timeout - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero && newest.CompareTo(bound) < 0)
+        while (write.Timeout - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero)
         {
             var read = await reads.ReadAsync(new ReadRequest(write.Keyspace, write.Table, command, requirement, left, WantVote: false) { WithDeletions = true });
             if (!read.Outcome.IsSuccess)
@@ -44,7 +35,7 @@ public sealed class StoredTimestamps(IReadCoordinator reads, TimeProvider time)
             }
 
             newest = NewestTimestamp.Later(newest, new ReadResponse(read.Partitions, null).Newest());
-            if (read.Exhausted || read.Partitions is not [{ Rows: [.., var last] } partition])
+            if (newest.CompareTo(bound) >= 0 || read.Exhausted || read.Partitions is not [{ Rows: [.., var last] } partition])
             {
                 return newest.CompareTo(bound) < 0 ? newest : bound;
             }
@@ -52,7 +43,7 @@ public sealed class StoredTimestamps(IReadCoordinator reads, TimeProvider time)
             command = command.With(new ResumePoint(partition.Token, partition.PartitionKey, last.EntryKey), command.Limit);
         }
 
-        return bound;
+        return null;
     }
 
     /// <summary>A read of everything that the write's mutation changes or deletes.</summary>

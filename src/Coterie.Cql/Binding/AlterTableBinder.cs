@@ -40,7 +40,7 @@ internal static class AlterTableBinder
 
     private static DateTimeOffset TimeOf(long microseconds) =>
         microseconds >= 0 && microseconds / 1_000 <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
-            ? DateTimeOffset.FromUnixTimeMilliseconds(microseconds / 1_000)
+            ? DateTimeOffset.UnixEpoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond)
             : throw new CqlInvalidException($"{microseconds} microseconds is not a valid time for dropping a column");
 
     private static SetTableOptions Bind(ImmutableArray<OptionSyntax> options)

@@ -44,7 +44,8 @@ internal static class CreateTableText
 
         foreach (var column in dropped)
         {
-            yield return $"    {Column(column.Name, column.Type, column.Kind)}";
+            // Its user-defined types may have been dropped since.
+            yield return $"    {Column(column.Name, column.Type.UserTypes.Any() ? NativeType.Blob : column.Type, column.Kind)}";
         }
 
         if (!isOneColumn)

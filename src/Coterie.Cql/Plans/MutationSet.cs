@@ -78,18 +78,9 @@ public sealed class MutationSet
     /// <summary>Said before anything is added that has this stamp.</summary>
     public void Stamped(in StampContext stamp) => ClockStamp = stamp.IsOfClock && (Count == 0 || ClockStamp is not null) ? stamp.Timestamp : null;
 
-    /// <summary>Gives all of it a later timestamp. What it adds to lists keeps its place, or it would be there twice where the first stamp has been.</summary>
+    /// <summary>Gives one mutation a later timestamp. What it adds to lists keeps its place, or it would be there twice where the first stamp has been.</summary>
     /// <param name="microseconds">By so much.</param>
-    public void Postpone(long microseconds)
-    {
-        Check.Request(ClockStamp is not null);
-        for (var i = 0; i < Count; i++)
-        {
-            _mutations[i].Postpone(microseconds);
-        }
-
-        ClockStamp = new WriteTimestamp(ClockStamp.Value.Microseconds + microseconds);
-    }
+    public void Postpone(int index, long microseconds) => Used(index).Postpone(microseconds);
 
     public void Clear()
     {

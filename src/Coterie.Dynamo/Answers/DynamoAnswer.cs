@@ -12,7 +12,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
 
     public bool IsSuccess => Status == Ok;
 
-    /// <summary>An operator should see it counted. A failed condition or a cancelled transaction is an outcome, as in CQL.</summary>
+    /// <summary>An operator should see it counted. A failed condition, also in a transaction, is an outcome, as in CQL.</summary>
     public bool IsError { get; private init; }
 
     /// <summary>As in DynamoDB, an operation on tables that has nothing to say sends no body.</summary>
@@ -38,7 +38,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
                 WriteReasons(writer, reasons);
             }
         },
-        error.Status) with { IsError = error is not ({ Type: DynamoException.ConditionFailedType } or { Reasons: not null }) };
+        error.Status) with { IsError = (error.Reasons ?? [error]).Any(static reason => reason is { Type: not DynamoException.ConditionFailedType }) };
 
     /// <param name="writeMembers">Writes what is inside the one object.</param>
     internal static DynamoAnswer Of(Action<Utf8JsonWriter> writeMembers, int status = Ok)

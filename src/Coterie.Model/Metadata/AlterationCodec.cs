@@ -39,7 +39,7 @@ internal static class AlterationCodec
             case DropColumns drop:
                 writer.WriteByte((byte)Kind.Drop);
                 writer.WriteBoolean(drop.IfExists);
-                writer.WriteInt64((drop.DroppedAt ?? DateTimeOffset.UnixEpoch).ToUnixTimeMilliseconds());
+                writer.WriteFineTime(drop.DroppedAt ?? DateTimeOffset.UnixEpoch);
                 writer.WriteInt32(drop.Names.Length);
                 foreach (var name in drop.Names)
                 {
@@ -98,7 +98,7 @@ internal static class AlterationCodec
     private static DropColumns ReadDrop(ref ByteReader reader)
     {
         var ifExists = reader.ReadBoolean("if exists");
-        var droppedAt = reader.ReadTime();
+        var droppedAt = reader.ReadFineTime();
         var names = new string[reader.ReadCount(Limits.ColumnsMax, sizeof(int), "columns")];
         for (var i = 0; i < names.Length; i++)
         {

@@ -62,8 +62,10 @@ public sealed record AlterTable(string Keyspace, string Name, bool IfExists, Tab
 
     public override FormatLevel LeastLevel => Alteration is AddColumns add ? add.Columns.Select(static column => column.Type.LeastLevel).Append(Since).Max() : Since;
 
-    public override MetadataChange At(DateTimeOffset now, FormatLevel level) =>
-        Alteration is DropColumns { DroppedAt: null } drop ? this with { Alteration = drop with { DroppedAt = now } } : this;
+    /// <summary>From level 9, a time that the statement gives keeps its microseconds.</summary>
+    public override MetadataChange At(DateTimeOffset now, FormatLevel level) => Alteration is DropColumns drop && (drop.DroppedAt is null || level < new FormatLevel(9))
+        ? this with { Alteration = drop with { DroppedAt = DateTimeOffset.FromUnixTimeMilliseconds((drop.DroppedAt ?? now).ToUnixTimeMilliseconds()) } }
+        : this;
 }
 
 /// <summary>The storage id of the index is ignored: applying the entry gives it the next one. So is an empty name: it is made of the table's and the column's.</summary>

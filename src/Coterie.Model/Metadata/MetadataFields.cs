@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Text;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata;
@@ -22,6 +23,18 @@ public static class MetadataFields
     };
 
     public static int ReadInt32(this ref ByteReader reader) => unchecked((int)reader.ReadUInt32());
+
+    /// <summary>Milliseconds. From level 9, a time between two is written as its negated microseconds.</summary>
+    public static void WriteFineTime(this IBufferWriter<byte> writer, DateTimeOffset time) =>
+        writer.WriteInt64(time.Microseconds() % 1_000 == 0 ? time.ToUnixTimeMilliseconds() : -time.Microseconds());
+
+    public static DateTimeOffset ReadFineTime(this ref ByteReader reader)
+    {
+        var ahead = reader;
+        return ahead.ReadInt64() is < 0 and var negated && negated % 1_000 != 0 && negated >= -DateTimeOffset.MaxValue.Microseconds()
+            ? DateTimeOffset.UnixEpoch.AddTicks(-reader.ReadInt64() * TimeSpan.TicksPerMicrosecond)
+            : reader.ReadTime();
+    }
 
     /// <summary>Whole milliseconds.</summary>
     public static DateTimeOffset ReadTime(this ref ByteReader reader)

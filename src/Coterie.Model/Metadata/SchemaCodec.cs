@@ -219,7 +219,7 @@ internal static class SchemaCodec
             writer.WriteBoolean(column.Kind == ColumnKind.Static);
             writer.WriteString(column.Type.Definition);
             writer.WriteUInt16(column.Id.Value);
-            writer.WriteInt64(column.DroppedAt.ToUnixTimeMilliseconds());
+            writer.WriteFineTime(column.DroppedAt);
         }
     }
 
@@ -232,7 +232,7 @@ internal static class SchemaCodec
         {
             last = Ascending(last, reader.ReadString(TextBytesMax, "column name"), "dropped column");
             var kind = reader.ReadBoolean("static") ? ColumnKind.Static : ColumnKind.Regular;
-            dropped.Add(last, new DroppedColumn(last, kind, ReadType(ref reader), new ColumnId(reader.ReadUInt16()), MetadataFields.ReadTime(ref reader)));
+            dropped.Add(last, new DroppedColumn(last, kind, ReadType(ref reader), new ColumnId(reader.ReadUInt16()), reader.ReadFineTime()));
         }
 
         return dropped.ToImmutable();

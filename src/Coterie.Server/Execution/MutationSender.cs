@@ -15,6 +15,8 @@ namespace Coterie.Server.Execution;
 /// </summary>
 internal sealed class MutationSender(ExecutionServices services)
 {
+    private const int ReadsAtOnce = 128;
+
     /// <summary>Writes every mutation of the request, all at once, and answers when each has been or has failed.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask WriteAsync(ClientRequest request, CompiledStatement compiled)
@@ -26,10 +28,9 @@ internal sealed class MutationSender(ExecutionServices services)
             outcome = await services.Retry.AfterAsync(outcome, RequestOf(request, compiled, 0));
         }
 
-        if (outcome.NewerStamp is { } newer && await TryStampAboveAsync(newer, request, compiled))
+        if (outcome.NewerStamp is { } newer)
         {
-            // Its first stamp has been applied.
-            outcome = (await WriteAllAsync(request, compiled)).WithoutPromise;
+            outcome = await StampAboveAsync(newer, outcome, request, compiled) ?? (await WriteAllAsync(request, compiled)).WithoutPromise;
         }
 
         Finish(request, outcome, request.Mutations.Count > 1 ? WriteType.UnloggedBatch : WriteType.Simple, compiled);
@@ -51,9 +52,9 @@ internal sealed class MutationSender(ExecutionServices services)
         {
             var hasCounted = outcome.Outcome.Required > 0;
             outcome = await WriteSomeAsync(request, compiled, increments: false);
-            if (outcome.NewerStamp is { } newer && await TryStampAboveAsync(newer, request, compiled))
+            if (outcome.NewerStamp is { } newer)
             {
-                outcome = (await WriteSomeAsync(request, compiled, increments: false)).WithoutPromise;
+                outcome = await StampAboveAsync(newer, outcome, request, compiled) ?? (await WriteSomeAsync(request, compiled, increments: false)).WithoutPromise;
             }
 
             outcome = hasCounted ? outcome.WithoutPromise : outcome;
@@ -66,9 +67,9 @@ internal sealed class MutationSender(ExecutionServices services)
     public async ValueTask WriteLoggedAsync(ClientRequest request, CompiledStatement compiled)
     {
         var (outcome, type) = await TryWriteLoggedAsync(request, compiled);
-        if (outcome.NewerStamp is { } newer && await TryStampAboveAsync(newer, request, compiled))
+        if (outcome.NewerStamp is { } newer)
         {
-            outcome = (await TryWriteLoggedAsync(request, compiled)).Outcome.WithoutPromise;
+            outcome = await StampAboveAsync(newer, outcome, request, compiled) ?? (await TryWriteLoggedAsync(request, compiled)).Outcome.WithoutPromise;
         }
 
         Finish(request, outcome, type, compiled);
@@ -100,19 +101,39 @@ internal sealed class MutationSender(ExecutionServices services)
         return some is [var only] ? await services.Retry.WriteAsync(only) : JointOutcome.Of(await services.Retry.WriteAllAsync(some));
     }
 
-    /// <summary>Shifts all mutations by the same amount, so that the request stays newer or older than another write as a whole. False: they have already won.</summary>
-    private async Task<bool> TryStampAboveAsync(WriteTimestamp bound, ClientRequest request, CompiledStatement compiled)
+    /// <summary>
+    /// Shifts all mutations by the same amount, so that the request stays newer or older than another write as a whole. Only a timestamp that is far ahead stays in the partitions that have it.
+    /// </summary>
+    /// <param name="first">The outcome of the write with its first timestamp, which has been applied.</param>
+    /// <returns>Null: the mutations must be written again. Otherwise the request's outcome.</returns>
+    private async Task<WriteOutcome?> StampAboveAsync(WriteTimestamp bound, WriteOutcome first, ClientRequest request, CompiledStatement compiled)
     {
-        var writes = RequestsOf(request, compiled).Where(static write => !write.IsIncrement);
-        if ((await Task.WhenAll(writes.Select(write => services.StoredTimestamps.NewerThanAsync(write, bound)))).Max() is not { } newer)
+        var (stored, stamp, writes) = (services.StoredTimestamps, request.Mutations.ClockStamp!.Value, RequestsOf(request, compiled));
+        var newest = new List<WriteTimestamp?>(writes.Length);
+        foreach (var some in writes.Chunk(ReadsAtOnce))
         {
-            return false;
+            newest.AddRange(stored.IsFarAhead(bound)
+                ? await Task.WhenAll(some.Select(async write => write.IsIncrement ? stamp : await stored.NewestUnderAsync(write, bound)))
+                : some.Select(_ => (WriteTimestamp?)bound));
+            if (newest.TakeLast(some.Length).Contains(null))
+            {
+                return first with { Outcome = first.Outcome with { Result = RequestResult.Timeout } };
+            }
         }
 
-        var stamp = request.Mutations.ClockStamp!.Value;
-        request.Mutations.Postpone(stamp.MovedAbove(newer).Microseconds - stamp.Microseconds);
-        services.Clock.Observe(request.Mutations.ClockStamp.Value);
-        return true;
+        // What was read includes this write itself.
+        var newer = newest.ConvertAll(one => one == bound || one!.Value.CompareTo(stamp) > 0 ? one : null);
+        var common = newer.Where(one => one is { } near && !stored.IsFarAhead(near)).Max();
+        for (var i = 0; i < writes.Length; i++)
+        {
+            if ((newer[i] is { } own && stored.IsFarAhead(own) ? own : common) is { } above)
+            {
+                request.Mutations.Postpone(i, stamp.MovedAbove(above).Microseconds - stamp.Microseconds);
+                services.Clock.Observe(stamp.MovedAbove(above));
+            }
+        }
+
+        return newer.TrueForAll(static one => one is null) ? first : null;
     }
 
     private WriteRequest[] RequestsOf(ClientRequest request, CompiledStatement compiled)

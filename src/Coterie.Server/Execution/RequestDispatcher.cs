@@ -262,7 +262,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         var fresh = _services.Compiler.Compile(text, keyspace);
         if (keyspace is not null && !fresh.Plan.DependsOnUse)
         {
-            id = _services.Prepared.Ids.Choose(request.Connection.RemoteEndPoint.Address, id, PreparedId.Of(null, text), fresh.Metadata.FormatLevel);
+            id = _services.Prepared.Ids.Choose(request.Connection.RemoteEndPoint, id, PreparedId.Of(null, text), fresh.Metadata.FormatLevel);
         }
 
         Span<byte> idBytes = stackalloc byte[PreparedId.Size];
@@ -341,7 +341,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
 
         if (e is UnpreparedException unprepared)
         {
-            _services.Prepared.Ids.Missed(request.Connection.RemoteEndPoint.Address, unprepared.Id.Span);
+            _services.Prepared.Ids.Missed(request.Connection.RemoteEndPoint, unprepared.Id.Span);
         }
 
         if (CqlErrors.IsUnexpected(e))

@@ -149,8 +149,9 @@ internal sealed class ResultPage
             // The partition is done with; the others are not.
             (_after, _taken) = (_after!.Value with { EntryKey = default }, 0);
         }
-        else if (isOver)
+        else if (isOver && (!IsFull || outcome.Partitions.Count == 0))
         {
+            // A full page keeps its last row as the position, so that another statement can continue there.
             _command++;
             (_after, _taken) = (null, 0);
         }

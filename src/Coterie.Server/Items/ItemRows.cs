@@ -69,7 +69,7 @@ internal sealed class ItemRows(ExecutionServices services)
 
     /// <summary>A blind write. An eventual table is always writable: where no majority can be had, one replica will do.</summary>
     /// <param name="row">Any that the mutation writes.</param>
-    /// <returns>See <see cref="StoredTimestamps.NewerThanAsync"/>.</returns>
+    /// <returns>The timestamp above which it must be sent again; null if it has won.</returns>
     public async ValueTask<WriteTimestamp?> WriteAsync(DynamoTable table, RowKey row, ReadOnlyMemory<byte> mutation, bool isStampedByClock = false)
     {
         var request = new WriteRequest(table.Keyspace, row.Table, row.Token, mutation, Required(table, ConsistencyLevel.Quorum), services.Timeouts.Write, WantVote: false)
@@ -84,7 +84,14 @@ internal sealed class ItemRows(ExecutionServices services)
 
         // Throttling promises that nothing was written, and without a leader some replicas may have it.
         Check((table.Mode == TableMode.Eventual && written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise : written).Outcome);
-        return written.NewerStamp is { } bound ? await services.StoredTimestamps.NewerThanAsync(request, bound) : null;
+        if (written.NewerStamp is not { } bound || !services.StoredTimestamps.IsFarAhead(bound))
+        {
+            return written.NewerStamp;
+        }
+
+        var newest = await services.StoredTimestamps.NewestUnderAsync(request, bound);
+        Check(newest is null ? written.Outcome with { Result = RequestResult.Timeout } : written.Outcome);
+        return newest == bound || newest!.Value.CompareTo(NewestTimestamp.OfMutation(mutation.Span)) > 0 ? newest : null;
     }
 
     public Task AddEntriesAsync(DynamoTable table, IEnumerable<RowKey> entries) => Task.WhenAll(entries.Select(entry => WriteEntryAsync(table, entry, isRemoved: false)));

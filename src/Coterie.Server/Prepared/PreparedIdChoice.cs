@@ -13,12 +13,12 @@ internal sealed class PreparedIdChoice
 {
     private static readonly FormatLevel Since = new(9);
 
-    /// <summary>Unknown ids that clients have asked for, each with a number that rises.</summary>
-    private readonly ConcurrentDictionary<(IPAddress Client, PreparedId Id), long> _missed = [];
+    /// <summary>Unknown ids that clients have asked for, each with a number that rises. Port 0 stands for all connections of a host: a driver may prepare on another one.</summary>
+    private readonly ConcurrentDictionary<(IPAddress Client, int Port, PreparedId Id), long> _missed = [];
     private long _misses;
 
     /// <summary>The client is about to be answered with Unprepared.</summary>
-    public void Missed(IPAddress client, ReadOnlySpan<byte> id)
+    public void Missed(IPEndPoint client, ReadOnlySpan<byte> id)
     {
         if (id.Length != PreparedId.Size)
         {
@@ -34,15 +34,15 @@ internal sealed class PreparedIdChoice
             }
         }
 
-        _missed[(client, PreparedId.Read(id))] = number;
+        _missed[(client.Address, client.Port, PreparedId.Read(id))] = _missed[(client.Address, 0, PreparedId.Read(id))] = number;
     }
 
     /// <summary>For a statement that does not depend on the keyspace that the session has.</summary>
-    public PreparedId Choose(IPAddress client, PreparedId withKeyspace, PreparedId without, FormatLevel level) =>
-        _missed.GetValueOrDefault((client, withKeyspace)).CompareTo(_missed.GetValueOrDefault((client, without))) switch
-        {
-            > 0 => withKeyspace,
-            < 0 => without,
-            _ => level >= Since ? without : withKeyspace,
-        };
+    public PreparedId Choose(IPEndPoint client, PreparedId withKeyspace, PreparedId without, FormatLevel level)
+    {
+        var order = Order(client.Port) is not 0 and var own ? own : Order(0);
+        return order > 0 || (order == 0 && level < Since) ? withKeyspace : without;
+
+        int Order(int port) => _missed.GetValueOrDefault((client.Address, port, withKeyspace)).CompareTo(_missed.GetValueOrDefault((client.Address, port, without)));
+    }
 }

@@ -24,7 +24,7 @@ public sealed class FirstNodeTests : IDisposable
         await using var client = await Client.ConnectAsync(nodes[1].Cql);
         await client.CreateTableAsync(replicas: 3);
         await client.EventuallyAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'kept')", ConsistencyLevel.All);
-        Assert.Contains("names only itself in InitialNodes", (await CoterieCommand.RunAsync("status", "--admin", nodes[0].Admin.ToString())).Output, StringComparison.Ordinal);
+        Assert.Contains("names only itself in InitialNodes", (await CoterieCommand.RunAsync("status", "--contact", nodes[0].Admin.ToString())).Output, StringComparison.Ordinal);
 
         await KillAsync(first, nodes[0].StoreDirectory);
         await using var withoutStore = await nodes[0].StartUpAsync();

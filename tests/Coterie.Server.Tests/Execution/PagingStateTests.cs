@@ -65,6 +65,19 @@ public sealed class PagingStateTests
         Assert.Equal(expected, next.IsError && next.Error().Code == ErrorCode.Invalid ? null : Enumerable.Range(0, next.Rows().Rows.Count).Select(row => next.Rows().Int(row, "c")));
     }
 
+    [Fact]
+    public async Task Another_statement_continues_after_the_last_row_that_the_first_has_named()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await cluster.ConnectAsync();
+        await Schema.CreateAsync(client);
+        await FillAsync(client);
+
+        var next = (await PageAsync(client, (await PageAsync(client, null, "WHERE p = 1 AND c IN (0, 1)")).Rows().PagingState, "WHERE p = 1")).Rows();
+
+        Assert.Equal((2, 3), (next.Int(0, "c"), next.Int(1, "c")));
+    }
+
     /// <summary>As Cassandra 5.0.9 answers.</summary>
     [Theory]
     [InlineData("GROUP BY p, c", new[] { 2, 2, 0 })]

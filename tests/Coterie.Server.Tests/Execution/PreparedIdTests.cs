@@ -1,3 +1,4 @@
+using System.Net;
 using Coterie.Model.Formats;
 using Coterie.Server.Errors;
 using Coterie.Server.Prepared;
@@ -37,6 +38,17 @@ public sealed class PreparedIdTests
         Assert.Equal(ErrorCode.Unprepared, (await client.ExecuteAsync(held)).Error().Code);
         Assert.Equal(held, await client.PrepareAsync(Qualified));
         Assert.False((await client.ExecuteAsync(held)).IsError);
+    }
+
+    [Fact]
+    public void Two_clients_on_one_host_each_get_the_id_that_they_hold()
+    {
+        var (choice, old, current) = (new PreparedIdChoice(), PreparedId.Of("k", Qualified), PreparedId.Of(null, Qualified));
+        IPEndPoint first = new(IPAddress.Loopback, 1), second = new(IPAddress.Loopback, 2);
+        choice.Missed(first, IdOf("k", Qualified));
+        choice.Missed(second, IdOf(null, Qualified));
+
+        Assert.Equal((old, current), (choice.Choose(first, old, current, FormatLevel.Newest), choice.Choose(second, old, current, FormatLevel.Newest)));
     }
 
     private static byte[] IdOf(string? keyspace, string text)

@@ -5,6 +5,18 @@ namespace Coterie.Server.Tests.Semantics;
 /// <summary>A value that was stored before its type got a field equals the same value with that field null, wherever values are compared.</summary>
 public sealed class AlteredTypeTests
 {
+    [Fact]
+    public async Task A_dropped_column_is_described_with_its_timestamp_and_without_its_type()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await cluster.ConnectAsync();
+        await client.RunAsync(Schema.Keyspace, "CREATE TYPE k.u (a int)", "CREATE TABLE k.t (id int PRIMARY KEY, old frozen<u>)", "ALTER TABLE k.t DROP old USING TIMESTAMP 500", "DROP TYPE k.u");
+
+        var described = (await client.RunAsync("DESCRIBE TABLE k.t WITH INTERNALS")).Rows()[0, "create_statement"]!;
+
+        Assert.Matches("(?s)old blob.*DROP old USING TIMESTAMP 500;$", System.Text.Encoding.UTF8.GetString(described));
+    }
+
     [Theory]
     [InlineData("eventual")]
     [InlineData("global")]

@@ -53,6 +53,29 @@ public sealed class InheritedTimestampTests
         Assert.Equal([4, 4], script.Longs("SELECT v FROM k.t"));
     });
 
+    [Theory]
+    [InlineData("UPDATE k.t SET v = 3 WHERE p IN (1, 2) AND c = 1")]
+    [InlineData("BEGIN BATCH UPDATE k.t SET v = 3 WHERE p = 1 AND c = 1; UPDATE k.t SET v = 3 WHERE p = 2 AND c = 1; APPLY BATCH")]
+    public void The_other_partitions_of_a_request_keep_the_time_of_the_clock(string write) => Run("server", script =>
+    {
+        Inherit(script, Nanoseconds);
+        script.Must(write);
+
+        Assert.Equal([3, 3], script.Longs("SELECT v FROM k.t"));
+        Assert.InRange(script.Longs("SELECT writetime(v) FROM k.t WHERE p = 2")[0], 0, script.Now.AddMinutes(1).Microseconds());
+    });
+
+    [Fact]
+    public void A_timestamp_that_is_seconds_ahead_does_not_hide_a_delete_of_another_row() => Run("client", static script =>
+    {
+        Inherit(script, script.Now.AddSeconds(50).Microseconds());
+        script.Must("INSERT INTO k.t (p, c, v) VALUES (1, 2, 7) IF NOT EXISTS");
+        script.Wait(1);
+        script.Must("DELETE FROM k.t WHERE p = 1 AND c = 2");
+
+        Assert.Equal([2], script.Longs("SELECT v FROM k.t"));
+    });
+
     [Fact]
     public void A_conditional_write_beats_an_earlier_one_in_a_row_that_it_does_not_read() => Run("client", static script =>
     {
