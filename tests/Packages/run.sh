@@ -38,6 +38,7 @@ if [[ "${1:-}" != --inside ]]; then
     tar -xzf "$root"/artifacts/packages/coterie-*-linux-x64.tar.gz -C "$folder"
     version="$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' "$root/Directory.Build.props")"
     check "the archive runs from an empty folder, without .NET" env -i PATH=/usr/bin:/bin HOME="$folder" bash -c "cd '$folder'/coterie-* && ./coterie --version | grep -F '$version'"
+    check "it has one build of RocksDB" test "$(find "$folder" -name 'librocksdb*' | wc -l)" -eq 1
     rm -rf "$folder"
 
     # The user's cache of packages may hold another build of this version, so only its other packages are used. The cluster is out of the way of one at 127.0.0.1.
@@ -187,6 +188,9 @@ upgrade() {
 }
 
 check "it is installed" dpkg --force-depends -i "$package"
+check "it names the glibc that it needs" bash -c 'dpkg-deb --field "$0" Depends | grep -F "libc6 (>= 2.34)"' "$package"
+without_configuration() { mv /etc/coterie/coterie.json /packages/ && /var/lib/dpkg/info/coterie.postinst configure 1 && mv /packages/coterie.json /etc/coterie/; }
+check "it can be configured after its configuration was removed" without_configuration
 check "it has a user of its own, who alone reads the data" owner_is /var/lib/coterie "coterie 750"
 check "there is a place for the audit log" owner_is /var/log/coterie "coterie 750"
 check "which its user may write" setpriv --reuid coterie --regid coterie --init-groups coterie check-config /etc/coterie/coterie.json --Audit:File=/var/log/coterie/audit.log
