@@ -88,7 +88,10 @@ internal static class CertCommand
 
             // Line by line: the last one may lack its end.
             string[] before = File.Exists(list) ? File.ReadAllLines(list) : [];
-            File.WriteAllLines(list, [.. before, string.Create(CultureInfo.InvariantCulture, $"{RevokedCertificates.FingerprintOf(revoked)} # {revoked.Subject.ReplaceLineEndings(" ")}, until {revoked.NotAfter:yyyy-MM-dd}")]);
+            var name = string.Create(CultureInfo.InvariantCulture, $"{revoked.Subject.ReplaceLineEndings(" ")}, until {revoked.NotAfter:yyyy-MM-dd}");
+
+            // Nodes before 0.10.0 understand only the first.
+            File.WriteAllLines(list, [.. before, $"{RevokedCertificates.FingerprintOf(revoked)} # {name}", $"{RevokedCertificates.KeyFingerprintOf(revoked)} # its key"]);
             Console.WriteLine($"{list} now lists {revoked.Subject}: copy it to every node");
         }));
         return command;

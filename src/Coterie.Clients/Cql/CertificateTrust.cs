@@ -64,7 +64,7 @@ public sealed class CertificateTrust(X509Certificate2Collection authorities, Rev
                 return $"{shown.Subject}: {string.Join("; ", chain.ChainStatus.Select(static status => status.StatusInformation.Trim()).Distinct(StringComparer.Ordinal))}";
             }
 
-            if (chain.ChainElements.FirstOrDefault(element => revoked?.Has(element.Certificate) == true) is { } element)
+            if (chain.ChainElements.FirstOrDefault(element => IsRevoked(element.Certificate)) is { } element)
             {
                 return $"the certificate is revoked: {element.Certificate.Subject}";
             }
@@ -72,6 +72,8 @@ public sealed class CertificateTrust(X509Certificate2Collection authorities, Rev
 
         return null;
     }
+
+    public bool IsRevoked(X509Certificate2 certificate) => revoked?.Has(certificate) == true;
 
     /// <summary>What ends first of a certificate and those that it is believed for: then it is believed no more.</summary>
     /// <param name="sent">What is sent along with it.</param>

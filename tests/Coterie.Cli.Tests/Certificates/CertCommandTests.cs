@@ -24,7 +24,7 @@ public sealed class CertCommandTests : IDisposable
         await File.WriteAllTextAsync(list, (await File.ReadAllTextAsync(list, Cancel)).TrimEnd(), Cancel);
         Assert.Equal(0, await RunAsync("revoke", PathOf("10.0.0.2.pem"), "--out", list));
         Assert.Equal(0, await RunAsync("revoke", PathOf("10.0.0.1.pem"), "--out", list));
-        Assert.Equal(2, (await File.ReadAllLinesAsync(list, Cancel)).Length);
+        Assert.Equal([false, true, false, true], (await File.ReadAllLinesAsync(list, Cancel)).Select(static line => line.EndsWith("# its key", StringComparison.Ordinal)));
         Assert.Equal([true, true, false], new[] { "10.0.0.1", "10.0.0.2", "10.0.0.3" }.Select(name => IsRevoked(list, name)));
     }
 

@@ -1,9 +1,11 @@
 using System.Buffers;
+using System.Formats.Asn1;
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Numerics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
@@ -131,6 +133,58 @@ public sealed class TlsNetworkTests : IDisposable
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.False(await IsServedAsync(node));
         Assert.True(await IsServedAsync(other));
+    }
+
+    [Fact]
+    public async Task An_open_connection_is_closed_when_its_certificate_is_revoked()
+    {
+        using var authority = Authority("one");
+        var list = PathOf("revoked.txt");
+        await File.WriteAllTextAsync(list, "");
+        using var removed = new CertificateMaker(_time).MakeNode(authority, ["127.0.0.1"], Year);
+        await using var listener = await ListenAsync(Node("a", authority, authority) with { Revoked = list }, PeerTls.Required);
+        await using var connection = await Network(Files("removed", removed, authority), PeerTls.Offered).ConnectAsync(new IPEndPoint(IPAddress.Loopback, 0), _address, CancellationToken.None);
+        await connection.Output.WriteAsync("hello"u8.ToArray());
+        connection.Input.AdvanceTo((await connection.Input.ReadAtLeastAsync(5)).Buffer.End);
+        var end = connection.Input.ReadAsync().AsTask();
+
+        await File.WriteAllTextAsync(list, RevokedCertificates.KeyFingerprintOf(removed));
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        await Until(() => end.IsCompleted);
+        Assert.True(end.IsFaulted || (await end).IsCompleted);
+    }
+
+    [Theory]
+    [InlineData(256)]
+    [InlineData(384)]
+    [InlineData(521)]
+    public void A_listed_fingerprint_also_refuses_the_certificate_with_its_signature_rewritten(int bits)
+    {
+        using var key = ECDsa.Create();
+        key.KeySize = bits;
+        using var revoked = new CertificateRequest("CN=ann", key, HashAlgorithmName.SHA256).CreateSelfSigned(_time.GetUtcNow(), _time.GetUtcNow() + Year);
+        var parts = new AsnReader(revoked.RawData, AsnEncodingRules.DER).ReadSequence();
+        var (writer, signature) = (new AsnWriter(AsnEncodingRules.DER), new AsnWriter(AsnEncodingRules.DER));
+        using (writer.PushSequence())
+        {
+            writer.WriteEncodedValue(parts.ReadEncodedValue().Span);
+            writer.WriteEncodedValue(parts.ReadEncodedValue().Span);
+            var pair = new AsnReader(parts.ReadBitString(out _), AsnEncodingRules.DER).ReadSequence();
+            using (signature.PushSequence())
+            {
+                signature.WriteInteger(pair.ReadInteger());
+                signature.WriteInteger(new BigInteger(key.ExportExplicitParameters(false).Curve.Order, isUnsigned: true, isBigEndian: true) - pair.ReadInteger());
+            }
+
+            writer.WriteBitString(signature.Encode());
+        }
+
+        using var rewritten = X509CertificateLoader.LoadCertificate(writer.Encode());
+        File.WriteAllText(PathOf("revoked.txt"), RevokedCertificates.FingerprintOf(revoked));
+
+        Assert.NotEqual(revoked.Thumbprint, rewritten.Thumbprint);
+        Assert.True(RevokedCertificates.Load(PathOf("revoked.txt")).Has(rewritten));
     }
 
     [Fact]

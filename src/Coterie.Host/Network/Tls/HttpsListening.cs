@@ -1,5 +1,6 @@
 using Coterie.Clients.Cql;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
@@ -21,5 +22,9 @@ internal static class HttpsListening
             (tls.ServerCertificateSelectionCallback, tls.ServerCertificateContext) = (null, certificates.Current.Own);
             tls.CertificateChainPolicy = CertificateTrust.SystemPolicy;
         },
+    }).Use(next => async connection =>
+    {
+        using var watch = certificates.Watch(connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } user ? [user.RawData] : [], connection.Abort);
+        await next(connection);
     });
 }

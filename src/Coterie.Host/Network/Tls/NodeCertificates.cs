@@ -56,6 +56,9 @@ internal sealed partial class NodeCertificates
         }
     }
 
+    /// <summary>Null if there is nothing to watch.</summary>
+    public RevocationWatch? Watch(IReadOnlyList<byte[]> chain, Action close) => _files.Revoked is null || chain.Count == 0 ? null : new(this, chain, close, _time);
+
     /// <exception cref="IOException">They cannot be read, or do not go together.</exception>
     public static Loaded Load(CertificateFiles files)
     {

@@ -7,7 +7,7 @@ namespace Coterie.Host.Network.Tls;
 
 /// <summary>A connection whose bytes are encrypted on their way.</summary>
 /// <param name="refusal">Why the other side is told nothing else; null: it is welcome.</param>
-internal sealed class TlsConnection(INetworkConnection connection, SslStream stream, string? refusal) : INetworkConnection
+internal sealed class TlsConnection(INetworkConnection connection, SslStream stream, string? refusal, RevocationWatch? watch) : INetworkConnection
 {
     private const int BufferBytes = 16 * 1024;
 
@@ -27,6 +27,7 @@ internal sealed class TlsConnection(INetworkConnection connection, SslStream str
 
     public async ValueTask DisposeAsync()
     {
+        watch?.Dispose();
         await stream.DisposeAsync();
         await connection.DisposeAsync();
     }

@@ -118,13 +118,14 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         bool tellsClient = false)
     {
         string? problem = null;
+        byte[][] shown = [];
         var current = certificates.Current;
         var stream = new SslStream(new DuplexStream(connection.Input, connection.Output, turn));
         try
         {
             await authenticate(stream, Trust, current.Own, cancellationToken);
             turn?.End();
-            return new TlsConnection(connection, stream, problem is null ? null : $"This server requires a user certificate: {problem}");
+            return new TlsConnection(connection, stream, problem is null ? null : $"This server requires a user certificate: {problem}", certificates.Watch(problem is null ? shown : [], connection.Abort));
         }
         catch (Exception e)
         {
@@ -134,7 +135,11 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
             throw e is AuthenticationException ? new IOException(problem ?? e.Message, e) : e;
         }
 
-        RemoteCertificateValidationCallback Trust(params string[] usages) => (_, certificate, chain, errors) => (problem = current.Trust.Problem(certificate, chain, errors, usages)) is null || tellsClient;
+        RemoteCertificateValidationCallback Trust(params string[] usages) => (_, certificate, chain, errors) =>
+        {
+            shown = [.. chain?.ChainElements.Select(static element => element.Certificate.RawData) ?? []];
+            return (problem = current.Trust.Problem(certificate, chain, errors, usages)) is null || tellsClient;
+        };
     }
 
     /// <summary>Whether a certificate is believed that must be for all of this.</summary>

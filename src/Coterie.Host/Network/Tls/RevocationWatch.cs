@@ -1,0 +1,32 @@
+using System.Security.Cryptography.X509Certificates;
+using Coterie.Clients.Cql;
+
+namespace Coterie.Host.Network.Tls;
+
+/// <summary>Closes one connection as soon as a certificate that it was opened with is revoked.</summary>
+internal sealed class RevocationWatch : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly ITimer _timer;
+    private CertificateTrust? _checked;
+
+    /// <param name="chain">The other side's certificate and its issuers, encoded.</param>
+    public RevocationWatch(NodeCertificates certificates, IReadOnlyList<byte[]> chain, Action close, TimeProvider time) =>
+        _timer = time.CreateTimer(_ => Look(certificates.Current.Trust, chain, close), null, Interval, Interval);
+
+    public void Dispose() => _timer.Dispose();
+
+    private void Look(CertificateTrust trust, IReadOnlyList<byte[]> chain, Action close)
+    {
+        foreach (var encoded in Interlocked.Exchange(ref _checked, trust) == trust ? [] : chain)
+        {
+            using var certificate = X509CertificateLoader.LoadCertificate(encoded);
+            if (trust.IsRevoked(certificate))
+            {
+                close();
+                return;
+            }
+        }
+    }
+}
