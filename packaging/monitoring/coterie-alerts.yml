@@ -60,6 +60,18 @@ groups:
         annotations:
           summary: "Reads skip many deleted rows on {{ $labels.instance }}"
           description: "Its log and /api/partitions name the tables. Such tables are often used as queues: start reading after the deleted rows."
+      - alert: CoterieDiskNearlyFull
+        expr: coterie_storage_nearly_full == 1 and coterie_storage_full == 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full"
+          description: "Less than 512 MiB are free. Free space, clear snapshots, drop a table or add a node."
+      - alert: CoterieDiskFull
+        expr: coterie_storage_full == 1
+        labels: { severity: page }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full"
+          description: "The node refuses writes. Free space, clear snapshots, drop a table or add a node."
       - alert: CoterieWritesFail
         expr: increase(coterie_writer_failed_writes_total[5m]) + increase(coterie_writer_full_writes_total[5m]) > 0
         labels: { severity: page }

@@ -61,6 +61,9 @@ public interface IStorageEngine : IAsyncDisposable
     /// <summary>There is so little space left that what is not needed should go before writes are refused.</summary>
     bool IsRunningFull => false;
 
+    /// <summary>Rows are refused for lack of space.</summary>
+    bool IsFull => false;
+
     /// <summary>About how much room is taken by what lies between two keys. May wait for the disk, but reads no entry if the engine has an index that tells.</summary>
     /// <exception cref="StorageFailedException">It could not be read.</exception>
     long ApproximateBytes(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)

@@ -47,6 +47,9 @@ public sealed class StorageBatch
     /// </summary>
     public bool IsSynced { get; set; } = true;
 
+    /// <summary>All its writes may: see <see cref="Writer.IPendingWrite.MayUseReserve"/>.</summary>
+    public bool MayUseReserve { get; set; }
+
     /// <summary>Something in it must be synced before anybody is told of it, whatever the writer's mode: the node's own state, or what asked for it.</summary>
     public bool MustBeSynced { get; private set; }
 
@@ -87,7 +90,7 @@ public sealed class StorageBatch
         Bytes = 0;
         _oldestFormed = null;
         IsSynced = true;
-        MustBeSynced = false;
+        MustBeSynced = MayUseReserve = false;
     }
 
     public Enumerator GetEnumerator() => new(_buffer.AsSpan(0, Bytes));

@@ -110,6 +110,11 @@ internal static class StatusCommand
             Console.WriteLine($"{node.CqlAddress} has not recovered all the data it lost, and refuses reads of {report!.Incomplete} tables and groups of replicas: do not remove any other node's data until it has");
         }
 
+        foreach (var (node, report) in views.Where(static view => view.Report?.Disk is not null))
+        {
+            Console.WriteLine($"{node.CqlAddress} has a disk that is {report!.Disk}: free space, clear snapshots, drop a table or add a node");
+        }
+
         foreach (var (node, _) in views.Where(static view => view.Report?.IsConfiguredAlone == true))
         {
             Console.WriteLine($"{node.CqlAddress} names only itself in InitialNodes, and would start a second cluster if it lost its disk: replace that key with Join, and name other members");

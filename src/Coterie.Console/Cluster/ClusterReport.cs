@@ -61,6 +61,9 @@ public sealed record ClusterNode(
 
     /// <summary>member, joining or leaving.</summary>
     public string Membership { get; init; } = Host.Admin.Membership.Member;
+
+    /// <summary>"nearly full" or "full"; null if it has room.</summary>
+    public string? Disk { get; init; }
 }
 
 /// <summary>Of the requests that ended since the node was asked before.</summary>

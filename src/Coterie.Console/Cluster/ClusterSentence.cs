@@ -51,6 +51,7 @@ internal static class ClusterSentence
             parts.Add($"{List(waiting)} {(waiting.Count == 1 ? "is" : "are")} not ready for clients.");
         }
 
+        parts.AddRange(nodes.Where(static node => node.Disk is not null).GroupBy(static node => node.Disk, static node => node.Name).Select(static same => $"The disk of {List([.. same])} is {same.Key}."));
         return parts.Count > 0 ? string.Join(' ', parts)
             : nodes.Count == 1 ? $"{nodes[0].Name} is up. It is the only node."
             : $"All {nodes.Count} nodes are up, and they all agree.";

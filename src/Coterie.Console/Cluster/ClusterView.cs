@@ -90,6 +90,7 @@ internal static class ClusterView
                 owner?.Tokens)
             {
                 Membership = known?.Membership ?? Membership.Member,
+                Disk = report?.Disk,
             };
         })];
     }

@@ -29,7 +29,12 @@ internal static class AdminRoutes
             ["/metrics"] = (_, _) => new(meter.Export()),
             ["/api/status"] = async (_, gone) => Json(
                 JsonSerializer.Serialize(
-                    await StatusAsync(node, engine, time, started, gone) with { CertificateEnds = certificates?.EndsAt, IsConfiguredAlone = !options.HasOthers && node.Metadata.Nodes.Count > 1 },
+                    await StatusAsync(node, engine, time, started, gone) with
+                    {
+                        CertificateEnds = certificates?.EndsAt,
+                        IsConfiguredAlone = !options.HasOthers && node.Metadata.Nodes.Count > 1,
+                        Disk = engine.IsFull ? "full" : engine.IsRunningFull ? "nearly full" : null,
+                    },
                     AdminJson.Default.StatusReport)),
             ["/api/format"] = (_, _) => new(new FormatJobs(node, engine).Report()),
             ["/api/dropped"] = (_, _) => new(new DropRoutes(node, engine, options.Drops.KeepFor).List()),

@@ -46,6 +46,8 @@ internal sealed class NodeMeter : IDisposable
             Gauge("certificate_seconds_left", "Time until this node's certificate, or an issuer's, expires", () => (long)(certificates.EndsAt - time.GetUtcNow()).TotalSeconds);
         }
 
+        Gauge("storage_nearly_full", "1 while less than 512 MiB are free on the disk", () => engine.IsRunningFull ? 1 : 0);
+        Gauge("storage_full", "1 while writes are refused for lack of space", () => engine.IsFull ? 1 : 0);
         Gauge("storage_bytes", "Approximate bytes held on disk", engine.ApproximateBytes);
         Gauge("row_cache_bytes", "Memory used by recently read rows", () => node.Rows.Bytes);
         Counter("row_cache_hits", "Rows, and known absent rows, read from memory in one step", () => node.Rows.Lookups.Hits);

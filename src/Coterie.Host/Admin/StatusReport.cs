@@ -30,6 +30,9 @@ public sealed record StatusReport(
     /// <summary>The cluster has several nodes, but the reporting node's <c>InitialNodes</c> names only itself.</summary>
     public bool IsConfiguredAlone { get; init; }
 
+    /// <summary>The reporting node's disk: "nearly full" or "full"; null if it has room.</summary>
+    public string? Disk { get; init; }
+
     /// <summary>When the certificate of the reporting node ends, or one that has signed it; null: it has none.</summary>
     public DateTimeOffset? CertificateEnds { get; init; }
 }

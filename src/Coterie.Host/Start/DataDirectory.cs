@@ -81,6 +81,7 @@ internal sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Takes the directory, or adds what prevents it to <paramref name="problems"/> and returns null.</summary>
+    /// <exception cref="IOException">The disk is full. Unlike a problem, that may pass.</exception>
     public static DataDirectory? TryOpen(HostOptions options, List<string> problems)
     {
         var path = options.DataDirectory;
@@ -92,11 +93,16 @@ internal sealed class DataDirectory : IDisposable
             if (OwnerProblem(path, options.ClusterName) is not { } problem)
             {
                 var owner = new Owner(options.ClusterName, options.PeerAddress.ToString());
-                DurableFile.Write(Path.Combine(path, OwnerName), JsonSerializer.SerializeToUtf8Bytes(owner, DataDirectoryJson.Default.Owner));
+                WriteIfChanged(Path.Combine(path, OwnerName), JsonSerializer.SerializeToUtf8Bytes(owner, DataDirectoryJson.Default.Owner));
                 return new DataDirectory(path, held);
             }
 
             problems.Add(problem);
+        }
+        catch (IOException e) when (IsOutOfSpace(e))
+        {
+            held?.Dispose();
+            throw;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -107,23 +113,27 @@ internal sealed class DataDirectory : IDisposable
         return null;
     }
 
+    /// <summary>ENOSPC, or Linux's EDQUOT.</summary>
+    public static bool IsOutOfSpace(IOException e) => e.HResult is 28 or 122;
+
     /// <summary>A node that had its data here has been a member of a cluster, whatever has become of its store.</summary>
     public bool HasBeenMember => File.Exists(Path.Combine(_path, MemberName)) || Directory.EnumerateDirectories(_path, StoreName + AsideInfix + "*").Any();
 
     /// <summary>This node is a member of this cluster. Kept beside the store, for the case that it is lost.</summary>
     /// <exception cref="IOException">It could not be written.</exception>
-    public void NoteMember(string clusterId)
+    public void NoteMember(string clusterId) => WriteIfChanged(Path.Combine(_path, MemberName), System.Text.Encoding.UTF8.GetBytes(clusterId + "\n"));
+
+    /// <summary>The cluster has gone on without this node: nobody serves from here again, whether or not a member can be reached that would say so.</summary>
+    public void NoteLeft() => File.WriteAllBytes(Path.Combine(_path, LeftName), []);
+
+    /// <summary>So that a start needs no space for it.</summary>
+    private static void WriteIfChanged(string path, byte[] content)
     {
-        var path = Path.Combine(_path, MemberName);
-        var content = System.Text.Encoding.UTF8.GetBytes(clusterId + "\n");
         if (!File.Exists(path) || !File.ReadAllBytes(path).AsSpan().SequenceEqual(content))
         {
             DurableFile.Write(path, content);
         }
     }
-
-    /// <summary>The cluster has gone on without this node: nobody serves from here again, whether or not a member can be reached that would say so.</summary>
-    public void NoteLeft() => File.WriteAllBytes(Path.Combine(_path, LeftName), []);
 
     public void WritePid() => File.WriteAllText(PidPath, Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n");
 

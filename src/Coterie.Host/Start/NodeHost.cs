@@ -17,6 +17,19 @@ public static partial class NodeHost
     /// <param name="console">Starts what is served at <c>Console:Address</c>, beside the node.</param>
     public static async Task<int> RunAsync(NodeArguments arguments, StartConsole console)
     {
+        try
+        {
+            return await OpenAndRunAsync(arguments, console);
+        }
+        catch (IOException e) when (DataDirectory.IsOutOfSpace(e))
+        {
+            await Console.Error.WriteLineAsync($"coterie: not enough disk space to start: {e.Message}");
+            return ExitCodes.Storage;
+        }
+    }
+
+    private static async Task<int> OpenAndRunAsync(NodeArguments arguments, StartConsole console)
+    {
         var problems = new List<string>();
         var options = HostOptionsReader.Read(
             arguments.ConfigFile, Environment.GetEnvironmentVariables(), arguments.Settings, problems, out var targets);

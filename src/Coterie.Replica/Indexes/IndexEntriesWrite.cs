@@ -20,6 +20,8 @@ internal sealed class IndexEntriesWrite : AwaitedWrite
 
     public override int Bytes => (Added?.Bytes ?? 0) + Stale.Sum(static entry => entry.Length);
 
+    public override bool MayUseReserve => Dropped is not null;
+
     public override void AppendTo(StorageBatch batch)
     {
         // What the same batch writes to rows is followed after all of this, and so comes on top.

@@ -59,6 +59,8 @@ internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, st
     {
         public override int Bytes => key.Length + value.Length + deleted.Sum(static one => one.Length);
 
+        public override bool MayUseReserve => true;
+
         public override void AppendTo(StorageBatch batch)
         {
             foreach (var one in deleted)

@@ -94,6 +94,8 @@ public sealed class RangeKeeper(
     {
         public override int Bytes => range.Lower.Length + range.Upper.Length;
 
+        public override bool MayUseReserve => true;
+
         public override void AppendTo(StorageBatch batch)
         {
             batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper);

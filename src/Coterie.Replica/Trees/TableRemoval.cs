@@ -13,6 +13,8 @@ internal sealed class TableRemoval(uint table, FormatLevel format) : AwaitedWrit
 {
     public override int Bytes => 4 * sizeof(uint);
 
+    public override bool MayUseReserve => true;
+
     public override void AppendTo(StorageBatch batch)
     {
         var range = KeyRange.Of(new StorageId(table));

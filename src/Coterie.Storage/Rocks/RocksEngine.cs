@@ -29,6 +29,7 @@ public sealed partial class RocksEngine : IStorageEngine
     private readonly RocksSnapshots _snapshots;
     private readonly CommitThread _commits;
     private readonly SpaceGuard _space;
+    private readonly RocksCompactions _compactions;
     private readonly nint _db;
     private readonly nint[] _families = new nint[StorageAreas.Count];
     private readonly nint _read;
@@ -50,8 +51,9 @@ public sealed partial class RocksEngine : IStorageEngine
         _cachedRead = rocksdb_readoptions_create();
         rocksdb_readoptions_set_read_tier(_cachedRead, BlockCacheTier);
         _reads = new ReadPool(options.ReadThreads, options.QueuedReadsMax);
-        _space = new SpaceGuard(options.Path, options.FreeBytesMin);
-        _writer = new RocksWriter(db, _families, options.StallMax, _space);
+        _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed));
+        _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, options.FreeBytesMin, () => Flush());
+        _writer = new RocksWriter(db, _families, options.StallMax, _space, _compactions);
         _format = new RocksFormat(db, settings.Mark, LevelOf(marks), families[areas..], _space, new LaterAreas(db, settings.Families, _families));
         _snapshots = new RocksSnapshots(db, options.Path, _space);
         _readFailure = ReadFailure;
@@ -67,6 +69,22 @@ public sealed partial class RocksEngine : IStorageEngine
     public FormatLevel Format => _format.Level;
 
     public bool IsRunningFull => _space.IsRunningOut;
+
+    public bool IsFull
+    {
+        get
+        {
+            Enter();
+            try
+            {
+                return _space.Problem() is not null;
+            }
+            finally
+            {
+                _gate.Leave();
+            }
+        }
+    }
 
     /// <summary>What the writing half has done.</summary>
     internal RocksWriter Writer => _writer;
@@ -268,6 +286,7 @@ public sealed partial class RocksEngine : IStorageEngine
         }
 
         await _commits.DisposeAsync();
+        await _compactions.StopAsync();
         await _reads.DisposeAsync();
         await _gate.CloseAsync();
         Close();
@@ -361,12 +380,18 @@ public sealed partial class RocksEngine : IStorageEngine
 
     private nint Family(StorageArea area) => _families[(int)area];
 
-    private long Held(nint family) =>
-        IntProperty(_db, family, "rocksdb.live-sst-files-size\0"u8) + IntProperty(_db, family, "rocksdb.cur-size-all-mem-tables\0"u8);
+    private long Held(nint family) => IntProperty(_db, family, "rocksdb.live-sst-files-size\0"u8) + Unflushed(family);
+
+    private long Unflushed(nint family) => IntProperty(_db, family, "rocksdb.cur-size-all-mem-tables\0"u8);
 
     private void Close()
     {
-        Flush();
+        // A clean stop leaves nothing to replay, and nothing that only the tail of a log holds. If it fails the log still has everything.
+        if (Flush() is { } status)
+        {
+            LogNotFlushed(_options.Path, status);
+        }
+
         rocksdb_cancel_all_background_work(_db, 1);
         rocksdb_readoptions_destroy(_read);
         rocksdb_readoptions_destroy(_cachedRead);
@@ -377,12 +402,12 @@ public sealed partial class RocksEngine : IStorageEngine
         _settings.Dispose();
     }
 
-    // A clean stop leaves nothing to replay, and nothing that only the tail of a log holds. If it fails the log still has everything.
-    private unsafe void Flush()
+    /// <summary>Returns why it failed, or null.</summary>
+    private unsafe string? Flush()
     {
         if (_writer.HasFailed)
         {
-            return;
+            return null;
         }
 
         var flush = rocksdb_flushoptions_create();
@@ -395,10 +420,7 @@ public sealed partial class RocksEngine : IStorageEngine
         }
 
         rocksdb_flushoptions_destroy(flush);
-        if (TakeError(error) is { } status)
-        {
-            LogNotFlushed(_options.Path, status);
-        }
+        return TakeError(error);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The last record of a log was cut off, as by a crash in the middle of a write that was not acknowledged: {Tail}")]

@@ -18,6 +18,10 @@ namespace Coterie.Storage.Rocks;
 /// </remarks>
 internal sealed unsafe partial class RocksMergeOperator : IDisposable
 {
+    private const int AttemptsMax = 100;
+
+    private static readonly TimeSpan MemoryPause = TimeSpan.FromMilliseconds(100);
+
     private readonly RowMergeFunction _merge;
     private readonly ILogger _logger;
     private readonly ThreadLocal<Scratch> _scratch = new(() => new Scratch());
@@ -76,7 +80,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         nint state, byte* key, nuint keyLength, byte** operands, nuint* lengths, int count, byte* success, nuint* length) =>
         ((RocksMergeOperator)GCHandle.FromIntPtr(state).Target!).Fold(null, 0, new Operands(operands, lengths, count), success, length, isFull: false);
 
-    private byte* Fold(byte* existing, nuint existingLength, in Operands operands, byte* success, nuint* length, bool isFull)
+    private byte* Fold(byte* existing, nuint existingLength, in Operands operands, byte* success, nuint* length, bool isFull, int attempt = 1)
     {
         *success = 0;
         *length = 0;
@@ -102,9 +106,15 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             scratch.Trim();
             return result;
         }
+        catch (OutOfMemoryException) when (attempt < AttemptsMax)
+        {
+            // Requests that end give memory back. A failed flush or compaction would stop the store.
+            Thread.Sleep(MemoryPause);
+            return Fold(existing, existingLength, operands, success, length, isFull, attempt + 1);
+        }
         catch (Exception exception)
         {
-            // Not undecodable bytes but a broken join or no memory. RocksDB turns it into a corruption status: a failed read, or a stopped store.
+            // A broken join, or still no memory: a read fails, or the store stops. It is not taken for damage.
             LogBroken(exception);
             return null;
         }

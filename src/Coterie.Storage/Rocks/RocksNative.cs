@@ -237,4 +237,7 @@ internal static unsafe partial class RocksNative
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_iter_get_error(nint iterator, byte** error);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_disable_manual_compaction(nint db);
 }

@@ -147,4 +147,16 @@ internal static unsafe partial class RocksNativeOptions
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_sst_file_manager_destroy(nint manager);
+
+    [LibraryImport(Library)]
+    internal static partial ulong rocksdb_sst_file_manager_get_total_size(nint manager);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_sst_file_manager_set_max_allowed_space_usage(nint manager, ulong bytes);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_sst_file_manager_set_compaction_buffer_size(nint manager, ulong bytes);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial void rocksdb_set_options_cf(nint db, nint family, int count, string[] keys, string[] values, byte** error);
 }

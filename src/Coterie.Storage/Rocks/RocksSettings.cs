@@ -19,7 +19,7 @@ internal sealed class RocksSettings : IDisposable
     private const int NothingWritten = 0;
     private const int FlushesAndCompactions = 2;
 
-    private const int Level0FilesMax = 36;
+    public const int Level0FilesMax = 36;
     private const double BloomBitsPerKey = 10;
     private const long LocalWriteBufferBytes = 4L * 1024 * 1024;
     private const long HintsWriteBufferBytes = 8L * 1024 * 1024;
@@ -27,13 +27,12 @@ internal sealed class RocksSettings : IDisposable
 
     private readonly nint _cache;
     private readonly nint _env;
-    private readonly nint _space;
 
     public RocksSettings(RocksOptions options, RowMergeFunction merge, ILogger logger, bool create)
     {
         _cache = rocksdb_cache_create_lru((nuint)options.BlockCacheBytes);
         _env = rocksdb_create_default_env();
-        _space = rocksdb_sst_file_manager_create(_env);
+        TableFiles = rocksdb_sst_file_manager_create(_env);
         Database = DatabaseOptions(options, create);
         Families = new nint[StorageAreas.Count];
         Families[(int)StorageArea.Data] = FamilyOptions(options.WriteBufferBytes, FlushesAndCompactions);
@@ -49,6 +48,9 @@ internal sealed class RocksSettings : IDisposable
     }
 
     public nint Database { get; }
+
+    /// <summary>RocksDB's manager of table files.</summary>
+    public nint TableFiles { get; }
 
     /// <summary>The options of each area's column family, by its number.</summary>
     public nint[] Families { get; }
@@ -67,7 +69,7 @@ internal sealed class RocksSettings : IDisposable
         }
 
         rocksdb_options_destroy(Mark);
-        rocksdb_sst_file_manager_destroy(_space);
+        rocksdb_sst_file_manager_destroy(TableFiles);
         rocksdb_env_destroy(_env);
         rocksdb_cache_destroy(_cache);
     }
@@ -95,7 +97,7 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_options_set_verify_sst_unique_id_in_manifest(database, 1);
 
         // Without it "no space" is final until the database is opened again; with it RocksDB goes on by itself within seconds of there being space.
-        rocksdb_options_set_sst_file_manager(database, _space);
+        rocksdb_options_set_sst_file_manager(database, TableFiles);
 
         // There is one writer, and successive merges are not folded under concurrent ones.
         rocksdb_options_set_allow_concurrent_memtable_write(database, 0);

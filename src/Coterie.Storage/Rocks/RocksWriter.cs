@@ -26,6 +26,8 @@ internal sealed class RocksWriter : IDisposable
     private readonly nint _data;
     private readonly TimeSpan _stallMax;
     private readonly SpaceGuard _space;
+    private readonly RocksCompactions _compactions;
+    private readonly List<RemovedRange> _removed = [];
     private readonly nint _writeBatch;
     private readonly nint _syncedWrite;
     private readonly nint _unsyncedWrite;
@@ -38,8 +40,9 @@ internal sealed class RocksWriter : IDisposable
     private long _seals;
     private long _folds;
 
-    public RocksWriter(nint db, nint[] families, TimeSpan stallMax, SpaceGuard space)
+    public RocksWriter(nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksCompactions compactions)
     {
+        _compactions = compactions;
         _db = db;
         _families = families;
         _data = families[(int)StorageArea.Data];
@@ -73,7 +76,8 @@ internal sealed class RocksWriter : IDisposable
             return Sync();
         }
 
-        if (_space.Problem() is { } full)
+        _compactions.LimitToSpace();
+        if (_space.Problem() is { } full && !(batch.MayUseReserve && _space.HasRoomInReserve()))
         {
             return full;
         }
@@ -83,6 +87,12 @@ internal sealed class RocksWriter : IDisposable
         _isSealDue = batch.IsSynced;
         var status = WriteThroughStalls(batch.IsSynced ? _syncedWrite : _unsyncedWrite);
         rocksdb_writebatch_clear(_writeBatch);
+        if (status is null)
+        {
+            _compactions.Reclaim(_removed);
+        }
+
+        _removed.Clear();
         return Outcome(status);
     }
 
@@ -230,6 +240,11 @@ internal sealed class RocksWriter : IDisposable
                         break;
                     case BatchOperation.DeleteRange when item.Key.SequenceCompareTo(item.Value) < 0:
                         rocksdb_writebatch_delete_range_cf(_writeBatch, family, key, (nuint)item.Key.Length, value, (nuint)item.Value.Length);
+                        if (item.Area is StorageArea.Data or StorageArea.Indexes)
+                        {
+                            _removed.Add(new RemovedRange(family, item.Key.ToArray(), item.Value.ToArray()));
+                        }
+
                         break;
                     case BatchOperation.DeleteRange:
                         break;

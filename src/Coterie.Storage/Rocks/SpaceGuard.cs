@@ -12,7 +12,8 @@ namespace Coterie.Storage.Rocks;
 /// <remarks>
 /// A quota does not show in what a file system says is free. So the reserve is taken and given back now and then: whenever that much has been written that a part of it may be gone.
 /// </remarks>
-internal sealed partial class SpaceGuard(string path, long freeBytesMin)
+/// <param name="unflushedBytes">What is in memory and must still fit on the disk.</param>
+internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<long> unflushedBytes)
 {
     /// <summary>A file that takes the reserve, and is gone at once.</summary>
     public const string ReserveFile = "coterie.reserve";
@@ -34,7 +35,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin)
     public StorageFullException? Problem()
     {
         var free = Free();
-        return free < freeBytesMin ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
+        return free < freeBytesMin || (free < RunningOutFactor * freeBytesMin && free < freeBytesMin + unflushedBytes()) ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
             : !HasReserve(free) ? Full($"A quota leaves too little space for {path}")
             : null;
     }
@@ -45,6 +46,15 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin)
     /// <summary>Enough for a record without content.</summary>
     public bool IsThereSome => Free() >= SomeBytes;
 
+    /// <summary>For a small write that is needed to free space.</summary>
+    public bool HasRoomInReserve()
+    {
+        using (_proving.Enter())
+        {
+            return IsThereSome && CanTake(SomeBytes);
+        }
+    }
+
     private StorageFullException Full(string what) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{what}; the last {freeBytesMin / 1024} KiB are not used, so that what is in memory can be written out."));
 
@@ -54,14 +64,14 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin)
         {
             if (_provenAt is not { } before || Math.Abs(before - free) >= freeBytesMin / PartsOfReserve)
             {
-                _provenAt = CanTakeReserve() ? free : null;
+                _provenAt = CanTake(freeBytesMin) ? free : null;
             }
 
             return _provenAt is not null;
         }
     }
 
-    private bool CanTakeReserve()
+    private bool CanTake(long bytes)
     {
         if (!OperatingSystem.IsLinux())
         {
@@ -73,7 +83,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin)
             using var file = File.OpenHandle(_reserve, FileMode.Create, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
 
             // Not every file system can: then what writes there will say why.
-            return Allocate(file, mode: 0, 0, freeBytesMin) == 0 || Marshal.GetLastPInvokeError() is not (NoSpaceLeft or QuotaExceeded);
+            return Allocate(file, mode: 0, 0, bytes) == 0 || Marshal.GetLastPInvokeError() is not (NoSpaceLeft or QuotaExceeded);
         }
         catch (IOException)
         {
@@ -82,7 +92,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin)
         }
     }
 
-    private long Free()
+    public long Free()
     {
         try
         {

@@ -8,6 +8,8 @@ public abstract class AwaitedWrite : IPendingWrite
 
     public abstract int Bytes { get; }
 
+    public virtual bool MayUseReserve => false;
+
     public Task<WriteResult> Done => _done.Task;
 
     public abstract void AppendTo(StorageBatch batch);

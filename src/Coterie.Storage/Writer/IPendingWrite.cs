@@ -21,6 +21,9 @@ public interface IPendingWrite
     /// <summary>Bytes that it will add, by which the writer bounds its batches.</summary>
     int Bytes { get; }
 
+    /// <summary>It is small, and needed to free space: a removal, or the node's own state. A disk that is full for rows still takes it.</summary>
+    bool MayUseReserve => false;
+
     /// <summary>Adds its operations to the batch. Called once, on the writer loop.</summary>
     void AppendTo(StorageBatch batch);
 

@@ -157,8 +157,9 @@ public sealed partial class StorageWriter : IStorageWriter
         _batch.Clear();
         _writes.Clear();
         var any = false;
-        while (_batch.Bytes + FollowingBytes() < _options.BatchBytesMax && _queue.Reader.TryRead(out var write))
+        while (_batch.Bytes + FollowingBytes() < _options.BatchBytesMax && !(any && MustEndBatch()) && _queue.Reader.TryRead(out var write))
         {
+            _batch.MayUseReserve = write.MayUseReserve && (!any || _batch.MayUseReserve);
             any = true;
             Interlocked.Add(ref _queuedBytes, -write.Bytes);
             Append(write);
@@ -166,6 +167,9 @@ public sealed partial class StorageWriter : IStorageWriter
 
         return any;
     }
+
+    /// <summary>On a full disk, writes that may use the reserve get batches of their own.</summary>
+    private bool MustEndBatch() => _full && (!_queue.Reader.TryPeek(out var next) || next.MayUseReserve != _batch.MayUseReserve);
 
     private int FollowingBytes()
     {
@@ -239,7 +243,7 @@ public sealed partial class StorageWriter : IStorageWriter
             _leaves?.OnBatchEnded(durable: true);
             NoteSync(_batch.IsSynced);
             Volatile.Write(ref _syncedBytes, _syncedBytes + _batch.Bytes);
-            if (_batch.Count > 0)
+            if (_batch is { Count: > 0, MayUseReserve: false })
             {
                 NoteSpace(null);
             }

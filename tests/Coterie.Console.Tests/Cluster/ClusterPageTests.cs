@@ -21,6 +21,11 @@ public sealed class ClusterPageTests : BunitContext
     }
 
     [Fact]
+    public void A_full_disk_is_named() => Assert.Equal(
+        "The disk of node2 is full.",
+        Show(Moments.Of(Moments.Answer(1), Moments.Answer(2) with { Status = Moments.Status(2) with { Disk = "full" } }, Moments.Answer(3))).Find(".sentence").TextContent);
+
+    [Fact]
     public void Three_nodes_that_are_well_are_drawn_with_their_shares_and_what_they_think_of_each_other()
     {
         var page = Show(Moments.Calm());

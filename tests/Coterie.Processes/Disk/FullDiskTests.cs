@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
 
@@ -43,6 +45,32 @@ public sealed class FullDiskTests
         await Until.TrueAsync("it is up again", () => disk.Process.Lines.Count(line => line.Contains(" Up: ", StringComparison.Ordinal)) == 2);
         await using var again = await Client.ConnectAsync(node.Cql);
         await writes.VerifyAsync(again, ConsistencyLevel.One);
+    }
+
+    [Fact]
+    public async Task Dropping_the_table_that_has_filled_the_disk_makes_room()
+    {
+        Assert.SkipUnless(SmallDisk.IsAvailable(), NoWay);
+        using var directory = new TemporaryDirectory();
+        var node = NodeConfiguration.Cluster(directory.Path, 1)[0];
+        await using var disk = SmallDisk.Start(node, 3 * Megabytes);
+        await disk.Process.LineAsync(" Up: ");
+        await using var client = await Client.ConnectAsync(node.Cql);
+        await client.CreateTableAsync(replicas: 1);
+        await client.AskAsync("CREATE TABLE shop.large (id int PRIMARY KEY, v blob)");
+        await Assert.ThrowsAsync<CqlErrorException>(async () =>
+        {
+            for (var id = 0; ; id++)
+            {
+                await client.AskAsync($"INSERT INTO shop.large (id, v) VALUES ({id}, 0x{Convert.ToHexString(RandomNumberGenerator.GetBytes(400_000))})");
+            }
+        });
+        Assert.Matches("has a disk that is (nearly )?full", (await CoterieCommand.RunAsync("status", "--contact", node.Admin.ToString())).Output);
+
+        await client.EventuallyAsync("DROP TABLE IF EXISTS shop.large", ConsistencyLevel.One);
+
+        await Until.TrueAsync("the space is free", async () => await NodeMetrics.OfAsync(node, "coterie_storage_bytes") < 10_000_000);
+        await client.EventuallyAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'space again')", ConsistencyLevel.One);
     }
 
     [Fact]

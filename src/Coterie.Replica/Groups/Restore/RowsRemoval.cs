@@ -11,6 +11,8 @@ internal sealed class RowsRemoval(GroupParts parts, GroupStore store, Func<Stora
 {
     public override int Bytes => 1024;
 
+    public override bool MayUseReserve => true;
+
     /// <summary>What has gone, once this is durable. Null: nothing, since a part of the ranges has begun for itself here, and this node has not heard that it has elsewhere.</summary>
     public GroupScope? Removed { get; private set; }
 

@@ -1,0 +1,120 @@
+using System.Buffers.Binary;
+using System.Threading.Channels;
+using Coterie.Model.Keys;
+using static Coterie.Storage.Rocks.RocksNative;
+using static Coterie.Storage.Rocks.RocksNativeOptions;
+
+namespace Coterie.Storage.Rocks;
+
+/// <summary>Keys of one table that a range deletion has removed.</summary>
+internal sealed record RemovedRange(nint Family, byte[] Lower, byte[] Upper);
+
+/// <summary>Steers compactions by space: it keeps them out of the reserve, and starts those that free what a range deletion has removed. See docs/decisions/0008-damage-and-space.md.</summary>
+internal sealed class RocksCompactions
+{
+    /// <summary>Less is left to ordinary compactions.</summary>
+    private const long ReclaimedBytesMin = 4 * 1024 * 1024;
+
+    /// <summary>Added to both sides of RocksDB's test for room. A flush that reached its limit would stop the store, so that limit lies far beyond the disk.</summary>
+    private const long Slack = 1L << 40;
+
+    private const int RangesMax = 65_536;
+
+    /// <summary>The ranges that a node gives away are removed one by one, and share files.</summary>
+    private static readonly TimeSpan Gathering = TimeSpan.FromSeconds(1);
+
+    private readonly nint _db;
+    private readonly nint _files;
+    private readonly nint[] _families;
+    private readonly SpaceGuard _space;
+    private readonly long _reserve;
+    private readonly Channel<RemovedRange> _removed = Channel.CreateBounded<RemovedRange>(RangesMax);
+    private readonly TaskCompletionSource _stopping = new();
+    private readonly Task _reclaiming;
+    private volatile bool _isFreeingTable;
+    private bool _areStallsOff;
+
+    /// <param name="files">RocksDB's manager of table files.</param>
+    /// <param name="flush">Writes all memory out, so that the logs are deleted.</param>
+    public RocksCompactions(nint db, nint files, nint[] families, SpaceGuard space, long reserve, Action flush)
+    {
+        (_db, _files, _families, _space, _reserve) = (db, files, families, space, reserve);
+        _reclaiming = RunAsync(flush);
+    }
+
+    /// <summary>A compaction starts only if twice the reserve remains beside its output. Called before each commit.</summary>
+    public void LimitToSpace()
+    {
+        var free = _space.Free();
+        var isLimited = _reserve > 0 && free < Slack && !_isFreeingTable;
+        rocksdb_sst_file_manager_set_compaction_buffer_size(_files, (ulong)(isLimited ? Slack + (2 * _reserve) : 0));
+        rocksdb_sst_file_manager_set_max_allowed_space_usage(_files, isLimited ? rocksdb_sst_file_manager_get_total_size(_files) + (ulong)(free + Slack) : 0);
+
+        // Files pile up in level 0 while compactions wait for space. That must not stop the writes that would free it.
+        if (_areStallsOff ? free > 16 * _reserve : free < 8 * _reserve)
+        {
+            _areStallsOff = !_areStallsOff;
+            Array.ForEach(Array.FindAll(_families, static family => family != 0), family => SetLevel0FilesMax(family, _areStallsOff ? 1_000_000 : RocksSettings.Level0FilesMax));
+        }
+    }
+
+    /// <param name="ranges">Their deletion has been committed.</param>
+    public void Reclaim(List<RemovedRange> ranges) => ranges.ForEach(range => _removed.Writer.TryWrite(range));
+
+    /// <summary>Breaks off a compaction that is under way.</summary>
+    public Task StopAsync()
+    {
+        _stopping.SetResult();
+        _removed.Writer.Complete();
+        rocksdb_disable_manual_compaction(_db);
+        return _reclaiming;
+    }
+
+    private async Task RunAsync(Action flush)
+    {
+        while (await _removed.Reader.WaitToReadAsync() && await Task.WhenAny(_stopping.Task, Task.Delay(Gathering, TimeProvider.System)) != _stopping.Task)
+        {
+            var ranges = new List<RemovedRange>();
+            while (_removed.Reader.TryRead(out var range))
+            {
+                ranges.Add(range);
+            }
+
+            foreach (var table in ranges.GroupBy(static range => (range.Family, range.Lower.Length < sizeof(uint) ? 0 : BinaryPrimitives.ReadUInt32BigEndian(range.Lower))))
+            {
+                await Task.Factory.StartNew(() => Compact([.. table], flush), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            }
+        }
+    }
+
+    private unsafe void Compact(List<RemovedRange> ranges, Action flush)
+    {
+        var (family, lower, upper) = (ranges[0].Family, ranges.Select(static range => range.Lower).Min(ByteOrder.Instance)!, ranges.Select(static range => range.Upper).Max(ByteOrder.Instance)!);
+        var removedBytes = ranges.Sum(range => ApproximateSize(_db, family, range.Lower, range.Upper, out _));
+        if (_stopping.Task.IsCompleted || removedBytes < ReclaimedBytesMin)
+        {
+            return;
+        }
+
+        flush();
+
+        // RocksDB expects the output to be as large as the input. If most of it is deleted, it needs no such room.
+        _isFreeingTable = 2 * removedBytes >= ApproximateSize(_db, family, lower, upper, out _);
+        rocksdb_sst_file_manager_set_max_allowed_space_usage(_files, _isFreeingTable ? 0 : rocksdb_sst_file_manager_get_total_size(_files) + (ulong)(Math.Min(_space.Free(), Slack) + Slack));
+        fixed (byte* start = lower, end = upper)
+        {
+            rocksdb_compact_range_cf(_db, family, start, (nuint)lower.Length, end, (nuint)upper.Length);
+        }
+
+        _isFreeingTable = false;
+    }
+
+    /// <summary>If it fails, the old number stays.</summary>
+    private unsafe void SetLevel0FilesMax(nint family, int count)
+    {
+        byte* error = null;
+        var value = count.ToString(System.Globalization.CultureInfo.InvariantCulture);
+        rocksdb_set_options_cf(_db, family, 2, ["level0_slowdown_writes_trigger", "level0_stop_writes_trigger"], [value, value], &error);
+        _ = TakeError(error);
+    }
+}

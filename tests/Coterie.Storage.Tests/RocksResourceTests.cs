@@ -1,0 +1,57 @@
+using System.Buffers;
+using Coterie.Storage.Rocks;
+
+namespace Coterie.Storage.Tests;
+
+/// <summary>The engine when memory or space is short.</summary>
+public sealed class RocksResourceTests
+{
+    [Fact]
+    public async Task A_merge_that_lacks_memory_is_tried_again_and_one_that_fails_is_no_damage()
+    {
+        await using var store = new TemporaryStore();
+        var failures = new Queue<Exception>([new InsufficientMemoryException(), new InsufficientMemoryException()]);
+        await using var engine = TemporaryStore.Open(store.Options, (_, right, destination) => destination.Write(failures.TryDequeue(out var failure) ? throw failure : right));
+        var batch = new StorageBatch();
+        batch.Merge(StorageArea.Data, "row"u8, "a"u8);
+        batch.Merge(StorageArea.Data, "row"u8, "b"u8);
+        await engine.CommitAsync(batch);
+
+        Assert.Equal(GetResult.Found, Read());
+        failures.Enqueue(new InvalidOperationException());
+        Assert.Throws<StorageFailedException>(() => Read());
+        Assert.False(engine.Damaged.IsCompleted);
+
+        GetResult Read() => engine.Get(StorageArea.Data, "row"u8, new ArrayBufferWriter<byte>(), cachedOnly: false);
+    }
+
+    [Fact]
+    public async Task A_full_disk_takes_a_range_deletion_and_its_space_is_freed()
+    {
+        await using var store = new TemporaryStore();
+        var (batch, value) = (new StorageBatch(), new byte[1024 * 1024]);
+        await using (var engine = Open(store.Options))
+        {
+            for (byte row = 0; row < 12; row++)
+            {
+                new Random(row).NextBytes(value);
+                batch.Put(StorageArea.Data, [0, 0, 0, (byte)(row == 0 ? 2 : 1), row], value);
+            }
+
+            await engine.CommitAsync(batch);
+        }
+
+        await using var full = Open(store.Options with { FreeBytesMin = 1L << 50 });
+        batch.Clear();
+        batch.DeleteRange(StorageArea.Data, [0, 0, 0, 1], [0, 0, 0, 2]);
+        Assert.True(full.IsFull);
+        await Assert.ThrowsAsync<StorageFullException>(async () => await full.CommitAsync(batch));
+        batch.MayUseReserve = true;
+        await full.CommitAsync(batch);
+
+        Assert.True(SpinWait.SpinUntil(() => full.ApproximateBytes() < 2 * value.Length, TimeSpan.FromMinutes(1)));
+        Assert.Equal(GetResult.Found, full.Get(StorageArea.Data, [0, 0, 0, 2, 0], new ArrayBufferWriter<byte>(), cachedOnly: false));
+
+        static RocksEngine Open(RocksOptions options) => TemporaryStore.Open(options, static (_, right, destination) => destination.Write(right));
+    }
+}
