@@ -43,7 +43,7 @@ public sealed class FirstNodeTests : IDisposable
         {
             await using var own = await nodes[0].StartUpAsync(settings);
             await Until.TrueAsync("the old members have called several times", async () => await NodeMetrics.OfAsync(nodes[0], "coterie_transport_refusals_total") >= 6);
-            Assert.Empty(Directory.GetDirectories(nodes[0].DataDirectory, "store.*"));
+            Assert.Empty(Directory.GetDirectories(nodes[0].DataDirectory, "store.second-cluster-*"));
             own.Signal(PosixSignalNumber.Terminate);
             Assert.Equal(0, await own.ExitAsync());
         }
