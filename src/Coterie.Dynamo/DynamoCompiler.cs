@@ -11,6 +11,11 @@ public static class DynamoCompiler
     /// <summary>Two levels of JSON for each of an item, and room for the request around it.</summary>
     private const int JsonDepthMax = (2 * Limits.ItemDepthMax) + 16;
 
+    private const int SmallBytesMax = 16 * 1024;
+
+    /// <summary>In the parsed document and the objects made from it.</summary>
+    public const int TokenBytes = 80;
+
     /// <param name="operation">Without the API's version before it: <c>PutItem</c>.</param>
     /// <exception cref="DynamoException">The request is refused.</exception>
     public static DynamoPlan Compile(string operation, ReadOnlyMemory<byte> body, DynamoScope scope)
@@ -48,6 +53,29 @@ public static class DynamoCompiler
         var plan = bind(request, scope);
         plan = wantsSizes && plan is WritesPlan writes ? writes with { SizeOf = scope.SizeOf } : plan;
         return report is null or "NONE" ? plan : plan with { Report = report == "TOTAL" ? CapacityReport.Total : CapacityReport.Indexes };
+    }
+
+    /// <summary>About how much memory compiling a large request takes, found without allocating any. 0 for a small one.</summary>
+    /// <exception cref="DynamoException">It has too many values for any node.</exception>
+    public static long MemoryFor(ReadOnlySpan<byte> body)
+    {
+        var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = JsonDepthMax });
+        var tokens = 0L;
+        try
+        {
+            while (body.Length > SmallBytesMax && reader.Read())
+            {
+                tokens++;
+            }
+        }
+        catch (JsonException)
+        {
+            // Compiling stops there too, and says why.
+        }
+
+        return tokens <= DynamoLimits.RequestTokensMax
+            ? tokens * TokenBytes
+            : throw DynamoException.Validation($"Item size has exceeded the maximum allowed size: a request can have at most {DynamoLimits.RequestTokensMax} JSON names, values and brackets");
     }
 
     private static JsonDocument Parse(ReadOnlyMemory<byte> body)

@@ -18,6 +18,9 @@ public static class DynamoLimits
 
     public const int ExpressionBytesMax = 4 * 1024;
 
+    /// <summary>Names, values and brackets in a request's JSON: enough for two of the densest items.</summary>
+    public const int RequestTokensMax = 2_000_000;
+
     /// <summary>Operators and functions in one expression.</summary>
     public const int OperatorsMax = 300;
 

@@ -152,7 +152,13 @@ public static class Limits
     /// <summary>Nesting of CQL terms and types. A stack overflow kills a .NET process, so depth is counted.</summary>
     public const int NestingMax = 32;
 
-    /// <summary>Operators of one CQL value that stand above one another, for the same reason.</summary>
+    /// <summary>Bytes of all arguments of one function, or of all parts of one collection or tuple, that a statement computes.</summary>
+    public const int ComputedBytesMax = 2 * RowBytesMax;
+
+    /// <summary>Calls of toJson inside each other: each can double its argument.</summary>
+    public const int JsonCallsMax = 4;
+
+    /// <summary>Further levels of one CQL value, made by operators, fields and elements; for the same reason.</summary>
     public const int OperatorsMax = 1_000;
 
     /// <summary>Values of one IN, and partitions that one statement may ask for by IN.</summary>
@@ -162,7 +168,7 @@ public static class Limits
     public const int InKeyBytesMax = 64 * 1024 * 1024;
 
     /// <summary>Bytes of all mutations of one statement or batch. IN repeats a statement's values for each key.</summary>
-    public const int RequestMutationBytesMax = 256 * 1024 * 1024;
+    public const int RequestMutationBytesMax = 100 * 1024 * 1024;
 
     /// <summary>Statements of one batch.</summary>
     public const int BatchStatementsMax = 5_000;

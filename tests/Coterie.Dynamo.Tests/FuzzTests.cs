@@ -49,6 +49,39 @@ public sealed partial class FuzzTests
         Assert.True(accepted > 20, $"only {accepted} mutants got past the compiler");
     }
 
+    /// <summary>Each production of expressions and values, repeated and nested up to the size limit.</summary>
+    [Fact]
+    public void A_deep_request_is_answered_or_refused_on_a_small_stack()
+    {
+        (string Before, string After)[] productions =
+        [
+            ("(", ")"), ("NOT ", ""), ("NOT(", ")"), ("", " AND a=:v"), ("a=:v OR(", ")"), ("size(", ")"), ("contains(a,", ")"), ("", ".a"), ("", "[0]"), ("", ",a"), ("", "+:v"),
+            ("if_not_exists(a,", ")"), ("list_append(a,", ")"), ("{'L':[", "]}"), ("{'M':{'a':", "}}"), ("[", "]"),
+        ];
+        (string Operation, string Body, int Room)[] places =
+        [
+            ("Scan", "'FilterExpression':'#','ExpressionAttributeValues':{':v':{'N':'1'}}", 4_090), ("Scan", "'ProjectionExpression':'#'", 4_090),
+            ("UpdateItem", "'Key':{'id':{'N':'1'}},'UpdateExpression':'SET a=#','ExpressionAttributeValues':{':v':{'N':'1'}}", 4_090), ("PutItem", "'Item':{'id':{'N':'1'},'a':#}", 400_000),
+        ];
+        var (catalog, items) = Prepare([("CreateTable", """{"TableName":"deep","BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],"AttributeDefinitions":[{"AttributeName":"id","AttributeType":"N"}]}"""),
+            ("PutItem", """{"TableName":"deep","Item":{"id":{"N":"1"},"a":{"N":"1"}}}""")]);
+        var answered = 0;
+
+        SmallStack.Run(() => Gen.Select(AnyOf(places), AnyOf(["a", ":v", "a=:v", "{'N':'1'}"]), Gen.Select(AnyOf(productions), AnyOf([1, 30, 149, 299, 100_000])).Array[1, 3]).ForAll(
+            (place, core, layers) => IgnoreRefusal(() =>
+            {
+                var part = layers.Aggregate(core, (inner, layer) => Wrap(inner, layer.Item1, Math.Min(layer.Item2, (place.Room - inner.Length) / (layer.Item1.Before.Length + layer.Item1.After.Length))));
+                Execute(catalog.Compile(place.Operation, TestCatalog.Json($"{{'TableName':'deep',{place.Body.Replace("#", part, StringComparison.Ordinal)}}}")), items[^1]);
+                answered++;
+            }),
+            iterations: 30_000));
+
+        Assert.True(answered > 10, $"only {answered} were answered");
+
+        static string Wrap(string inner, (string Before, string After) production, int count) =>
+            string.Concat([.. Enumerable.Repeat(production.Before, count), inner, .. Enumerable.Repeat(production.After, count)]);
+    }
+
     /// <summary>Creates the tables of the requests, and collects the items that they put.</summary>
     private static (TestCatalog Catalog, List<Item?> Items) Prepare((string Operation, string Body)[] requests)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Coterie.Cql.Binding.Functions;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Plans.Functions;
@@ -22,14 +23,18 @@ internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
     {
         if (!_bound.TryGetValue(term, out var bound))
         {
-            _bound[term] = bound = TryBindNew(term);
+            _bound[term] = bound = TryBindNew(WithinStack(term));
         }
 
         return bound;
     }
 
     /// <summary>As what is needed, if it can be had so. The result may still be of another type.</summary>
-    public BoundTerm? TryBind(Term term, CqlType needed) => terms.Selection is null && CallOf(term) is { } call ? TryBindUnchanged(call) ?? TryBindCall(call, needed) : TryBind(term);
+    public BoundTerm? TryBind(Term term, CqlType needed) => terms.Selection is null && CallOf(WithinStack(term)) is { } call ? TryBindUnchanged(call) ?? TryBindCall(call, needed) : TryBind(term);
+
+    /// <summary>The parser's limit on depth needs up to 2 MiB of stack here, and some systems give a thread less.</summary>
+    private static Term WithinStack(Term term) =>
+        RuntimeHelpers.TryEnsureSufficientExecutionStack() ? term : throw new CqlInvalidException("The value has too many operators for this node's stack");
 
     /// <summary>Null: it calls none of the functions that share their name with others.</summary>
     private Call? CallOf(Term term) => term switch

@@ -10,12 +10,13 @@ internal sealed class JsonRowTerm(ImmutableArray<(string Name, BoundTerm Term)> 
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
     {
+        var total = 0L;
         var json = new StringBuilder("{");
         foreach (var (name, term) in columns)
         {
             json.Append(json.Length == 1 ? "" : ", ");
             JsonText.WriteName(json, name);
-            if (term.Evaluate(context, out var value) == ValueState.Set)
+            if (Evaluate(term, context, ref total, out var value) == ValueState.Set)
             {
                 JsonText.Write(json, term.Type, value);
             }

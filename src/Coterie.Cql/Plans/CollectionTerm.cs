@@ -10,12 +10,13 @@ internal sealed class CollectionTerm(CqlType type, ImmutableArray<BoundTerm> ite
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
     {
+        var total = 0L;
         var writer = new CollectionWriter(CollectionBytes.Width(Type));
         try
         {
             foreach (var item in Parts)
             {
-                var state = item.Evaluate(context, out var value);
+                var state = Evaluate(item, context, ref total, out var value);
                 if (state != ValueState.Set)
                 {
                     throw new CqlInvalidException(state == ValueState.Null

@@ -9,6 +9,15 @@ namespace Coterie.Cql.Plans;
 internal abstract class ConstructedTerm(CqlType type, ImmutableArray<BoundTerm> parts) : BoundTerm(type)
 {
     public ImmutableArray<BoundTerm> Parts { get; } = parts;
+
+    /// <summary>Evaluates one part. A statement can name one large value very often, so their sizes are added up.</summary>
+    /// <param name="total">The bytes of the parts so far.</param>
+    protected static ValueState Evaluate(BoundTerm part, scoped in TermContext context, scoped ref long total, out ReadOnlySpan<byte> bytes)
+    {
+        var state = part.Evaluate(context, out bytes);
+        total += bytes.Length;
+        return total <= Limits.ComputedBytesMax ? state : throw new CqlInvalidException($"A value is computed from over {Limits.ComputedBytesMax} bytes");
+    }
 }
 
 /// <summary>A tuple, or a value of a user-defined type: a term for each field.</summary>
@@ -16,10 +25,11 @@ internal sealed class FieldsConstructor(FieldsType type, ImmutableArray<BoundTer
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
     {
+        var total = 0L;
         var destination = new ArrayBufferWriter<byte>();
         foreach (var field in Parts)
         {
-            var state = field.Evaluate(context, out var value);
+            var state = Evaluate(field, context, ref total, out var value);
             if (state == ValueState.Unset)
             {
                 throw new CqlInvalidException($"Invalid unset value for a field of type {Type.CqlName}");
@@ -45,10 +55,11 @@ internal sealed class VectorConstructor(VectorType type, ImmutableArray<BoundTer
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
     {
+        var total = 0L;
         var destination = new ArrayBufferWriter<byte>();
         foreach (var item in Parts)
         {
-            type.WriteElement(destination, item.Evaluate(context, out var value) == ValueState.Set ? value : throw new CqlInvalidException("null is not supported inside vectors"));
+            type.WriteElement(destination, Evaluate(item, context, ref total, out var value) == ValueState.Set ? value : throw new CqlInvalidException("null is not supported inside vectors"));
         }
 
         bytes = destination.WrittenSpan;

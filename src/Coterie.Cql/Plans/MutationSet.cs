@@ -15,8 +15,12 @@ namespace Coterie.Cql.Plans;
 /// Owned by one connection and used by one request at a time; after the first requests nothing is allocated. It also lends the plans the
 /// buffers in which they put keys, rows and elements together.
 /// </remarks>
-public sealed class MutationSet
+/// <param name="charge">Called before the buffers grow large, with the memory that this takes. It may throw. Null: nobody counts.</param>
+public sealed class MutationSet(Action<long>? charge = null)
 {
+    /// <summary>The frame's own charge covers this much. IN can make far more of it.</summary>
+    private const long UnchargedBytes = 1024 * 1024;
+
     // Few partitions are found faster by looking at each than by hashing.
     private const int LookThroughMax = 8;
     private const int KeptBufferBytesMax = 1024 * 1024;
@@ -59,12 +63,15 @@ public sealed class MutationSet
     /// <exception cref="CqlInvalidException">Over a limit.</exception>
     public void Add(TableSchema table, ReadOnlySpan<byte> partitionKey, FormationTime formed, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, bool isIncrement = false)
     {
+        var charged = Math.Max(Bytes, UnchargedBytes);
         Bytes += entryKey.Length + row.Length;
         if (Bytes > Limits.RequestMutationBytesMax)
         {
             throw new CqlInvalidException($"The writes of one request are over the limit of {Limits.RequestMutationBytesMax} bytes");
         }
 
+        // Each byte is in a mutation's entries, and again in its encoded form.
+        charge?.Invoke(2 * Math.Max(0, Bytes - charged));
         var token = Partitioner.TokenOf(partitionKey);
         var found = Find(table, token, partitionKey, isIncrement);
         if (found < 0)

@@ -14,9 +14,6 @@ internal sealed class Cursor(string text)
     private int _aheadCount;
     private int _depth;
 
-    /// <summary>Operators that stand above one another in the value that is being read: <c>a + b + c</c> is as deep as it is long.</summary>
-    public int Operators { get; set; }
-
     /// <summary>Markers met so far.</summary>
     public int MarkerCount { get; set; }
 
@@ -115,7 +112,25 @@ internal sealed class Cursor(string text)
 
     public void Leave() => _depth--;
 
-    public char TakeOperator() => ++Operators <= Limits.OperatorsMax ? Take().Text[0] : throw Error($"over {Limits.OperatorsMax} operators in one value");
+    /// <summary>
+    /// Every outermost term passes through here. Loops build deep trees without recursing, as in <c>a + b + c</c> and <c>a.b.c</c>, and the binder would then overflow its stack.
+    /// So the tree itself is measured, level by level.
+    /// </summary>
+    public Term Checked(Term term)
+    {
+        if (_depth > 0 || term is LiteralTerm or MarkerTerm or NameTerm)
+        {
+            return term;
+        }
+
+        IEnumerable<Term> level = [term];
+        for (var depth = 0; level.Any(); depth++)
+        {
+            level = depth <= Limits.OperatorsMax + Limits.NestingMax ? [.. level.SelectMany(static one => one.Parts())] : throw Error($"over {Limits.OperatorsMax} operators, fields or elements in one value");
+        }
+
+        return term;
+    }
 
     public CqlSyntaxException Unexpected(string expectation) => Error($"unexpected {Current.Description}: {expectation}");
 

@@ -175,7 +175,6 @@ internal sealed class ModificationParser(Cursor cursor, TermParser terms, Relati
 
     private Assignment ParseTermFirst(string column)
     {
-        cursor.Operators = 0;
         var value = terms.ParseTerm();
         if (!cursor.IsSymbol("+") || cursor.Peek(1).Kind is not (LexemeKind.Identifier or LexemeKind.QuotedIdentifier))
         {

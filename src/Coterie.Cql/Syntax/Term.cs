@@ -3,7 +3,28 @@ using System.Collections.Immutable;
 namespace Coterie.Cql.Syntax;
 
 /// <summary>Something that stands for a value.</summary>
-internal abstract record Term;
+internal abstract record Term
+{
+    /// <summary>The terms directly below this one.</summary>
+    public IEnumerable<Term> Parts() => this switch
+    {
+        OperationTerm operation => [operation.Left, operation.Right],
+        NegationTerm negation => [negation.Of],
+        CastTerm cast => [cast.Of],
+        ElementTerm element => [element.Of, element.Key],
+        SliceTerm slice => new[] { slice.Of, slice.From, slice.To }.OfType<Term>(),
+        FieldOfTerm field => [field.Of],
+        TypeHintTerm hint => [hint.Term],
+        FunctionTerm function => function.Arguments,
+        ListTerm list => list.Items,
+        SetTerm set => set.Items,
+        TupleTerm tuple => tuple.Items,
+        MapTerm map => map.Entries.SelectMany(static entry => (Term[])[entry.Key, entry.Value]),
+        FieldsTerm fields => fields.Fields.Select(static field => field.Value),
+        LiteralTerm or NullTerm or MarkerTerm or NameTerm or CountOfRowsTerm => [],
+        _ => throw new Model.BrokenRequestException($"the parts of a {GetType().Name} are not listed"),
+    };
+}
 
 internal enum LiteralKind : byte
 {

@@ -10,25 +10,17 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
     private readonly TypeParser _types = new(cursor);
 
     /// <summary>A term, or a sum of some.</summary>
-    public Term ParseValue()
-    {
-        // Those of values beside this one do not add to its depth.
-        var others = cursor.Operators;
-        cursor.Operators = 0;
-        var value = ParseRest(ParseTerm());
-        cursor.Operators = Math.Max(others, cursor.Operators);
-        return value;
-    }
+    public Term ParseValue() => ParseRest(ParseOperand());
 
     /// <summary>What goes on behind a term that has been read.</summary>
-    public Term ParseRest(Term first) => ParseSum(ParseProduct(first));
+    public Term ParseRest(Term first) => cursor.Checked(ParseSum(ParseProduct(first)));
 
     private Term ParseSum(Term left)
     {
         while (cursor.IsSymbol("+") || cursor.IsSymbol("-"))
         {
-            var symbol = cursor.TakeOperator();
-            left = new OperationTerm(symbol, left, ParseProduct(ParseTerm()));
+            var symbol = cursor.Take().Text[0];
+            left = new OperationTerm(symbol, left, ParseProduct(ParseOperand()));
         }
 
         return left;
@@ -38,14 +30,16 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
     {
         while (cursor.IsSymbol("*") || cursor.IsSymbol("/") || cursor.IsSymbol("%"))
         {
-            var symbol = cursor.TakeOperator();
-            left = new OperationTerm(symbol, left, ParseTerm());
+            var symbol = cursor.Take().Text[0];
+            left = new OperationTerm(symbol, left, ParseOperand());
         }
 
         return left;
     }
 
-    public Term ParseTerm()
+    public Term ParseTerm() => cursor.Checked(ParseOperand());
+
+    private Term ParseOperand()
     {
         cursor.Enter();
         var term = ParseTermInside();

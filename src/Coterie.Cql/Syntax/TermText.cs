@@ -32,21 +32,11 @@ internal static class TermText
     /// <summary>The columns that it is made of.</summary>
     public static IEnumerable<string> ColumnsOf(Term? term) => term switch
     {
+        null => [],
         NameTerm name => [name.Name],
-        OperationTerm operation => [.. ColumnsOf(operation.Left), .. ColumnsOf(operation.Right)],
-        NegationTerm negation => ColumnsOf(negation.Of),
-        CastTerm cast => ColumnsOf(cast.Of),
         ElementTerm element => ColumnsOf(element.Of),
         SliceTerm slice => ColumnsOf(slice.Of),
-        FieldOfTerm field => ColumnsOf(field.Of),
-        TypeHintTerm hint => ColumnsOf(hint.Term),
-        FunctionTerm function => function.Arguments.SelectMany(ColumnsOf),
-        ListTerm list => list.Items.SelectMany(ColumnsOf),
-        SetTerm set => set.Items.SelectMany(ColumnsOf),
-        TupleTerm tuple => tuple.Items.SelectMany(ColumnsOf),
-        MapTerm map => map.Entries.SelectMany(static entry => (string[])[.. ColumnsOf(entry.Key), .. ColumnsOf(entry.Value)]),
-        FieldsTerm fields => fields.Fields.SelectMany(static field => ColumnsOf(field.Value)),
-        _ => [],
+        _ => [.. term.Parts().SelectMany(ColumnsOf)],
     };
 
     private static string Join(IEnumerable<Term> terms) => string.Join(", ", terms.Select(Of));

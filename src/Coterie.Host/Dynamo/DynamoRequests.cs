@@ -19,8 +19,9 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
     private const string TargetPrefix = "DynamoDB_20120810.";
     private const string JsonType = "application/x-amz-json-1.0";
 
-    /// <summary>JSON takes several times its size while it is parsed.</summary>
+    /// <summary>For bodies, and for what is made from them: room for the largest request.</summary>
     private readonly RequestBudget _budget = new(4L * DynamoLimits.RequestBytesMax);
+    private readonly RequestBudget _objects = new((long)DynamoLimits.RequestTokensMax * DynamoCompiler.TokenBytes);
     private readonly string _run = Guid.NewGuid().ToString("N")[..16];
     private long _count;
 
@@ -29,7 +30,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
     public async Task AnswerAsync(HttpContext context)
     {
         var (request, response) = (context.Request, context.Response);
-        if (HttpMethods.IsGet(request.Method))
+        if (HttpMethods.IsGet(request.Method) && !IsFromForeignPage(request))
         {
             await AnswerGetAsync(context);
             return;
@@ -52,15 +53,22 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
 
     private async Task<DynamoAnswer> TakeAsync(HttpContext context)
     {
-        var body = new RequestBody(_budget);
+        var (body, charged) = (new RequestBody(_budget), 0L);
         try
         {
+            if (IsFromForeignPage(context.Request))
+            {
+                throw new DynamoException(DynamoException.AccessDeniedType, "Without authentication, requests from web pages are refused", StatusCodes.Status403Forbidden);
+            }
+
             // First: a node that starts knows no keys yet, and must not call a good one unknown.
             _ = Frontend;
             var from = new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort);
             var claim = gate?.CheckHeaders(context.Request, from);
             await body.ReadAsync(context.Request);
             var login = gate?.Admit(claim!, context.Request, from, body.Bytes.Span);
+            var memory = DynamoCompiler.MemoryFor(body.Bytes.Span);
+            charged = memory == 0 || _objects.TryTake(memory) ? memory : throw RequestBody.Crowded();
             var target = context.Request.Headers["X-Amz-Target"].ToString();
             var operation = HttpMethods.IsPost(context.Request.Method) && target.StartsWith("DynamoDB", StringComparison.Ordinal) ? target.Replace(TargetPrefix, "", StringComparison.Ordinal) : "";
             return await Frontend.AnswerAsync(new DynamoRequest(operation, body.Bytes, login, from, context.Request.Host.Value ?? "", SignatureClaim.RegionIn(context.Request.Headers.Authorization.ToString())));
@@ -72,8 +80,15 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
         finally
         {
             body.Release();
+            _objects.Return(charged);
         }
     }
+
+    /// <summary>
+    /// A page can point its own host name at this node (DNS rebinding), so the Host header proves nothing, and SDKs may send any. But only browsers send Origin or Referer, and a page cannot forge them.
+    /// </summary>
+    private bool IsFromForeignPage(HttpRequest request) =>
+        gate is null && (request.Headers.Origin.FirstOrDefault() ?? request.Headers.Referer.FirstOrDefault()) is { } page && !(Uri.TryCreate(page, UriKind.Absolute, out var origin) && origin.IsLoopback);
 
     /// <summary>For load balancers, as ScyllaDB's Alternator answers them: <c>/</c> says whether the node serves, and <c>/localnodes</c> lists the nodes of a data centre that are up.</summary>
     private Task AnswerGetAsync(HttpContext context)

@@ -40,6 +40,8 @@ internal sealed class RequestBody(RequestBudget budget)
         }
     }
 
+    public static DynamoException Crowded() => DynamoException.Throttled("This node has too many large requests under way");
+
     public void Release() => budget.Return(_taken);
 
     private DynamoException? Append(in ReadOnlySequence<byte> more)
@@ -53,7 +55,7 @@ internal sealed class RequestBody(RequestBudget budget)
 
         if (needed > 0 && !budget.TryTake(needed))
         {
-            return DynamoException.Throttled("This node has too many large requests under way");
+            return Crowded();
         }
 
         _taken += needed;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Coterie.Cql.Plans;
 using Coterie.Model.Pooling;
+using Coterie.Server.Errors;
 using Coterie.Server.Execution;
 using Coterie.Server.Protocol;
 using Coterie.Server.Sessions;
@@ -26,6 +27,10 @@ public sealed class ClientRequest
     {
         _pool = pool;
         _continuation = Finish;
+        Mutations = new MutationSet(Charge);
+
+        // Rows are copied into the response.
+        Rows = new FrameWriter { Growing = bytes => Charge(2 * bytes) };
     }
 
     public FrameHeader Header { get; private set; }
@@ -41,7 +46,7 @@ public sealed class ClientRequest
     public FrameWriter Response { get; } = new();
 
     /// <summary>Rows while they are read; what stands before them in the answer is known only after.</summary>
-    public FrameWriter Rows { get; } = new();
+    public FrameWriter Rows { get; }
 
     public QueryParameters Parameters { get; } = new();
 
@@ -53,7 +58,7 @@ public sealed class ClientRequest
     /// <summary>Those of one statement of a batch.</summary>
     public BoundValues PartValues { get; } = new();
 
-    public MutationSet Mutations { get; } = new();
+    public MutationSet Mutations { get; }
 
     public List<BatchStatement> Statements { get; } = [];
 
@@ -102,7 +107,9 @@ public sealed class ClientRequest
         _body = [];
         try
         {
-            Room(Lz4Body.PlainLength(compressed.AsSpan(0, compressedLength)));
+            var length = Lz4Body.PlainLength(compressed.AsSpan(0, compressedLength));
+            Charge(length);
+            Room(length);
             Lz4Body.Decompress(compressed.AsSpan(0, compressedLength), _body.AsSpan(0, _bodyLength));
         }
         finally
@@ -164,6 +171,18 @@ public sealed class ClientRequest
     }
 
     private const int KeptBodyBytesMax = 16 * 1024;
+
+    /// <summary>Takes memory that the request needs beyond its frame from the node's budget, until it is answered.</summary>
+    /// <exception cref="ClientErrorException">The budget is used up.</exception>
+    internal void Charge(long bytes)
+    {
+        if (bytes > 0 && !_pool.Budget.TryTake(bytes))
+        {
+            throw new ClientErrorException(ErrorCode.Overloaded, RequestBudget.Refusal);
+        }
+
+        _charged += Math.Max(0, bytes);
+    }
 
     private void Finish()
     {

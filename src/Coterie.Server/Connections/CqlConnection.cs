@@ -240,8 +240,9 @@ internal sealed class CqlConnection
                 request.Decompress();
             }
         }
-        catch (MalformedDataException e)
+        catch (Exception e) when (e is MalformedDataException or ClientErrorException)
         {
+            _services.Counters.Overloaded.Add(e is ClientErrorException ? 1 : 0);
             AnswerWith(request, e);
             return;
         }
@@ -249,7 +250,7 @@ internal sealed class CqlConnection
         request.Start(_services.Dispatcher);
     }
 
-    private void AnswerWith(ClientRequest request, MalformedDataException e)
+    private void AnswerWith(ClientRequest request, Exception e)
     {
         request.Response.BeginFrame(FrameFlags.None);
         CqlErrors.Write(request.Response, e);
@@ -285,7 +286,7 @@ internal sealed class CqlConnection
         {
             _requests.Withdraw(header.Stream);
             _services.Counters.Overloaded.Increment();
-            Refuse(header.Stream, ErrorCode.Overloaded, "Too many bytes of requests are being answered by this node", closes: false);
+            Refuse(header.Stream, ErrorCode.Overloaded, RequestBudget.Refusal, closes: false);
             return false;
         }
 
@@ -342,7 +343,7 @@ internal sealed class CqlConnection
         }
 
         _services.Counters.Overloaded.Increment();
-        Refuse(_frames.Skip(ref buffer), ErrorCode.Overloaded, "Too many bytes of requests are being answered by this node", closes: false);
+        Refuse(_frames.Skip(ref buffer), ErrorCode.Overloaded, RequestBudget.Refusal, closes: false);
     }
 
     /// <summary>A frame that has arrived up to here is not charged: it is no more than a socket's buffer.</summary>

@@ -5,6 +5,8 @@ namespace Coterie.Server.Connections;
 /// <summary>The bytes of all requests of a node that are being answered or have arrived in part. Over the limit requests are refused.</summary>
 public sealed class RequestBudget(long bytesMax)
 {
+    internal const string Refusal = "Too many bytes of requests are being answered by this node";
+
     private long _bytes;
 
     public RequestBudget()

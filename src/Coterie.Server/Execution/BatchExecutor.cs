@@ -109,7 +109,7 @@ internal sealed class BatchExecutor(ExecutionServices services, ModificationExec
     private CompiledStatement Compile(ClientRequest request, in BatchStatement statement)
     {
         var compiled = statement.Text is { } text
-            ? services.Compiler.Compile(text, request.Keyspace)
+            ? services.Compiler.Compile(text, request.Keyspace, request)
             : services.Prepared.Find(statement.PreparedId.Span)?.ForExecution(services.Compiler) ?? throw new UnpreparedException(statement.PreparedId);
         services.Access.Check(request.Session, compiled.Plan);
         return compiled;

@@ -153,7 +153,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         request.Parameters.Read(ref body, request.Values, request.Header.Version);
         request.IsParsed = true;
         var keyspace = request.Keyspace;
-        var compiled = _services.Compiler.Compile(text, keyspace);
+        var compiled = _services.Compiler.Compile(text, keyspace, request);
         return RunAsync(request, new StatementContext(compiled, null, text, keyspace, ValueBinding.InOrder(request, compiled.Plan.Markers)));
     }
 
@@ -259,7 +259,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         request.IsParsed = true;
         var keyspace = own ?? request.Session.Keyspace;
         var id = PreparedId.Of(keyspace, text);
-        var fresh = _services.Compiler.Compile(text, keyspace);
+        var fresh = _services.Compiler.Compile(text, keyspace, request);
         if (keyspace is not null && !fresh.Plan.DependsOnUse)
         {
             id = _services.Prepared.Ids.Choose(request.Connection.RemoteEndPoint, id, PreparedId.Of(null, text), fresh.Metadata.FormatLevel);

@@ -25,6 +25,9 @@ internal sealed class CompiledStatement
     /// <summary>What each consistency level means in the keyspace, by its number; empty where <see cref="Keyspace"/> is null.</summary>
     public required ReplicaRequirement[] Requirements { get; init; }
 
+    /// <summary>An upper bound of the plan's size, beyond that of an ordinary one: what compiling it allocated.</summary>
+    public long ExtraBytes { get; init; }
+
     /// <summary>The table that the statement reads or writes, if it is one.</summary>
     public TableSchema? Table => TableOf(Plan);
 

@@ -24,6 +24,9 @@ internal sealed class PreparedStatement(PreparedId id, string? keyspace, string 
 
     public string Text { get; } = text;
 
+    /// <summary>What it counts for in the cache.</summary>
+    public long Bytes { get; } = (2L * text.Length) + compiled.ExtraBytes;
+
     /// <summary>Set when it is used, cleared when the cache looks for what to forget.</summary>
     public volatile bool WasUsed = true;
 

@@ -5,7 +5,7 @@ using Coterie.Model.Threading;
 namespace Coterie.Server.Prepared;
 
 /// <summary>
-/// The prepared statements of a node, by id: bounded by number and by bytes of text. What has not been used since the cache last looked is
+/// The prepared statements of a node, by id: bounded by number and by the bytes of texts and plans. What has not been used since the cache last looked is
 /// forgotten first (second chance, which finds nearly what least-recently-used would, without a lock or a list to keep on each use).
 /// Nothing is kept through a restart: an unknown id is answered with Unprepared, and drivers prepare again.
 /// </summary>
@@ -52,7 +52,7 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
 
             _byId[statement.Id] = statement;
             _inOrder.Enqueue(statement);
-            _bytes += BytesOf(statement);
+            _bytes += statement.Bytes;
             while ((_inOrder.Count > countMax || _bytes > bytesMax) && _inOrder.Count > 1)
             {
                 ForgetOne();
@@ -76,10 +76,8 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
             }
 
             _byId.TryRemove(oldest.Id, out _);
-            _bytes -= BytesOf(oldest);
+            _bytes -= oldest.Bytes;
             return;
         }
     }
-
-    private static long BytesOf(PreparedStatement statement) => 2L * statement.Text.Length;
 }

@@ -1,9 +1,11 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cql;
 using Coterie.Cql.Plans;
+using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
+using Coterie.Server.Connections;
 using Coterie.Server.Execution;
 using Coterie.Server.Protocol;
 
@@ -12,10 +14,19 @@ namespace Coterie.Server.Prepared;
 /// <summary>Compiles texts against the metadata of the moment, and keeps what was compiled as long as the metadata allows.</summary>
 internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system, IdSource ids, string localDatacenter)
 {
-    public CompiledStatement Compile(string text, string? keyspace) => Compile(text, keyspace, view.Current);
+    /// <summary>Compiling an ordinary statement allocates less, and keeps a small part of it. The limits on numbers of requests and prepared statements bound those.</summary>
+    private const long OrdinaryBytes = 64 * 1024;
+
+    /// <summary>A large plan is charged to the request.</summary>
+    public CompiledStatement Compile(string text, string? keyspace, ClientRequest request)
+    {
+        var compiled = Compile(text, keyspace, view.Current);
+        request.Charge(Math.Min(compiled.ExtraBytes, Limits.CqlRequestBytesMax / 2));
+        return compiled;
+    }
 
     /// <summary>One statement of a batch as a statement of its own.</summary>
-    public CompiledStatement Part(ModificationPlan plan, ClusterMetadata metadata) => Describe(plan, metadata, ColumnSpecs.Empty, null);
+    public CompiledStatement Part(ModificationPlan plan, ClusterMetadata metadata) => Describe(plan, metadata, ColumnSpecs.Empty, null, extraBytes: 0);
 
     /// <summary>
     /// The statement itself while the metadata is the same or has changed elsewhere only; else compiled again. Most calls compare one reference.
@@ -29,18 +40,19 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
         }
 
         return IsUnchanged(statement.Plan, current)
-            ? Describe(statement.Plan, current, statement.Markers, statement.Columns)
+            ? Describe(statement.Plan, current, statement.Markers, statement.Columns, statement.ExtraBytes)
             : Compile(text, keyspace, current);
     }
 
     private CompiledStatement Compile(string text, string? keyspace, ClusterMetadata metadata)
     {
+        var before = GC.GetAllocatedBytesForCurrentThread();
         var plan = CqlCompiler.Compile(text, metadata, system, keyspace, ids);
         var columns = plan is SelectPlan select ? ColumnSpecs.Of(select.Columns) : null;
-        return Describe(plan, metadata, ColumnSpecs.Of(plan.Markers), columns);
+        return Describe(plan, metadata, ColumnSpecs.Of(plan.Markers), columns, Math.Max(0, GC.GetAllocatedBytesForCurrentThread() - before - OrdinaryBytes));
     }
 
-    private CompiledStatement Describe(Plan plan, ClusterMetadata metadata, ColumnSpecs markers, ColumnSpecs? columns)
+    private CompiledStatement Describe(Plan plan, ClusterMetadata metadata, ColumnSpecs markers, ColumnSpecs? columns, long extraBytes)
     {
         KeyspaceSchema? keyspace = null;
         if (CompiledStatement.TableOf(plan) is { } table)
@@ -54,6 +66,7 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
             Metadata = metadata,
             Markers = markers,
             Columns = columns,
+            ExtraBytes = extraBytes,
             Keyspace = keyspace,
             Requirements = keyspace is null ? [] : Requirements.Of(keyspace, localDatacenter),
         };

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
+using System.Numerics;
 using System.Text;
 using Coterie.Model;
 using Coterie.Model.Pooling;
@@ -22,6 +23,9 @@ public sealed class FrameWriter : IBufferWriter<byte>
     private FrameFlags _flags;
 
     public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _written);
+
+    /// <summary>Called before the buffer grows, with the bytes that this adds beyond a large ordinary answer. It may throw.</summary>
+    internal Action<long>? Growing { get; init; }
 
     public int WrittenCount => _written;
 
@@ -186,6 +190,8 @@ public sealed class FrameWriter : IBufferWriter<byte>
             throw ClientErrorException.Invalid($"The result is larger than the {Limits.CqlResponseBytesMax} bytes that an answer may have: read it in smaller pages");
         }
 
+        var before = Math.Max(_buffer.Length, Limits.CqlAnswerBytesAhead);
+        Growing?.Invoke(Math.Min((long)BitOperations.RoundUpToPowerOf2((uint)(_written + count)), Limits.CqlResponseBytesMax) - before);
         PooledArray.Reserve(ref _buffer, _written, count);
     }
 }

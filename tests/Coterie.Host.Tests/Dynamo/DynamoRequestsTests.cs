@@ -58,6 +58,21 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
         Assert.Matches(@"(?m)^coterie_cql_errors_total(\{.*\})? 3\b", metrics);
     }
 
+    [Theory]
+    [InlineData("Origin", "http://page.example:8000", false)]
+    [InlineData("Origin", "null", false)]
+    [InlineData("Origin", "http://localhost.page.example", false)]
+    [InlineData("Referer", "http://page.example:8000/a", false)]
+    [InlineData("Origin", "http://localhost:3000", true)]
+    [InlineData("Host", "coterie:8000", true)]
+    public async Task A_foreign_web_page_is_refused_and_a_host_name_is_not(string header, string value, bool isAnswered)
+    {
+        _http.DefaultRequestHeaders.TryAddWithoutValidation(header, value);
+        using var nodes = await _http.GetAsync("/localnodes", Cancel);
+
+        Assert.Equal((isAnswered, isAnswered), ((await AskAsync("ListTables", "{}"))["TableNames"] is not null, nodes.IsSuccessStatusCode));
+    }
+
     private async Task<JsonNode> AskAsync(string operation, string json, string? authorization = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/")

@@ -9,6 +9,8 @@ namespace Coterie.Cql.Binding.Functions;
 /// <summary>The arguments of one call of a function. Some functions take any type: then what is given decides.</summary>
 internal sealed class FunctionArguments(FunctionTerm function, TermBinder terms)
 {
+    public FunctionTerm Function => function;
+
     public string Name => function.Name;
 
     public int Count => function.Arguments.Length;

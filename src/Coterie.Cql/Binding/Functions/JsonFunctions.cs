@@ -19,13 +19,13 @@ internal static class JsonFunctions
             return arguments.Compute(NativeType.Text, [arguments.As(0, NativeType.Blob)], static values => JsonOfItem(values[0]!));
         }
 
-        if (arguments.Name is not ("tojson" or "to_json"))
+        if (!IsToJson(arguments.Function))
         {
             return null;
         }
 
         arguments.Require(1);
-        var value = arguments.Infer(0);
+        var value = CallsIn(arguments.Function) <= Limits.JsonCallsMax ? arguments.Infer(0) : throw new CqlInvalidException($"toJson can be nested {Limits.JsonCallsMax} deep at most");
         return arguments.Compute(NativeType.Text, [value], values => Encoding.UTF8.GetBytes(TextOf(value.Type, values[0])), takesNull: true);
     }
 
@@ -73,4 +73,8 @@ internal static class JsonFunctions
         JsonText.Write(json, type, value);
         return json.ToString();
     }
+
+    private static bool IsToJson(Term term) => term is FunctionTerm { Name: "tojson" or "to_json" };
+
+    private static int CallsIn(Term term) => (IsToJson(term) ? 1 : 0) + term.Parts().Select(CallsIn).DefaultIfEmpty().Max();
 }

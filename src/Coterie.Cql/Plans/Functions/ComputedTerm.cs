@@ -11,11 +11,12 @@ internal sealed class ComputedTerm(string function, CqlType type, ImmutableArray
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
     {
+        var total = 0L;
         bytes = default;
         var values = new byte[]?[Parts.Length];
         for (var i = 0; i < values.Length; i++)
         {
-            var state = Parts[i].Evaluate(context, out var value);
+            var state = Evaluate(Parts[i], context, ref total, out var value);
             if (state == ValueState.Unset)
             {
                 throw new CqlInvalidException($"Invalid unset value for argument {i} of {function}");
