@@ -32,6 +32,8 @@ if [[ "${1:-}" != --inside ]]; then
         skip "Prometheus takes the alerts" "promtool could not be fetched"
     fi
 
+    # Those of an earlier version would match the same patterns.
+    rm -rf "$root/artifacts/packages"
     check "the packages are built" "$root/package" linux-x64 image tool libraries
     [[ $failed -eq 0 ]] || finish
     folder="$(mktemp -d)"

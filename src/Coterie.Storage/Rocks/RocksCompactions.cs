@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Threading.Channels;
+using System.Collections.Concurrent;
 using Coterie.Model.Keys;
 using static Coterie.Storage.Rocks.RocksNative;
 using static Coterie.Storage.Rocks.RocksNativeOptions;
@@ -10,7 +10,7 @@ namespace Coterie.Storage.Rocks;
 internal sealed record RemovedRange(nint Family, byte[] Lower, byte[] Upper);
 
 /// <summary>Steers compactions by space: it keeps them out of the reserve, and starts those that free what a range deletion has removed. See docs/decisions/0008-damage-and-space.md.</summary>
-internal sealed class RocksCompactions
+internal sealed class RocksCompactions : IAsyncDisposable
 {
     /// <summary>Less is left to ordinary compactions.</summary>
     private const long ReclaimedBytesMin = 4 * 1024 * 1024;
@@ -28,8 +28,7 @@ internal sealed class RocksCompactions
     private readonly nint[] _families;
     private readonly SpaceGuard _space;
     private readonly long _reserve;
-    private readonly Channel<RemovedRange> _removed = Channel.CreateBounded<RemovedRange>(RangesMax);
-    private readonly TaskCompletionSource _stopping = new();
+    private readonly BlockingCollection<RemovedRange> _removed = new(RangesMax);
     private readonly Task _reclaiming;
     private volatile bool _isFreeingTable;
     private bool _areStallsOff;
@@ -39,7 +38,7 @@ internal sealed class RocksCompactions
     public RocksCompactions(nint db, nint files, nint[] families, SpaceGuard space, long reserve, Action flush)
     {
         (_db, _files, _families, _space, _reserve) = (db, files, families, space, reserve);
-        _reclaiming = RunAsync(flush);
+        _reclaiming = Task.Factory.StartNew(() => Run(flush), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     /// <summary>A compaction starts only if twice the reserve remains beside its output. Called before each commit.</summary>
@@ -59,30 +58,30 @@ internal sealed class RocksCompactions
     }
 
     /// <param name="ranges">Their deletion has been committed.</param>
-    public void Reclaim(List<RemovedRange> ranges) => ranges.ForEach(range => _removed.Writer.TryWrite(range));
+    public void Reclaim(List<RemovedRange> ranges) => ranges.ForEach(range => _removed.TryAdd(range));
 
     /// <summary>Breaks off a compaction that is under way.</summary>
-    public Task StopAsync()
+    public async ValueTask DisposeAsync()
     {
-        _stopping.SetResult();
-        _removed.Writer.Complete();
+        _removed.CompleteAdding();
         rocksdb_disable_manual_compaction(_db);
-        return _reclaiming;
+        await _reclaiming;
+        _removed.Dispose();
     }
 
-    private async Task RunAsync(Action flush)
+    private void Run(Action flush)
     {
-        while (await _removed.Reader.WaitToReadAsync() && await Task.WhenAny(_stopping.Task, Task.Delay(Gathering, TimeProvider.System)) != _stopping.Task)
+        while (_removed.TryTake(out var first, Timeout.Infinite))
         {
-            var ranges = new List<RemovedRange>();
-            while (_removed.Reader.TryRead(out var range))
+            List<RemovedRange> ranges = [first];
+            while (ranges.Count < RangesMax && _removed.TryTake(out var next, Gathering))
             {
-                ranges.Add(range);
+                ranges.Add(next);
             }
 
             foreach (var table in ranges.GroupBy(static range => (range.Family, range.Lower.Length < sizeof(uint) ? 0 : BinaryPrimitives.ReadUInt32BigEndian(range.Lower))))
             {
-                await Task.Factory.StartNew(() => Compact([.. table], flush), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                Compact([.. table], flush);
             }
         }
     }
@@ -91,7 +90,7 @@ internal sealed class RocksCompactions
     {
         var (family, lower, upper) = (ranges[0].Family, ranges.Select(static range => range.Lower).Min(ByteOrder.Instance)!, ranges.Select(static range => range.Upper).Max(ByteOrder.Instance)!);
         var removedBytes = ranges.Sum(range => ApproximateSize(_db, family, range.Lower, range.Upper, out _));
-        if (_stopping.Task.IsCompleted || removedBytes < ReclaimedBytesMin)
+        if (_removed.IsAddingCompleted || removedBytes < ReclaimedBytesMin)
         {
             return;
         }

@@ -286,7 +286,7 @@ public sealed partial class RocksEngine : IStorageEngine
         }
 
         await _commits.DisposeAsync();
-        await _compactions.StopAsync();
+        await _compactions.DisposeAsync();
         await _reads.DisposeAsync();
         await _gate.CloseAsync();
         Close();

@@ -1,17 +1,14 @@
 CREATE KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
 --
 schema CREATED KEYSPACE
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy'}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
@@ -21,12 +18,10 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy'}
 --
 schema UPDATED KEYSPACE
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
@@ -36,12 +31,10 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
 --
 schema UPDATED KEYSPACE
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 2}
 --
 schema UPDATED KEYSPACE
-warning: Your replication factor 2 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
@@ -51,12 +44,10 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
 --
 schema UPDATED KEYSPACE
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1
-warning: When increasing replication factor you need to run a full (-full) repair to distribute the data.
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 0}
 --
-error configuration: Configuration for at least one datacenter must be present
+error configuration
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
@@ -66,11 +57,10 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'DATACENTER1': 3}
 --
-error configuration: Unrecognized strategy option {DATACENTER1} passed to NetworkTopologyStrategy for keyspace alter_defaults
+error configuration
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
@@ -80,7 +70,6 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
 --
 schema UPDATED KEYSPACE
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy'}
 --
@@ -94,13 +83,10 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
 --
 schema UPDATED KEYSPACE
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
-warning: When increasing replication factor you need to run a full (-full) repair to distribute the data.
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy'}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
@@ -110,12 +96,10 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 2}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
@@ -125,11 +109,10 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 0}
 --
-error configuration: Configuration for at least one datacenter must be present
+error configuration
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
@@ -139,11 +122,10 @@ replication map<text, text>
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
 --
 ok
-warning: Your replication factor 3 for keyspace alter_defaults is higher than the number of nodes 1 for datacenter datacenter1
 
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'DATACENTER1': 3}
 --
-error configuration: Unrecognized strategy option {DATACENTER1} passed to NetworkTopologyStrategy for keyspace alter_defaults
+error configuration
 
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --

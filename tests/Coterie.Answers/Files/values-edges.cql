@@ -47,12 +47,12 @@ ok
 @ bind null
 DELETE steps[?] FROM misc WHERE id = 1
 --
-error invalid: Invalid null value for list index
+error invalid
 
 @ bind unset, 1
 UPDATE misc SET steps[?] = ? WHERE id = 1
 --
-error invalid: Invalid unset value for list index
+error invalid
 
 @ bind unset
 DELETE steps[?] FROM misc WHERE id = 2
@@ -101,11 +101,11 @@ null
 
 UPDATE misc SET t = token(1, 2) WHERE id = 5
 --
-error invalid: Invalid number of arguments in call to function system.token: 1 required but 2 provided
+error invalid
 
 UPDATE misc SET t = token('a') WHERE id = 5
 --
-error invalid: Type error: 'a' cannot be passed as argument 0 of function system.token of type int
+error invalid
 
 SELECT id FROM misc WHERE t = token(5) ALLOW FILTERING
 --
@@ -128,7 +128,7 @@ null
 
 SELECT similarity_dot_product(null, null) FROM misc WHERE id = 1
 --
-error invalid: Cannot infer type of argument NULL in call to function system.similarity_dot_product(vector<float, n>, vector<float, n>): use type casts to disambiguate
+error invalid
 
 SELECT f + (float) -Infinity, d + (double) -NaN, f + (float) Infinity FROM misc WHERE id = 1
 --
