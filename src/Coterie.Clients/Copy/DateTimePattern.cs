@@ -11,6 +11,7 @@ public sealed class DateTimePattern
     private static readonly long MostSeconds = DateTimeOffset.MaxValue.ToUnixTimeSeconds();
 
     private readonly string _pattern;
+    private bool? _isNumeric;
 
     /// <exception cref="FormatException">It has a directive that is not known.</exception>
     public DateTimePattern(string pattern)
@@ -26,7 +27,7 @@ public sealed class DateTimePattern
     }
 
     /// <summary>Its times look like numbers of milliseconds.</summary>
-    internal bool IsNumeric => Format(DateTimeOffset.UnixEpoch).All(char.IsAsciiDigit);
+    internal bool IsNumeric => _isNumeric ??= Format(DateTimeOffset.UnixEpoch).All(char.IsAsciiDigit);
 
     /// <summary>Its dates look like ISO 8601, but are not.</summary>
     internal bool HasDayAfterYear => _pattern.StartsWith("%Y-%d", StringComparison.Ordinal);
@@ -42,8 +43,11 @@ public sealed class DateTimePattern
         return text.ToString();
     }
 
-    /// <summary>What is not in the text is as in 1970-01-01T00:00:00Z. False: the text is not of this form, or such a time does not exist.</summary>
-    public bool TryParse(string text, out DateTimeOffset time)
+    /// <summary>What is not in the text is as in 1970-01-01T00:00:00Z. False: the text is not of this form, or such a time does not exist. Without separators, no digit may be left out.</summary>
+    public bool TryParse(string text, out DateTimeOffset time) =>
+        TryRead(text, out time) && (!IsNumeric || _pattern == "%s" || _pattern.Contains("%f", StringComparison.Ordinal) || Format(time).Length == text.Length);
+
+    private bool TryRead(string text, out DateTimeOffset time)
     {
         time = default;
         var at = 0;

@@ -11,6 +11,9 @@ namespace Coterie.Clients.Copy;
 internal static partial class DateTimeText
 {
     private const int LengthMax = 64;
+
+    /// <summary>Beside a given format, a shorter number is more likely a date than a time before 1973.</summary>
+    private const int MillisecondDigits = 12;
     private const long EpochDay = 1L << 31;
 
     /// <summary>The calendar repeats after 400 years.</summary>
@@ -28,7 +31,7 @@ internal static partial class DateTimeText
 
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var milliseconds))
         {
-            return pattern is { IsNumeric: true } && Math.Abs((double)milliseconds) <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? throw Misfit()
+            return pattern is not null && (pattern.IsNumeric || text.Length < MillisecondDigits) && milliseconds > 0 && milliseconds <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? throw Misfit()
                 : text.Length == 8 && IsCompactDate(text) ? throw new FormatException("it may be a date or a number of milliseconds: set DATETIMEFORMAT") : milliseconds;
         }
 

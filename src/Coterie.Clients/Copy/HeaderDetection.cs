@@ -30,15 +30,11 @@ internal sealed class HeaderDetection(IReadOnlyList<CsvRecord> records, FileLayo
             return false;
         }
 
-        if (hasOnlyNames && record.Filled.Count() > 1)
+        // A title fills one cell. Anything that fills more, and fits, is a row, which must not be skipped on a guess.
+        if (records.Take(index).FirstOrDefault(above => fit.Of(above, byPosition) == 1 && above.Filled.Count() >= Math.Min(2, byPosition.FieldNames.Count)) is { } row)
         {
-            return true;
-        }
-
-        // A title fills one cell. Anything that fills more, and fits, is a row.
-        if (records.Take(index).Any(above => fit.Of(above, byPosition) == 1 && above.Filled.Count() >= Math.Min(2, byPosition.FieldNames.Count)))
-        {
-            return false;
+            return hasOnlyNames && record.Filled.Count() > 1
+                && (options.HasHeader ?? throw new FormatException($"line {record.Line} looks like a header, but line {row.Line} above it looks like a row: set HEADER to true or false"));
         }
 
         if (hasOnlyNames || !isRow)

@@ -19,6 +19,9 @@ internal sealed record OutgoingRow(long Line, string Statement, ReadOnlyMemory<b
 internal sealed class RowEncoder
 {
     private readonly FileLayout _layout;
+
+    /// <summary>Without the header's empty cells at its end.</summary>
+    private readonly int _namedCount;
     private readonly CellCodec _codec;
     private readonly IReadOnlyDictionary<string, WireType> _types;
     private readonly Insert _whole;
@@ -30,6 +33,7 @@ internal sealed class RowEncoder
     public RowEncoder(CopyTable table, FileLayout layout, CellCodec codec, IReadOnlyDictionary<string, WireType> types, int? timeToLive)
     {
         _layout = layout;
+        _namedCount = layout.FieldNames.Reverse().SkipWhile(static name => name.Length == 0).Count();
         _codec = codec;
         _types = types;
         _whole = new Insert(table, layout.Columns, timeToLive);
@@ -75,10 +79,10 @@ internal sealed class RowEncoder
         }
 
         // Spreadsheets write delimiters for columns that have nothing in them.
-        var hasMore = Enumerable.Range(0, record.FieldCount).Skip(_layout.FieldNames.Count).Any(field => !record.Field(field, out _).IsEmpty);
+        var hasMore = Enumerable.Range(0, record.FieldCount).Skip(_namedCount).Any(field => !record.Field(field, out _).IsEmpty);
         if (hasMore || record.FieldCount < _layout.FieldNames.Count)
         {
-            throw new FormatException($"expected {_layout.FieldNames.Count} fields, found {record.FieldCount}");
+            throw new FormatException($"expected {(hasMore ? _namedCount : _layout.FieldNames.Count)} fields, found {record.FieldCount}");
         }
     }
 

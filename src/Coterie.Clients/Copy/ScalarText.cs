@@ -120,9 +120,9 @@ internal static partial class ScalarText
         var number = NumberText.Normalize(text, format);
         var wide = NumberText.Floating(text, format);
         var value = double.IsFinite(wide) ? float.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture) : (float)wide;
-        if (double.IsFinite(wide) && float.IsInfinity(value))
+        if ((double.IsFinite(wide) && float.IsInfinity(value)) || (wide != 0 && value == 0))
         {
-            throw new FormatException("it is too large for a float");
+            throw new FormatException("it is out of a float's range");
         }
 
         WriteInt(destination, float.IsNaN(value) ? 0x7FC0_0000 : BitConverter.SingleToInt32Bits(value));

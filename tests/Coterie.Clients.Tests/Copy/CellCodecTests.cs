@@ -78,7 +78,8 @@ public sealed class CellCodecTests
     [InlineData("int", "3000000000", "it is not between -2147483648 and 2147483647")]
     [InlineData("double", "1,5", "it has a comma: set DECIMALSEP or THOUSANDSSEP")]
     [InlineData("boolean", "ja", "it is neither 'true' nor 'false': set BOOLSTYLE='yes,no'")]
-    [InlineData("float", "1e39", "it is too large for a float")]
+    [InlineData("float", "1e39", "it is out of a float's range")]
+    [InlineData("float", "1e-60", "it is out of a float's range")]
     [InlineData("date", "1772582400", "it is not a date such as 2026-04-13")]
     [InlineData("date", "+5881580-07-12", "it is out of range")]
     [InlineData("inet", "localhost", "it is not an IP address")]
@@ -117,6 +118,8 @@ public sealed class CellCodecTests
     [InlineData("%d/%m/%Y", "25.12.2025", false)]
     [InlineData("%Y-%d-%m", "2025-12-25", false)]
     [InlineData("%Y%m%d%H", "2025251200", false)]
+    [InlineData("%Y%m%d", "2026034", false)]
+    [InlineData("%Y-%d-%m", "20261304", false)]
     [InlineData("%d/%m/%Y", "2025-12-25", true)]
     public void Beside_a_given_format_only_ISO_8601_is_read(string pattern, string text, bool isRead) => Assert.All(
         ["date", "timestamp"], type => Assert.Equal(isRead, Record.Exception(() => Encode(new ValueFormat { DateTime = new DateTimePattern(pattern) }, type, text)) is not FormatException));

@@ -68,12 +68,14 @@ public sealed class LayoutDetectionTests
     [InlineData("\"k\",v\na,b", "text", 0)]
     [InlineData("\"k\",\"v\"\n\"a\",\"b\"", "text", 1)]
     [InlineData("Report,\nk,v\na,b", "text", 2)]
-    [InlineData("Report,2026\nk,v\na,1", "int", 2)]
+    [InlineData("Report,March\nk,v\na,1", "int", 2)]
     public void A_value_that_is_spelled_like_the_key_makes_no_header(string text, string type, int recordsBefore) => Assert.Equal(recordsBefore, FindPair(text, type).RecordsBefore);
 
-    [Fact]
-    public void A_line_that_may_be_a_header_or_a_row_is_refused() =>
-        Assert.Contains("set HEADER", Assert.Throws<FormatException>(() => FindPair("k,colour\na,b", "text")).Message, StringComparison.Ordinal);
+    [Theory]
+    [InlineData("k,colour\na,b")]
+    [InlineData("a,1\nv,k\nc,3")]
+    public void A_line_that_may_be_a_header_or_a_row_is_refused(string text) =>
+        Assert.Contains("set HEADER", Assert.Throws<FormatException>(() => FindPair(text, "text")).Message, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("a;25.000", "int", true)]
