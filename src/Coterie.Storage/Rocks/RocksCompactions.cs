@@ -12,7 +12,7 @@ internal sealed record RemovedRange(nint Family, byte[] Lower, byte[] Upper);
 /// <summary>Steers compactions by space: it keeps them out of the reserve, and starts those that free what a range deletion has removed. See docs/decisions/0008-damage-and-space.md.</summary>
 internal sealed class RocksCompactions : IAsyncDisposable
 {
-    /// <summary>Less is left to ordinary compactions.</summary>
+    /// <summary>Less is left to ordinary compactions, unless space is short.</summary>
     private const long ReclaimedBytesMin = 4 * 1024 * 1024;
 
     /// <summary>Added to both sides of RocksDB's test for room. A flush that reached its limit would stop the store, so that limit lies far beyond the disk.</summary>
@@ -90,7 +90,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
     {
         var (family, lower, upper) = (ranges[0].Family, ranges.Select(static range => range.Lower).Min(ByteOrder.Instance)!, ranges.Select(static range => range.Upper).Max(ByteOrder.Instance)!);
         var removedBytes = ranges.Sum(range => ApproximateSize(_db, family, range.Lower, range.Upper, out _));
-        if (_removed.IsAddingCompleted || removedBytes < ReclaimedBytesMin)
+        if (_removed.IsAddingCompleted || removedBytes < (_space.IsRunningOut ? 1 : ReclaimedBytesMin))
         {
             return;
         }
