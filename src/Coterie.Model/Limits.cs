@@ -152,6 +152,9 @@ public static class Limits
     /// <summary>Nesting of CQL terms and types. A stack overflow kills a .NET process, so depth is counted.</summary>
     public const int NestingMax = 32;
 
+    /// <summary>Result columns of one SELECT.</summary>
+    public const int SelectorsMax = 16_384;
+
     /// <summary>Bytes of all arguments of one function, or of all parts of one collection or tuple, that a statement computes.</summary>
     public const int ComputedBytesMax = 2 * RowBytesMax;
 

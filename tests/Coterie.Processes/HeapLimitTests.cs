@@ -31,6 +31,8 @@ public sealed class HeapLimitTests
         await client.EventuallyAsync($"INSERT INTO shop.cart (id, v) VALUES (-2, '{new string('a', 1_000_000)}')", Model.Consistency.ConsistencyLevel.One);
         var often = string.Join(',', Enumerable.Repeat('v', 2_000));
         await Task.WhenAll(new[] { often, often, often, $"[{often}]" }.Select(selected => SendAllAsync(node.Cql, 4, _ => Query($"SELECT {selected} FROM shop.cart WHERE id = ?", Int(-2)))));
+        await SendAllAsync(node.Cql, 1, static _ => Query("INSERT INTO shop.cart (id, v) VALUES (-3, ?)", new byte[14 * Megabyte]));
+        await Task.WhenAll(Enumerable.Range(0, 80).Select(_ => SendAllAsync(node.Cql, 1, static _ => Query("SELECT v FROM shop.cart WHERE id = ?", Int(-3)))));
         await PutLargeItemsAsync(dynamo);
 
         await client.EventuallyAsync("INSERT INTO shop.cart (id, v) VALUES (-1, 'still here')", Model.Consistency.ConsistencyLevel.One);

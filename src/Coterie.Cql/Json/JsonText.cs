@@ -2,6 +2,8 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Coterie.Cql.Plans.Functions;
+using Coterie.Model;
+using Coterie.Model.Pooling;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Json;
@@ -155,6 +157,13 @@ internal static class JsonText
 
     private static void WriteString(StringBuilder json, string text)
     {
+        // A key that is a map is escaped again, so each level can double the text.
+        if ((long)json.Length + text.Length > Limits.ComputedBytesMax + Limits.StatementBytesMax)
+        {
+            throw new CqlInvalidException($"A value has over {Limits.ComputedBytesMax} characters as JSON");
+        }
+
+        HeapRoom.Require(3L * sizeof(char) * text.Length);
         json.Append('"');
         foreach (var letter in text)
         {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Model.Pooling;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
@@ -52,7 +53,7 @@ internal abstract class Accumulator
 
         public override void Add(ReadOnlySpan<byte> value)
         {
-            _value = _hasRow ? _value : value.ToArray();
+            _value = _hasRow ? _value : HeapRoom.Copy(value);
             _hasRow = true;
         }
 
@@ -69,7 +70,7 @@ internal abstract class Accumulator
         {
             if (_value is null || type.CompareValues(value, _value) * sign > 0)
             {
-                _value = value.ToArray();
+                _value = HeapRoom.Copy(value);
             }
         }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model;
 
 namespace Coterie.Cql.Syntax;
 
@@ -85,8 +86,8 @@ internal sealed class SelectParser(Cursor cursor, TermParser terms, RelationPars
         {
             selectors.Add(new Selector(_selected.ParseValue(), cursor.TryTakeKeyword("as") ? cursor.TakeName("alias") : null));
         }
-        while (cursor.TryTakeSymbol(","));
-        return selectors.DrainToImmutable();
+        while (selectors.Count <= Limits.SelectorsMax && cursor.TryTakeSymbol(","));
+        return selectors.Count <= Limits.SelectorsMax ? selectors.DrainToImmutable() : throw new CqlInvalidException($"A SELECT can have at most {Limits.SelectorsMax} result columns");
     }
 
     private ImmutableArray<(string Column, bool Descending)> ParseOrderBy()

@@ -69,7 +69,8 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
             return false;
         }
 
-        reply.Send(status, answer);
+        var hasRoom = HeapRoom.Has(answer.Length);
+        reply.Send(hasRoom ? status : ReplyStatus.Overloaded, hasRoom ? answer : []);
         Clear();
         return true;
     }

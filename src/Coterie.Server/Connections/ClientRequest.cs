@@ -184,6 +184,13 @@ public sealed class ClientRequest
         _charged += Math.Max(0, bytes);
     }
 
+    /// <summary>Gives back a part of what was charged.</summary>
+    internal void Refund(long bytes)
+    {
+        _pool.Budget.Return(bytes);
+        _charged -= bytes;
+    }
+
     private void Finish()
     {
 #pragma warning disable CA2012 // It has completed: Start looked, or the awaiter has called.

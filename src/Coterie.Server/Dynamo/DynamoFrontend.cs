@@ -170,7 +170,7 @@ public sealed class DynamoFrontend
         {
             DynamoException known => known,
             ClientErrorException { Code: ErrorCode.Unauthorized } => new DynamoException(DynamoException.AccessDeniedType, e.Message),
-            ClientErrorException { Code: ErrorCode.Overloaded } => DynamoException.Throttled(e.Message),
+            ClientErrorException { Code: ErrorCode.Overloaded } or InsufficientMemoryException => DynamoException.Throttled(e.Message),
             MetadataUnavailableException => DynamoException.Unavailable($"Tables cannot be changed now: {e.Message}"),
             OperationCanceledException or ObjectDisposedException => DynamoException.Unavailable("This node is stopping"),
             _ => null,

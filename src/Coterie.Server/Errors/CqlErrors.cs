@@ -29,7 +29,7 @@ public static class CqlErrors
         CqlFunctionException => ErrorCode.FunctionFailure,
         OverLimitException or LastTimestampException => ErrorCode.Invalid,
         MalformedDataException => ErrorCode.Protocol,
-        OperationCanceledException => ErrorCode.Overloaded,
+        OperationCanceledException or OutOfMemoryException => ErrorCode.Overloaded,
 
         // It may be decided later. Of a server error drivers believe that the node is broken, and go on to the next.
         MetadataUnavailableException => ErrorCode.WriteTimeout,

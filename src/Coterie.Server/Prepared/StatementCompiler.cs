@@ -1,3 +1,4 @@
+using System.Buffers;
 using Coterie.Cluster.Metadata;
 using Coterie.Cql;
 using Coterie.Cql.Plans;
@@ -17,10 +18,18 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
     /// <summary>Compiling an ordinary statement allocates less, and keeps a small part of it. The limits on numbers of requests and prepared statements bound those.</summary>
     private const long OrdinaryBytes = 64 * 1024;
 
-    /// <summary>A large plan is charged to the request.</summary>
+    /// <summary>What compiling allocates for each term of a dense statement, roughly.</summary>
+    private const long TermBytes = 1024;
+
+    private static readonly SearchValues<char> TermSeparators = SearchValues.Create(",+-*/%.([:");
+
+    /// <summary>A large plan is charged to the request: by an estimate before it is built, and afterwards by what it took.</summary>
     public CompiledStatement Compile(string text, string? keyspace, ClientRequest request)
     {
+        var estimate = text.Length < OrdinaryBytes ? 0 : Math.Min(TermBytes * TermsIn(text), Limits.CqlRequestBytesMax / 2);
+        request.Charge(estimate);
         var compiled = Compile(text, keyspace, view.Current);
+        request.Refund(estimate);
         request.Charge(Math.Min(compiled.ExtraBytes, Limits.CqlRequestBytesMax / 2));
         return compiled;
     }
@@ -42,6 +51,18 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
         return IsUnchanged(statement.Plan, current)
             ? Describe(statement.Plan, current, statement.Markers, statement.Columns, statement.ExtraBytes)
             : Compile(text, keyspace, current);
+    }
+
+    /// <summary>Counts the signs between terms, outside strings.</summary>
+    private static int TermsIn(ReadOnlySpan<char> text)
+    {
+        var (count, isString) = (0, false);
+        foreach (var part in text.Split('\''))
+        {
+            (count, isString) = (count + (isString ? 0 : text[part].CountAny(TermSeparators)), !isString);
+        }
+
+        return count;
     }
 
     private CompiledStatement Compile(string text, string? keyspace, ClusterMetadata metadata)

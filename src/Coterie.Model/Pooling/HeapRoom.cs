@@ -1,0 +1,51 @@
+namespace Coterie.Model.Pooling;
+
+/// <summary>
+/// Says whether the heap has room for something large. A small request can read or compute a lot, which no budget knows in advance, and a process that really runs out of memory may end.
+/// So large results are refused while the heap is near its limit.
+/// </summary>
+public static class HeapRoom
+{
+    private const int SmallBytes = 64 * 1024;
+    private const int BetweenCollectionsMilliseconds = 250;
+
+    /// <summary>The rest is for the copies of what has been admitted.</summary>
+    private static readonly long HighBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes is var limit ? limit - Math.Min(limit / 2, 1L << 30) : 0;
+
+    private static long _collectedAt;
+
+    public static bool Has(long bytes) => bytes <= SmallBytes || Fits(bytes) || (TryCollect() && Fits(bytes));
+
+    /// <exception cref="InsufficientMemoryException">There is no room now.</exception>
+    public static void Require(long bytes)
+    {
+        if (!Has(bytes))
+        {
+            throw new InsufficientMemoryException("This node has too little memory for so large a request now");
+        }
+    }
+
+    /// <inheritdoc cref="Require"/>
+    public static byte[] Copy(ReadOnlySpan<byte> value)
+    {
+        Require(value.Length);
+        return value.ToArray();
+    }
+
+    private static bool Fits(long bytes) => GC.GetTotalMemory(forceFullCollection: false) + bytes <= HighBytes;
+
+    /// <summary>Garbage counts until it is collected.</summary>
+    private static bool TryCollect()
+    {
+#pragma warning disable RS0030 // The heap belongs to the process, and so does its clock. A simulation never gets here.
+        var (now, last) = (Environment.TickCount64, Volatile.Read(ref _collectedAt));
+#pragma warning restore RS0030
+        if (now - last < BetweenCollectionsMilliseconds || Interlocked.CompareExchange(ref _collectedAt, now, last) != last)
+        {
+            return false;
+        }
+
+        GC.Collect();
+        return true;
+    }
+}
