@@ -160,7 +160,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             }
 
             var (outcome, entry) = await _proposer.DecideAsync(change.At(_time.GetUtcNow(), _log.Current.FormatLevel), cancellationToken);
-            return new ChangeResult(outcome, entry is null ? null : await AnnounceAsync(outcome, entry, change is RoleChange { TakesAway: true }, cancellationToken));
+            return new ChangeResult(outcome, entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change is RoleChange { TakesAway: true }, cancellationToken));
         }
         finally
         {
@@ -221,7 +221,20 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             return VoterRecovery.Until(_log.Current, _self.NameIn(_log.Current), applied);
         }
 
-        return await DecidedAtAsync(new LoseVotes(_self.Id)) ?? (mayTakeOver ? await DecidedAtAsync(new TakeOver([], [])) : null);
+        if (await DecidedAtAsync(new LoseVotes(_self.Id)) is { } lost)
+        {
+            return lost;
+        }
+
+        // This node may have learned an entry and stopped before it announced it. The others cannot vote on the next epoch without that
+        // entry, and cannot pull it from a node that has not recovered its votes.
+        var metadata = _log.Current;
+        if (_log.Entry(metadata.Epoch) is { } last)
+        {
+            await AnnounceAsync(metadata, last, takesAway: false, _stopping.Token);
+        }
+
+        return mayTakeOver ? await DecidedAtAsync(new TakeOver([], [])) : null;
     }
 
     private async Task<long?> DecidedAtAsync(MembershipChange change)
@@ -236,10 +249,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
     }
 
-    private Task<string?> AnnounceAsync(ChangeOutcome outcome, byte[] entry, bool takesAway, CancellationToken cancellationToken)
+    private Task<string?> AnnounceAsync(ClusterMetadata metadata, byte[] entry, bool takesAway, CancellationToken cancellationToken)
     {
-        var epoch = outcome.Metadata.Epoch;
-        var others = outcome.Metadata.Nodes.Values.Where(node => node.Id != _self.Id).ToList();
-        return _announcer.AnnounceAsync(epoch, entry, others, takesAway, cancellationToken);
+        var others = metadata.Nodes.Values.Where(node => node.Id != _self.Id).ToList();
+        return _announcer.AnnounceAsync(metadata.Epoch, entry, others, takesAway, cancellationToken);
     }
 }
