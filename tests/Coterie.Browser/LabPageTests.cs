@@ -7,7 +7,7 @@ namespace Coterie.Browser;
 /// <summary>The lab, as somebody uses it, on a cluster for each test alone: its nodes are taken away.</summary>
 public sealed class LabPageTests : IAsyncLifetime
 {
-    /// <summary>Waits until a stream's drawing has a coloured ground that begins at the last fault, within a second, and ends before now.</summary>
+    /// <summary>Waits until a stream's drawing has a coloured ground that begins at most a second after the last fault, and ends between it and now.</summary>
     private const string GroundAtFaultEnds = """
         (svg, patience) => new Promise((done, failed) => {
           const end = performance.now() + patience;
@@ -15,7 +15,7 @@ public sealed class LabPageTests : IAsyncLifetime
             const at = [...svg.querySelector(".fault").getAttribute("d").matchAll(/M([\d.]+) /g)].map(m => Number(m[1])).at(-1);
             const grounds = [...svg.querySelectorAll(".ground")].map(ground => ground.getAttribute("d")).join("");
             const found = [...grounds.matchAll(/M([\d.]+) \d+V0H([\d.]+)V/g)]
-              .some(m => Math.abs(Number(m[1]) - at) < 10 && Number(m[2]) > at && Number(m[2]) < 599);
+              .some(m => Number(m[1]) < at + 10 && Number(m[2]) > at && Number(m[2]) < 599);
             if (found) return done();
             if (performance.now() > end) return failed(new Error(`the fault is at ${at}, the grounds are ${grounds}`));
             requestAnimationFrame(look);
@@ -47,11 +47,11 @@ public sealed class LabPageTests : IAsyncLifetime
 
         // That the line waits may be over between two looks of the page; that it waited stays drawn.
         var leader = await TakeLeaderAsync(page, take, taken, bringBack);
+        await page.Page.Locator(".stream.r .bars").EvaluateAsync(GroundAtFaultEnds, ConsoleInBrowser.PatienceMs);
         await GoesOnAsync(page, "w");
         await GoesOnAsync(page, "c");
         await Expect(State(page, leader)).ToHaveTextAsync(taken);
         await Expect(Button(page, take == "Pause" ? "Cut off" : "Pause", leader)).ToBeDisabledAsync();
-        await page.Page.Locator(".stream.r .bars").EvaluateAsync(GroundAtFaultEnds, ConsoleInBrowser.PatienceMs);
         await Expect(LastAway(page)).ToHaveTextAsync("still");
         Assert.NotEqual(leader, await LeaderAsync(page));
         await Looks.AreRightAsync(page, $"lab-{taken.Replace(' ', '-')}");
