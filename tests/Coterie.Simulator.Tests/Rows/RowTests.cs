@@ -36,8 +36,17 @@ public sealed class RowTests
         (Faulty with { Cluster = new() { Engine = static engine => new ShortScan(engine, 6) } }).MustBeFound(Faulty, 10, Misses, Differ);
 
     [Fact]
-    public void A_short_read_that_is_not_continued_is_found() =>
-        (Faulty with { Cluster = new() { Tampering = static _ => FrameMistakes.StopsAreNotTold() } }).MustBeFound(Faulty, 30, Misses, Differ);
+    public void A_short_read_that_is_not_continued_is_found()
+    {
+        // Replicas stop at different rows if they have missed different deletions, which hints and read repair would soon mend.
+        var run = Faulty with
+        {
+            Workload = new() { ReadRepair = "NONE", Partitions = 1, DeleteShare = 0.2, ScanShare = 0.6, PageSizeMax = 3 },
+            Faults = new() { Cut = 12, CutOneWay = 6 },
+            HasHints = false,
+        };
+        (run with { Cluster = new() { Tampering = static _ => FrameMistakes.StopsAreNotTold() } }).MustBeFound(run, 30, Misses, Differ);
+    }
 
     [Fact]
     public void Brief_answers_that_are_merged_are_found() =>
