@@ -1,7 +1,7 @@
 using Coterie.Clients.Cql;
-using Coterie.Clients.LoadGenerator;
 using Coterie.Model.Consistency;
 using Coterie.Testing;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 

@@ -8,9 +8,9 @@ using Coterie.Model.Schema;
 using Coterie.Processes.Fixtures;
 using Coterie.Replica;
 using Coterie.Replica.Deletes;
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
+using Coterie.Storage.Merkle;
 using Coterie.Storage.Rocks;
-using Coterie.Storage.Trees;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging.Abstractions;
 

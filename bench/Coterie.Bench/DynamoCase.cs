@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
-using Coterie.Clients.LoadGenerator;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Clients.LoadGenerator;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
 
 namespace Coterie.Bench;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Clients.Workloads;
 using Coterie.Processes.Fixtures;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;
 

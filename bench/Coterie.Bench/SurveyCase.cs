@@ -4,8 +4,8 @@ using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Rows;
 using Coterie.Storage;
+using Coterie.Storage.Merkle;
 using Coterie.Storage.Rocks;
-using Coterie.Storage.Trees;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;

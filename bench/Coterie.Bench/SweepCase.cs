@@ -5,7 +5,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Bench;

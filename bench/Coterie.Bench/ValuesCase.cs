@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Clients.Workloads;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;
 

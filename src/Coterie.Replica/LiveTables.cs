@@ -19,7 +19,7 @@ public sealed class LiveTables(IMetadataView metadata)
     /// <summary>What digests of rows stand for between the members now.</summary>
     public DigestForm DigestForm => metadata.Current.DigestForm;
 
-    /// <summary>Requests that were placed by an earlier epoch are refused (<see cref="Model.Ring.RingState.LeastPlaced"/>).</summary>
+    /// <summary>Requests that were placed by an earlier epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     public Epoch LeastPlaced => metadata.Current.Ring.LeastPlaced;
 
     /// <summary>Clients may read and write it.</summary>

@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Coterie.Model.Consistency;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Answers;
 

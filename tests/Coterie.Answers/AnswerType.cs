@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Answers;
 

@@ -5,7 +5,7 @@ using System.Numerics;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Answers;
 

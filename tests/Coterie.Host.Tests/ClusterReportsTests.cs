@@ -7,7 +7,7 @@ using Coterie.Host.Admin;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Raft;
-using Coterie.Replica.Groups;
+using Coterie.Replica.RaftGroups;
 
 namespace Coterie.Host.Tests;
 

@@ -1,7 +1,7 @@
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
+using Coterie.Node.Runtime;
 using Coterie.Replica.Local;
-using Coterie.Server.Runtime;
 using Coterie.Storage.Memory;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using Coterie.Model.Threading;
-using Coterie.Server.Runtime;
+using Coterie.Node.Runtime;
 
 namespace Coterie.Server.Tests;
 

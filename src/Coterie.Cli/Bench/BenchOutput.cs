@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Coterie.Cli.Cql;
-using Coterie.Clients.LoadGenerator;
 using Coterie.Model.Consistency;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 

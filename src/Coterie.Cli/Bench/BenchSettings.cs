@@ -1,7 +1,7 @@
 using System.Net;
 using Coterie.Clients.Cql;
-using Coterie.Clients.LoadGenerator;
 using Coterie.Model.Consistency;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 

@@ -1,5 +1,5 @@
-using Coterie.Clients.LoadGenerator;
-using Coterie.Clients.Workloads;
+using Coterie.Tools.LoadGenerator;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Bench;
 

@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Clients.Lab;
-using Coterie.Clients.LoadGenerator;
-using Coterie.Clients.Workloads;
 using Coterie.Host.Start;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Lab;
+using Coterie.Tools.LoadGenerator;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Bench;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Clients.LoadGenerator;
 using Coterie.Host.Start;
 using Coterie.Model.Consistency;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Coterie.Clients.LoadGenerator;
 using Coterie.Host.Limit;
 using Coterie.Host.Start;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Coterie.Host.Limit;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 
@@ -31,7 +32,12 @@ internal static class LimitCommands
         var address = new Argument<string>("address");
         var command = new Command(Echo, "The raw echo of bench --limit") { address };
         command.Hidden = true;
-        command.SetAction((result, _) => LimitHost.RunEchoAsync(IPEndPoint.Parse(result.GetValue(address)!)));
+        command.SetAction(async (result, _) =>
+        {
+            using var server = new EchoServer(IPEndPoint.Parse(result.GetValue(address)!));
+            new Thread(server.Run) { IsBackground = true, Name = "echo" }.Start();
+            return await LimitHost.AnswerAsync(static () => "");
+        });
         return command;
     }
 }

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Coterie.Clients.Cql;
-using Coterie.Clients.Csv;
+using Coterie.Tools.Csv;
 
 namespace Coterie.Cli.Cql;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Coterie.Clients.Lab;
+using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
 

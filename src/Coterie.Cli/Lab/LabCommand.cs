@@ -2,9 +2,9 @@ using System.CommandLine;
 using Coterie.Cli.Cql;
 using Coterie.Cli.Dev;
 using Coterie.Clients.Cql;
-using Coterie.Clients.Workloads;
 using Coterie.Host.Start;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Lab;
 

@@ -1,4 +1,4 @@
-using Coterie.Clients.Lab;
+using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Coterie.Cli.Cql;
-using Coterie.Clients.Lab;
+using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
-using Coterie.Clients.Lab;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
 

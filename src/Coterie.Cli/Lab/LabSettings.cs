@@ -1,5 +1,5 @@
-using Coterie.Clients.Workloads;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Lab;
 

@@ -1,7 +1,7 @@
 using Coterie.Clients.Cql;
-using Coterie.Clients.Lab;
-using Coterie.Clients.Workloads;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Lab;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Lab;
 

@@ -1,6 +1,6 @@
 using Coterie.Model;
 using Coterie.Model.Consistency;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Cql;
 

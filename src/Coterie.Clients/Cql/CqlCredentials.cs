@@ -1,5 +1,5 @@
 using System.Text;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Cql;
 

@@ -1,5 +1,5 @@
 using Coterie.Model;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Cql;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Coterie.Model.Consistency;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Cql;
 

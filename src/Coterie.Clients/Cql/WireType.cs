@@ -1,7 +1,7 @@
 using System.Globalization;
 using Coterie.Model;
 using Coterie.Model.Types;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Cql;
 

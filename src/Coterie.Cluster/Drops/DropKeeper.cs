@@ -2,8 +2,8 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Model;
-using Coterie.Model.Drops;
 using Coterie.Model.Ids;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 

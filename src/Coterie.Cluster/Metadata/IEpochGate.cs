@@ -15,7 +15,7 @@ public interface IEpochGate
     /// <summary>This node's epoch. Reading it never waits and never allocates. Only rises.</summary>
     Epoch Current { get; }
 
-    /// <summary>Requests to replicas that were sent by an earlier epoch are refused (<see cref="Model.Ring.RingState.LeastPlaced"/>).</summary>
+    /// <summary>Requests to replicas that were sent by an earlier epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     Epoch LeastPlaced => Epoch.Zero;
 
     /// <summary>

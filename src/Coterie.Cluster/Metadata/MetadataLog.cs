@@ -3,7 +3,7 @@ using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Threading;
 using Coterie.Model.Wire;
 

@@ -4,10 +4,10 @@ using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
-using Coterie.Model.Access;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Access;
+using Coterie.Model.Metadata.Ring;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;

@@ -4,7 +4,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;

@@ -1,7 +1,7 @@
 using Coterie.Model.Consistency;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cluster.Metadata;
 

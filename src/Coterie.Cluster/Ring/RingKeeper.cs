@@ -5,7 +5,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Ring;

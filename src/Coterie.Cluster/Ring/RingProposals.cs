@@ -2,7 +2,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Ring;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Ring;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Coterie.Clients.Workloads;
+using Coterie.Tools.Workloads;
 using Coterie.WebConsole.Lab;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

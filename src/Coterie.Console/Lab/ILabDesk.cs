@@ -1,4 +1,4 @@
-using Coterie.Clients.Workloads;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.WebConsole.Lab;
 

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Coterie.Clients.Cql;
-using Coterie.Clients.Workloads;
 using Coterie.Model.Threading;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.WebConsole.Lab;
 

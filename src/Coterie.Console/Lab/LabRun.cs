@@ -1,7 +1,7 @@
 using Coterie.Clients.Cql;
-using Coterie.Clients.Lab;
-using Coterie.Clients.Workloads;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Lab;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.WebConsole.Lab;
 
@@ -35,8 +35,8 @@ internal sealed class LabRun : IAsyncDisposable
         _began = time.GetTimestamp();
         var name = $"page_{workload.ToString().ToLowerInvariant()}_{time.GetUtcNow().ToUnixTimeMilliseconds()}";
         var load = new LabLoad([.. places.Select(static place => place.Cql.Address)], Rate) { Credentials = places[0].Cql.Credentials };
-        Leaderless = Stream($"{LabKeyspaces.Leaderless}.{name}", table => Clients.Workloads.Workload.Create(workload, table, places.Count));
-        LeaderBased = Stream($"{LabKeyspaces.LeaderBased}.{name}", table => Clients.Workloads.Workload.Create(workload, table, places.Count));
+        Leaderless = Stream($"{LabKeyspaces.Leaderless}.{name}", table => Tools.Workloads.Workload.Create(workload, table, places.Count));
+        LeaderBased = Stream($"{LabKeyspaces.LeaderBased}.{name}", table => Tools.Workloads.Workload.Create(workload, table, places.Count));
         Conditional = Stream($"{LabKeyspaces.Leaderless}.{name}_if", static table => new RegistersWorkload(table));
         _streams = [Leaderless, LeaderBased, Conditional];
 

@@ -1,5 +1,5 @@
-using Coterie.Clients.Lab;
-using Coterie.Clients.Workloads;
+using Coterie.Tools.Lab;
+using Coterie.Tools.Workloads;
 
 namespace Coterie.WebConsole.Lab;
 

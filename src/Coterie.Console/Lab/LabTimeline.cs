@@ -1,5 +1,5 @@
-using Coterie.Clients.Lab;
 using Coterie.Model.Threading;
+using Coterie.Tools.Lab;
 
 namespace Coterie.WebConsole.Lab;
 

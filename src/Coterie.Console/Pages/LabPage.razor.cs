@@ -1,4 +1,4 @@
-using Coterie.Clients.Workloads;
+using Coterie.Tools.Workloads;
 using Coterie.WebConsole.Lab;
 
 namespace Coterie.WebConsole.Pages;

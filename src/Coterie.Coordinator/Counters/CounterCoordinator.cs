@@ -9,8 +9,8 @@ using Coterie.Model.Consistency;
 using Coterie.Model.Counters;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Pooling;
-using Coterie.Model.Ring;
 
 namespace Coterie.Coordinator.Counters;
 

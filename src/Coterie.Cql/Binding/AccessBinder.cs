@@ -1,6 +1,6 @@
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cql.Binding;
 

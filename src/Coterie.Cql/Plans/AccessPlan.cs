@@ -1,4 +1,4 @@
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cql.Plans;
 

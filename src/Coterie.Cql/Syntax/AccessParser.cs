@@ -1,5 +1,5 @@
 using Coterie.Cql.Plans;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cql.Syntax;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Coterie.Model;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cql.Syntax;
 

@@ -1,7 +1,7 @@
 using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Access;
 using Coterie.Model.Items;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Reads;
 
 namespace Coterie.Dynamo.Plans;

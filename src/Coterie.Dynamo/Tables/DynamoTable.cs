@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Requests;
 using Coterie.Model;
-using Coterie.Model.Access;
 using Coterie.Model.Items;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;
 
 namespace Coterie.Dynamo.Tables;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using BCrypt.Net;
+using Coterie.Protocol;
 using Coterie.Server.Access;
-using Coterie.Server.Errors;
 
 namespace Coterie.Host.Access;
 

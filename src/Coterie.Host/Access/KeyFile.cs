@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Host.Access;
 

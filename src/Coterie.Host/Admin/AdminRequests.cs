@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Coterie.Host.Admin.Access;
 using Coterie.Host.Admin.Peers;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 using Coterie.Server.Access;
 using Microsoft.AspNetCore.Http;
 

@@ -9,6 +9,7 @@ using Coterie.Host.Configuration;
 using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
 using Coterie.Model.Ids;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Storage;
 

@@ -4,7 +4,7 @@ using Coterie.Coordinator.Hints;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Repair;
-using Coterie.Replica.Groups;
+using Coterie.Replica.RaftGroups;
 
 namespace Coterie.Host.Admin;
 

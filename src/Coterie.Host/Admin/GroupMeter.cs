@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
+using Coterie.Node;
 using Coterie.Raft;
-using Coterie.Replica.Groups;
+using Coterie.Replica.RaftGroups;
 using Coterie.Server;
 
 namespace Coterie.Host.Admin;

@@ -9,6 +9,7 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
+using Coterie.Node;
 using Coterie.Server;
 
 namespace Coterie.Host.Admin;

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Coterie.Cluster.Membership;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Node;
 using Coterie.Server;
 
 namespace Coterie.Host.Admin;

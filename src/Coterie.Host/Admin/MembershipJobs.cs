@@ -5,7 +5,8 @@ using Coterie.Cluster.Ring;
 using Coterie.Model.Consistency;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Node;
 using Coterie.Server;
 
 namespace Coterie.Host.Admin;

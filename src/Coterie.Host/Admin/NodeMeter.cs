@@ -5,6 +5,7 @@ using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
 using Coterie.Host.Admin.Partitions;
 using Coterie.Host.Network.Tls;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Storage;
 

@@ -2,11 +2,12 @@ using System.Net;
 using System.Text.Json;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Access;
-using Coterie.Model.Access;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
+using Coterie.Node;
+using Coterie.Protocol;
 using Coterie.Server;
 using Coterie.Server.Access;
-using Coterie.Server.Errors;
 
 namespace Coterie.Host.Admin;
 

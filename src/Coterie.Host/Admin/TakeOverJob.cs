@@ -2,7 +2,8 @@ using System.Text.Json;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Node;
 using Coterie.Server;
 
 namespace Coterie.Host.Admin;

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Peers;
 using Coterie.Model.Threading;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Host.Backups;
 

@@ -6,6 +6,7 @@ using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;

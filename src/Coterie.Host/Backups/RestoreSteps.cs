@@ -1,8 +1,8 @@
 using System.Globalization;
 using Coterie.Model;
-using Coterie.Model.Drops;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Host.Backups;

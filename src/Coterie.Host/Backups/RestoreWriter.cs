@@ -8,6 +8,7 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
+using Coterie.Node;
 using Coterie.Server;
 
 namespace Coterie.Host.Backups;

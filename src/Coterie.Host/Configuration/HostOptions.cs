@@ -7,9 +7,9 @@ using Coterie.Host.Access;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Telemetry;
-using Coterie.Replica.Outliers;
-using Coterie.Replica.Trees;
 using Coterie.Repair;
+using Coterie.Replica.Merkle;
+using Coterie.Replica.Outliers;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
 

@@ -5,8 +5,9 @@ using System.Text.Json.Nodes;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Signing;
+using Coterie.Node;
 using Coterie.Server;
-using Coterie.Server.Connections;
+using Coterie.Server.Cql.Connections;
 using Coterie.Server.Dynamo;
 using Microsoft.AspNetCore.Http;
 

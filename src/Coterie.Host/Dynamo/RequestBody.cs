@@ -1,6 +1,6 @@
 using System.Buffers;
 using Coterie.Dynamo;
-using Coterie.Server.Connections;
+using Coterie.Server.Cql.Connections;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Dynamo;

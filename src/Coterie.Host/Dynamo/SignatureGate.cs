@@ -3,8 +3,8 @@ using System.Net;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Signing;
 using Coterie.Host.Access;
-using Coterie.Model.Access;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 using Coterie.Server.Access;
 using Microsoft.AspNetCore.Http;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Dynamo.Signing;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 using Coterie.Server.Access;
 
 namespace Coterie.Host.Dynamo;

@@ -1,22 +1,18 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
-using Coterie.Clients.LoadGenerator;
 using Coterie.Host.Network;
-using Coterie.Server.Limit;
+using Coterie.Node.Limit;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Limit;
 
-/// <summary>
-/// The processes of the limit: a <see cref="LimitNode"/> or an <see cref="EchoServer"/> each. They say <c>ready</c>, a node answers every line
-/// with what it has sent, and they end when their standard input does.
-/// </summary>
+/// <summary>A process of <c>coterie bench --limit</c>, which runs a <see cref="LimitNode"/> and reports how many frames it has sent.</summary>
 public static class LimitHost
 {
     public const string Ready = "ready";
 
-    /// <summary>For <see cref="Clients.LoadGenerator.LoadOptions.WriteId"/> of the load on these processes.</summary>
+    /// <summary>The id of the prepared write that these processes answer.</summary>
     public static ReadOnlyMemory<byte> WriteId => LimitStatements.Write;
 
     public static ReadOnlyMemory<byte> ReadId => LimitStatements.Read;
@@ -30,14 +26,8 @@ public static class LimitHost
         return await AnswerAsync(() => string.Create(CultureInfo.InvariantCulture, $"{node.FramesSent} {node.Counters.Responses.Value} {node.Flushes}"));
     }
 
-    public static async Task<int> RunEchoAsync(IPEndPoint address)
-    {
-        using var server = new EchoServer(address);
-        new Thread(server.Run) { IsBackground = true, Name = "echo" }.Start();
-        return await AnswerAsync(static () => "");
-    }
-
-    private static async Task<int> AnswerAsync(Func<string> answer)
+    /// <summary>Prints <see cref="Ready"/>, and then answers each line of the standard input until it ends.</summary>
+    public static async Task<int> AnswerAsync(Func<string> answer)
     {
         await Console.Out.WriteLineAsync(Ready);
         while (await Console.In.ReadLineAsync() is not null)

@@ -2,7 +2,7 @@ using System.Collections;
 using System.Net;
 using Coterie.Host.Configuration;
 using Coterie.Repair;
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;

@@ -1,4 +1,4 @@
-using Coterie.Server.Runtime;
+using Coterie.Node.Runtime;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;

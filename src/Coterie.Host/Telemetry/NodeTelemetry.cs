@@ -1,6 +1,7 @@
 using System.Reflection;
 using Coterie.Host.Admin;
 using Coterie.Host.Configuration;
+using Coterie.Node;
 using Coterie.Server;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;

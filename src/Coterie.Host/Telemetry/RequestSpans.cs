@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using Coterie.Host.Admin;
+using Coterie.Node;
 using Coterie.Server;
-using Trace = Coterie.Server.Tracing.Trace;
+using Trace = Coterie.Server.Cql.Tracing.Trace;
 
 namespace Coterie.Host.Telemetry;
 

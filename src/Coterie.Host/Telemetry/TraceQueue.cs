@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Coterie.Server.Tracing;
+using Coterie.Server.Cql.Tracing;
 
 namespace Coterie.Host.Telemetry;
 

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Runtime.CompilerServices;
-using Coterie.Model.Access;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Access;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 
@@ -46,7 +46,7 @@ public sealed record ClusterMetadata
     }
     = ImmutableSortedDictionary.Create<string, KeyspaceSchema>(StringComparer.Ordinal);
 
-    /// <summary>Keyspaces that were dropped and can come back, by the names that they have meanwhile (<see cref="Drops.DroppedNames"/>). None before format level 7.</summary>
+    /// <summary>Keyspaces that were dropped and can come back, by the names that they have meanwhile (<see cref="Model.Metadata.Drops.DroppedNames"/>). None before format level 7.</summary>
     public ImmutableSortedDictionary<string, KeyspaceSchema> DroppedKeyspaces
     {
         get;

@@ -1,5 +1,5 @@
 using Coterie.Model.Formats;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Model.Metadata;
 

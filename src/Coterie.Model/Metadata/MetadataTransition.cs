@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Coterie.Model.Access;
-using Coterie.Model.Drops;
 using Coterie.Model.Ids;
 using Coterie.Model.Items;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Access;
+using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Coterie.Model.Drops;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata;

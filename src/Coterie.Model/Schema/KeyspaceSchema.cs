@@ -74,7 +74,7 @@ public sealed record KeyspaceSchema(
 
     private static ImmutableSortedDictionary<string, UserType> NoTypes { get; } = ImmutableSortedDictionary.Create<string, UserType>(StringComparer.Ordinal);
 
-    /// <summary>Tables that were dropped or truncated and can come back, by the names that they have meanwhile (<see cref="Drops.DroppedNames"/>).</summary>
+    /// <summary>Tables that were dropped or truncated and can come back, by the names that they have meanwhile (<see cref="Model.Metadata.Drops.DroppedNames"/>).</summary>
     public ImmutableSortedDictionary<string, DroppedTable> Dropped { get; init; } = NothingDropped;
 
     /// <summary>Of a keyspace among <see cref="Metadata.ClusterMetadata.DroppedKeyspaces"/>.</summary>

@@ -1,7 +1,7 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Repair.Schedule;
 

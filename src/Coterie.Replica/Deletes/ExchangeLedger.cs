@@ -35,7 +35,7 @@ public sealed class ExchangeLedger
     /// </summary>
     public bool WriteTimeoutElapsed => _time.GetElapsedTime(_started) >= _writesWaitedFor;
 
-    /// <summary>When the oldest decree was formed that this replica has accepted for the table without knowing its end (<see cref="Agreement.Doubts"/>); null: there is none.</summary>
+    /// <summary>When the oldest decree was formed that this replica has accepted for the table without knowing its end (<see cref="Replica.Paxos.Doubts"/>); null: there is none.</summary>
     public Func<StorageId, FormationTime?> OldestDoubt { get; set; } = static _ => null;
 
     /// <summary>

@@ -1,7 +1,7 @@
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
 using Coterie.Storage;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Deletes;
 

@@ -1,6 +1,6 @@
 using Coterie.Model.Deletes;
 using Coterie.Model.Rows;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Deletes;
 

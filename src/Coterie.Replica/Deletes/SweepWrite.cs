@@ -3,7 +3,7 @@ using Coterie.Model;
 using Coterie.Model.Deletes;
 using Coterie.Model.Rows;
 using Coterie.Storage;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Deletes;
 

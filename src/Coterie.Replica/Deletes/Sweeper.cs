@@ -3,9 +3,9 @@ using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
 using Coterie.Storage;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Deletes;

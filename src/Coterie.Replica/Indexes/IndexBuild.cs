@@ -1,6 +1,6 @@
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
 using Coterie.Storage;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Indexes;

@@ -3,7 +3,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Wire;
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Coterie.Model.Ids;
 using Coterie.Storage;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Indexes;

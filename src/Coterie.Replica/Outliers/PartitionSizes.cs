@@ -2,9 +2,9 @@ using System.Buffers;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
 using Coterie.Storage;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Outliers;

@@ -3,7 +3,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
 

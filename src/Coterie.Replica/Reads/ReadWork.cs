@@ -3,8 +3,8 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
-using Coterie.Replica.Agreement;
 using Coterie.Replica.Indexes;
+using Coterie.Replica.Paxos;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
 

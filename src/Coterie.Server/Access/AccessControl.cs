@@ -1,12 +1,12 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cql.Plans;
 using Coterie.Model;
-using Coterie.Model.Access;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;
-using Coterie.Server.Errors;
-using Coterie.Server.Sessions;
-using Coterie.Server.SystemTables;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.SystemTables;
 
 namespace Coterie.Server.Access;
 

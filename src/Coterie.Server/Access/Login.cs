@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Coterie.Model.Access;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Server.Access;
 

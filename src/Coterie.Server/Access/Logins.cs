@@ -4,7 +4,7 @@ using System.Text;
 using Coterie.Cluster.Metadata;
 using Coterie.Model;
 using Coterie.Model.Ids;
-using Coterie.Server.Errors;
+using Coterie.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Access;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Coterie.Cluster.Metadata;
 using Coterie.Cql.Plans;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Access;

@@ -1,7 +1,7 @@
 using Coterie.Model;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Threading;
-using Coterie.Server.Errors;
+using Coterie.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Access;

@@ -3,9 +3,9 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Coterie.Model;
-using Coterie.Model.Access;
 using Coterie.Model.Ids;
-using Coterie.Server.Errors;
+using Coterie.Model.Metadata.Access;
+using Coterie.Protocol;
 
 namespace Coterie.Server.Access;
 

@@ -6,10 +6,10 @@ using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
 using Coterie.Model;
 using Coterie.Model.Schema;
+using Coterie.Protocol;
 using Coterie.Server.Access;
-using Coterie.Server.Errors;
-using Coterie.Server.Execution;
-using Coterie.Server.Items;
+using Coterie.Server.Cql.Execution;
+using Coterie.Server.Dynamo.Items;
 
 namespace Coterie.Server.Dynamo;
 

@@ -1,8 +1,8 @@
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
-using Coterie.Server.Items;
-using Coterie.Server.Transactions;
+using Coterie.Server.Dynamo.Items;
+using Coterie.Server.Dynamo.Transactions;
 
 namespace Coterie.Server.Dynamo;
 

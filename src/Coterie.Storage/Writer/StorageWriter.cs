@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Coterie.Model;
 using Coterie.Model.Threading;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Writer;

@@ -1,6 +1,6 @@
 using Coterie.Cli.Bench;
-using Coterie.Clients.Lab;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Tests.Bench;
 

@@ -1,5 +1,5 @@
 using Coterie.Cli.Lab;
-using Coterie.Clients.Lab;
+using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Tests.Lab;
 

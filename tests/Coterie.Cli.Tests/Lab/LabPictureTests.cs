@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Xml.Linq;
 using Coterie.Cli.Lab;
-using Coterie.Clients.Lab;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Tests.Lab;
 

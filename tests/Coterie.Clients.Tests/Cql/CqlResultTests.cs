@@ -1,5 +1,5 @@
 using Coterie.Clients.Cql;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Tests.Cql;
 

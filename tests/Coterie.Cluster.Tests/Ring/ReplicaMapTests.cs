@@ -2,7 +2,7 @@ using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Tests.Ring;

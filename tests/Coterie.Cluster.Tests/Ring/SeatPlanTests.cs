@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 

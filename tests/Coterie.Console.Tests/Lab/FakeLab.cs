@@ -1,5 +1,5 @@
 using System.Net;
-using Coterie.Clients.Workloads;
+using Coterie.Tools.Workloads;
 using Coterie.WebConsole.Lab;
 
 namespace Coterie.WebConsole.Tests.Lab;

@@ -1,4 +1,4 @@
-using Coterie.Clients.Lab;
+using Coterie.Tools.Lab;
 using Coterie.WebConsole.Lab;
 
 namespace Coterie.WebConsole.Tests.Lab;

@@ -1,6 +1,6 @@
-using Coterie.Model.Access;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Tests.Metadata;
 
 namespace Coterie.Model.Tests.Access;

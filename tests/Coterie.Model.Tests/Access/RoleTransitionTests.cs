@@ -1,5 +1,5 @@
-using Coterie.Model.Access;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Tests.Metadata;
 
 namespace Coterie.Model.Tests.Access;

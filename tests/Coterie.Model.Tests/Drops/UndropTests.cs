@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Coterie.Model.Access;
-using Coterie.Model.Drops;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Access;
+using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Tests.Metadata;
 using Coterie.Model.Types;

@@ -1,6 +1,6 @@
-using Coterie.Model.Drops;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Schema;
 using Coterie.Model.Tests.Metadata;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Model.Tests.Metadata;

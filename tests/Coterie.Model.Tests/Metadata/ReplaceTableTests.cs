@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Coterie.Model.Access;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;
 
 namespace Coterie.Model.Tests.Metadata;

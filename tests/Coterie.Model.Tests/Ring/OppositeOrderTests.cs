@@ -1,5 +1,5 @@
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Tests.Metadata;
 using static Coterie.Model.Tests.Ring.TestRing;

@@ -4,7 +4,7 @@ using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Tests.Indexes;
 using Coterie.Storage;
-using Coterie.Storage.Trees;
+using Coterie.Storage.Merkle;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Replica.Tests.Deletes;

@@ -6,7 +6,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
-using Coterie.Replica.Trees;
+using Coterie.Replica.Merkle;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Coterie.Replica.Tests.ReplicaFixture;
 using static Coterie.Replica.Tests.TestData;

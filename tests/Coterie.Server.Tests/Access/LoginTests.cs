@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Coterie.Server.Access;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
 using Coterie.Server.Tests.Fixtures;
 using Microsoft.Extensions.Time.Testing;
 using static Coterie.Server.Tests.Fixtures.TestClient;

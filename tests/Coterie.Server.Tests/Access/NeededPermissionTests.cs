@@ -1,13 +1,13 @@
 using Coterie.Cql;
 using Coterie.Cql.Plans;
-using Coterie.Model.Access;
-using Coterie.Model.Drops;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Access;
+using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
-using Coterie.Server.Errors;
-using Coterie.Server.SystemTables;
+using Coterie.Protocol;
+using Coterie.Server.Cql.SystemTables;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Access;

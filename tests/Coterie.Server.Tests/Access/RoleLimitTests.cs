@@ -1,5 +1,5 @@
-using Coterie.Model.Access;
-using Coterie.Server.Errors;
+using Coterie.Model.Metadata.Access;
+using Coterie.Protocol;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Access;

@@ -1,6 +1,6 @@
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
+using Coterie.Protocol;
 using Coterie.Server.Access;
-using Coterie.Server.Errors;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,9 +1,8 @@
 using System.Buffers.Binary;
 using Coterie.Model;
 using Coterie.Model.Consistency;
-using Coterie.Server.Connections;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
 using Coterie.Server.Tests.Fixtures;
 using K4os.Compression.LZ4;
 using Microsoft.Extensions.Time.Testing;

@@ -1,6 +1,5 @@
 using System.IO.Pipelines;
-using Coterie.Server.Connections;
-using Coterie.Server.Sessions;
+using Coterie.Server.Cql.Connections;
 
 namespace Coterie.Server.Tests.Connections;
 

@@ -1,8 +1,7 @@
 using System.Net;
 using Coterie.Model;
-using Coterie.Server.Connections;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
 using Coterie.Server.Tests.Fixtures;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Coterie.Server.Tests.Fixtures.TestClient;

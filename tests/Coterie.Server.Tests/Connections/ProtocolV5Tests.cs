@@ -1,6 +1,6 @@
 using Coterie.Model.Consistency;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Messages;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

@@ -1,5 +1,5 @@
 using Coterie.Model;
-using Coterie.Server.Connections;
+using Coterie.Server.Cql.Connections;
 
 namespace Coterie.Server.Tests.Connections;
 

@@ -2,8 +2,8 @@ using System.IO.Pipelines;
 using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
-using Coterie.Server.Connections;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

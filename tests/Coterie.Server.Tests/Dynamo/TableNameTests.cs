@@ -1,5 +1,5 @@
-using Coterie.Model.Drops;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Dynamo;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Coterie.Server.Items;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Dynamo.Items;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Dynamo;

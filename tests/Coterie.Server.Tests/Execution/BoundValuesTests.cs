@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Coterie.Model.Consistency;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

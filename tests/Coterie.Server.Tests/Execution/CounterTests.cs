@@ -2,8 +2,7 @@ using System.Buffers.Binary;
 using Coterie.Cluster.Membership;
 using Coterie.Cql.Plans;
 using Coterie.Model.Consistency;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

@@ -5,9 +5,8 @@ using Coterie.Cql.Plans;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Reads;
-using Coterie.Server.Errors;
-using Coterie.Server.Execution;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Execution;
 
 namespace Coterie.Server.Tests.Execution;
 

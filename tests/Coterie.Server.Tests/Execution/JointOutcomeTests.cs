@@ -1,6 +1,6 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
-using Coterie.Server.Execution;
+using Coterie.Server.Cql.Execution;
 
 namespace Coterie.Server.Tests.Execution;
 

@@ -1,4 +1,4 @@
-using Coterie.Server.Execution;
+using Coterie.Server.Cql.Execution;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Execution;

@@ -1,5 +1,5 @@
 using Coterie.Model;
-using Coterie.Server.Errors;
+using Coterie.Protocol;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Execution;

@@ -5,6 +5,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
+using Coterie.Node;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Coterie.Model.Metadata;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Execution;

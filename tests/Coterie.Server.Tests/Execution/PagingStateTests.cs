@@ -1,10 +1,9 @@
 using Coterie.Model.Consistency;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
-using Coterie.Server.Errors;
-using Coterie.Server.Execution;
-using Coterie.Server.Prepared;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Execution;
+using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Coterie.Model.Formats;
-using Coterie.Server.Errors;
-using Coterie.Server.Prepared;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Execution;

@@ -1,7 +1,7 @@
 using Coterie.Model.Consistency;
-using Coterie.Server.Errors;
-using Coterie.Server.Prepared;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Messages;
+using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

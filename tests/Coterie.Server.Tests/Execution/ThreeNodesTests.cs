@@ -1,7 +1,7 @@
 using System.Text;
 using Coterie.Cluster.Membership;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

@@ -1,4 +1,4 @@
-using Coterie.Server.Tracing;
+using Coterie.Server.Cql.Tracing;
 
 namespace Coterie.Server.Tests.Execution;
 

@@ -1,5 +1,5 @@
 using Coterie.Model;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
 

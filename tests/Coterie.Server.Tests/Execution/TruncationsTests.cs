@@ -4,7 +4,6 @@ using Coterie.Coordinator;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
-using Coterie.Server.Execution;
 
 namespace Coterie.Server.Tests.Execution;
 

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Server.Tests.Fixtures;
 

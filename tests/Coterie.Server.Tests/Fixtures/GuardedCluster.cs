@@ -1,5 +1,5 @@
-using Coterie.Model.Access;
-using Coterie.Server.Protocol;
+using Coterie.Model.Metadata.Access;
+using Coterie.Protocol;
 
 namespace Coterie.Server.Tests.Fixtures;
 

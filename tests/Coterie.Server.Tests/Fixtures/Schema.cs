@@ -1,3 +1,4 @@
+using Coterie.Protocol;
 namespace Coterie.Server.Tests.Fixtures;
 
 internal static class Schema
@@ -17,7 +18,7 @@ internal static class Schema
         foreach (var statement in new[] { Keyspace, Table, Wide })
         {
             var answer = await client.QueryAsync(statement);
-            Assert.NotEqual(Server.Protocol.Opcode.Error, answer.Opcode);
+            Assert.NotEqual(Opcode.Error, answer.Opcode);
         }
     }
 }

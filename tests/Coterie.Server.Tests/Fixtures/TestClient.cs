@@ -4,8 +4,8 @@ using System.IO.Pipelines;
 using System.Text;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
-using Coterie.Server.Connections;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
 using K4os.Compression.LZ4;
 
 namespace Coterie.Server.Tests.Fixtures;

@@ -1,7 +1,8 @@
 using System.Net;
 using Coterie.Model.Ids;
 using Coterie.Model.Rows;
-using Coterie.Server.Protocol;
+using Coterie.Node;
+using Coterie.Protocol;
 using Coterie.Storage.Memory;
 
 namespace Coterie.Server.Tests.Fixtures;

@@ -1,8 +1,8 @@
 using Coterie.Cql.Plans;
 using Coterie.Model;
 using Coterie.Model.Consistency;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Messages;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Protocol;

@@ -6,8 +6,8 @@ using Coterie.Model.Consistency;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Types;
-using Coterie.Server.Errors;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Tests.Protocol;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Coterie.Model;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Messages;
 using K4os.Compression.LZ4;
 
 namespace Coterie.Server.Tests.Protocol;

@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Coterie.Model;
-using Coterie.Server.Connections;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Messages;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Protocol;

@@ -1,6 +1,6 @@
 using Coterie.Model.Consistency;
 using Coterie.Model.Schema;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Semantics;

@@ -4,7 +4,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
-using Coterie.Server.SystemTables;
+using Coterie.Server.Cql.SystemTables;
 
 namespace Coterie.Server.Tests.SystemTables;
 

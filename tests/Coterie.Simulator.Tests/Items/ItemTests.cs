@@ -1,5 +1,5 @@
 using Coterie.Dynamo.Tables;
-using Coterie.Server.Items;
+using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;

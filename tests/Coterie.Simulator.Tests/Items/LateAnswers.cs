@@ -1,5 +1,5 @@
 using Coterie.Coordinator.Reads;
-using Coterie.Server.Items;
+using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 

@@ -1,4 +1,4 @@
-using Coterie.Server.Runtime;
+using Coterie.Node.Runtime;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;

@@ -80,6 +80,6 @@ public sealed class LeaderPlacementTests
         return null;
     }
 
-    private static List<(NodeId Node, Replica.Groups.GroupStatus Status)> Members(SimulatedCluster cluster) =>
+    private static List<(NodeId Node, Replica.RaftGroups.GroupStatus Status)> Members(SimulatedCluster cluster) =>
         [.. cluster.Nodes.Where(static node => node.Node is not null).SelectMany(static node => node.Node!.Groups.Select(status => (node.Node!.Id, status)))];
 }

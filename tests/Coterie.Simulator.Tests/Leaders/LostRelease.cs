@@ -1,7 +1,7 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Mutations;
-using Coterie.Server.Items;
+using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 

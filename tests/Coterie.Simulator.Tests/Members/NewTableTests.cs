@@ -1,4 +1,4 @@
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Runs;
 

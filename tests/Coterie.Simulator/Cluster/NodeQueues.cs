@@ -1,6 +1,7 @@
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Model;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Simulator.Checkers;
 

@@ -2,7 +2,7 @@ using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Kernel;

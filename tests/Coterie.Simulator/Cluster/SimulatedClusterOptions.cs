@@ -1,7 +1,8 @@
 using Coterie.Model.Formats;
 using Coterie.Model.Rows;
+using Coterie.Node;
 using Coterie.Server;
-using Coterie.Server.Items;
+using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;

@@ -3,6 +3,7 @@ using Coterie.Cluster.Metadata;
 using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;

@@ -1,6 +1,6 @@
 using System.Text;
 using Coterie.Cluster.Metadata;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 using Coterie.Server.Access;
 
 namespace Coterie.Simulator.Cluster;

@@ -2,7 +2,7 @@ using Coterie.Model.Consistency;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Simulator.Cluster;
 using Coterie.Storage;
 

@@ -3,7 +3,7 @@ using Coterie.Coordinator.Writes;
 using Coterie.Model.Items;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
-using Coterie.Server.Items;
+using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;

@@ -1,3 +1,4 @@
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;

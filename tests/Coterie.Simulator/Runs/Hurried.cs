@@ -1,3 +1,4 @@
+using Coterie.Node;
 using Coterie.Server;
 
 namespace Coterie.Simulator.Runs;

@@ -1,5 +1,6 @@
 using Coterie.Model.Deletes;
 using Coterie.Model.Rows;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;

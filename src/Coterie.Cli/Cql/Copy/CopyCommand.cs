@@ -1,7 +1,7 @@
 using System.Globalization;
-using Coterie.Clients.Copy;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Copy;
 
 namespace Coterie.Cli.Cql.Copy;
 

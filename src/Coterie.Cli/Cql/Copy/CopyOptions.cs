@@ -1,7 +1,7 @@
 using System.Globalization;
-using Coterie.Clients.Copy;
-using Coterie.Clients.Csv;
 using Coterie.Model;
+using Coterie.Tools.Copy;
+using Coterie.Tools.Csv;
 
 namespace Coterie.Cli.Cql.Copy;
 

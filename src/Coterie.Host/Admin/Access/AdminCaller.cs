@@ -1,5 +1,5 @@
 using System.Net;
-using Coterie.Model.Access;
+using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Host.Admin.Access;
 

@@ -2,10 +2,10 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Coterie.Host.Access;
-using Coterie.Model.Access;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
+using Coterie.Protocol;
 using Coterie.Server.Access;
-using Coterie.Server.Errors;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin.Access;

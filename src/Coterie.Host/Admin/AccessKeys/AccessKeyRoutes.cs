@@ -5,8 +5,9 @@ using Coterie.Cluster.Metadata;
 using Coterie.Host.Access;
 using Coterie.Host.Admin.Access;
 using Coterie.Model;
-using Coterie.Model.Access;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Server.Access;
 

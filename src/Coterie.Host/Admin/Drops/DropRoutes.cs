@@ -1,10 +1,11 @@
 using System.Text.Json;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Configuration;
-using Coterie.Model.Drops;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
-using Coterie.Model.Ring;
+using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Node;
 using Coterie.Server;
 using Coterie.Storage;
 

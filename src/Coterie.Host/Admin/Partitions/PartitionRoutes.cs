@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Coterie.Node;
 using Coterie.Replica.Outliers;
 using Coterie.Server;
 

@@ -8,7 +8,7 @@ using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Types;
-using Coterie.Server.Protocol;
+using Coterie.Protocol;
 
 namespace Coterie.Host.Admin.Trees;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Coterie.Model;
 using Coterie.Model.Messages;
 using Coterie.Model.Schema;
+using Coterie.Node;
 using Coterie.Repair.Exchanges;
 using Coterie.Repair.Inspections;
 using Coterie.Server;

@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using Coterie.Clients.Cql;
 using Coterie.Cluster.Transport;
-using Coterie.Server.Connections;
+using Coterie.Server.Cql.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Network.Tls;

@@ -1,6 +1,6 @@
 using Coterie.Cli.Cql.Copy;
-using Coterie.Clients.Copy;
-using Coterie.Clients.Csv;
+using Coterie.Tools.Copy;
+using Coterie.Tools.Csv;
 
 namespace Coterie.Cli.Tests.Cql.Copy;
 

@@ -1,0 +1,74 @@
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Time;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Coordinator.Paxos;
+
+/// <summary>
+/// Before a node keeps a range alone with the others to come: brings to its end whatever the present replicas have accepted there, and sees to it that a majority of those to come remember what is decided. Afterwards nobody
+/// needs to ask the replicas that leave. See docs/decisions/0022-moving-ranges.md.
+/// </summary>
+/// <param name="areRowsHere">Whether this node has all rows of the ranges that it is to keep, and has compared them since the last step.</param>
+/// <param name="done">Told of the epoch of the ring for which it is done.</param>
+public sealed class AgreementHandover(
+    IMessenger messenger, IMetadataView metadata, ReplicaMaps maps, TimeProvider time, NodeId self, LeaderlessAgreement agreement, Func<bool> areRowsHere, Action<Epoch> done, ILogger<AgreementHandover> logger)
+    : BackgroundLoop
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    protected override async Task RunAsync()
+    {
+        var last = Epoch.Zero;
+        while (true)
+        {
+            await Task.Delay(time.UntilNext(Interval), time, Stopping);
+            var ring = metadata.Current.Ring;
+
+            // What a replica took before the last step is in its store when it has compared its rows since.
+            if (ring is { Change.Step: RingStep.Joint } && ring.Epoch > last && areRowsHere() && await TryFinishAsync(ring))
+            {
+                last = ring.Epoch;
+                done(last);
+            }
+        }
+    }
+
+    private async Task<bool> TryFinishAsync(RingState ring)
+    {
+        try
+        {
+            var groups = maps.MovingGroups().Where(group => group.Receiving.Contains(self)).ToList();
+            var heard = new List<NodeId>();
+            foreach (var node in groups.SelectMany(static group => group.Nodes.Except(group.Joining)).Distinct().Order())
+            {
+                if (await RememberedPartitions.TryVisitAsync(messenger, node, partition => IsMoving(partition.Span, groups), FinishAsync, Stopping))
+                {
+                    heard.Add(node);
+                }
+            }
+
+            return metadata.Current.Ring.Epoch == ring.Epoch && groups.TrueForAll(group => group.Missing(self, [.. heard], hasLost: false).IsEmpty);
+        }
+        catch (MalformedDataException exception)
+        {
+            CoordinatorLog.AgreementsFailed(logger, exception);
+            return false;
+        }
+    }
+
+    private static bool IsMoving(ReadOnlySpan<byte> partition, List<ReplicaGroup> groups)
+    {
+        var token = DataKey.TokenOf(partition);
+        return groups.Exists(group => group.Ranges.Any(range => range.Contains(token)));
+    }
+
+    private Task<bool> FinishAsync(ReadOnlyMemory<byte> partition) => agreement.Reads.TryFinishAsync(partition, isLocal: false, Patience);
+}

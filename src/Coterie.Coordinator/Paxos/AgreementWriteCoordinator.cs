@@ -1,0 +1,374 @@
+using System.Buffers;
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Consensus.Paxos;
+using Coterie.Cluster.Ring;
+using Coterie.Coordinator.Contention;
+using Coterie.Coordinator.RaftGroups;
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Model;
+using Coterie.Model.Consistency;
+using Coterie.Model.Keys;
+using Coterie.Model.Mutations;
+using Coterie.Model.Reads;
+using Coterie.Model.Rows;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Model.Wire;
+
+namespace Coterie.Coordinator.Paxos;
+
+/// <summary>
+/// Conditional writes of leaderless keyspaces: has a majority of the partition's replicas promise and say what is there, decides, has them accept, and then writes it like any other write, at the level
+/// that the client wants. What others have left in doubt is brought to its end first.
+/// </summary>
+public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
+{
+    private readonly PartitionProposer _proposer;
+    private readonly PartitionTurns _turns = new();
+    private readonly IReadCoordinator _reads;
+    private readonly IWriteCoordinator _writes;
+    private readonly StoredTimestamps _stored;
+    private readonly RivalLines _lines;
+    private readonly ReplicaMaps _maps;
+    private readonly TimeProvider _time;
+    private readonly CoordinatorCounters _counters;
+
+    internal AgreementWriteCoordinator(
+        PartitionProposer proposer, IReadCoordinator reads, IWriteCoordinator writes, RivalLines lines, ReplicaMaps maps, TimeProvider time, CoordinatorCounters counters)
+    {
+        _proposer = proposer;
+        _reads = reads;
+        _writes = writes;
+        _stored = new StoredTimestamps(reads, time);
+        _lines = lines;
+        _maps = maps;
+        _time = time;
+        _counters = counters;
+    }
+
+    public async ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request)
+    {
+        var began = _time.GetTimestamp();
+        using var turn = await _turns.EnterAsync(request.Table.StorageId, request.Read.Token);
+        using var place = _lines.PlaceFor(request.Read, rows: []);
+        try
+        {
+            return await new Attempts(this, request, place, began).RunAsync();
+        }
+        catch (Exception e) when (e is MalformedDataException or TooMuchToCompareException)
+        {
+            return Ended(Find(request).Replicas, RequestResult.Failure) with { IsTooLarge = e is TooMuchToCompareException };
+        }
+    }
+
+    private (ReplicaSet Replicas, Voters Voters) Find(in ConditionalRequest request) =>
+        Voters.Find(_maps, request.Keyspace.Name, request.Read.Token, request.Agreement.Scope == RequirementScope.LocalDatacenter);
+
+    private ConditionalOutcome Ended(ReplicaSet replicas, RequestResult result)
+    {
+        _counters.WriteEnded(result);
+        return new ConditionalOutcome(replicas.OutcomeOf(result), IsApplied: false, []);
+    }
+
+    /// <summary>One request, until it is done, refused, or out of time.</summary>
+    private sealed class Attempts
+    {
+        private readonly AgreementWriteCoordinator _owner;
+        private readonly ConditionalRequest _request;
+        private readonly RivalLines.Place _place;
+        private readonly long _began;
+        private readonly byte[] _read;
+        private ReplicaSet _replicas;
+        private Voters _voters;
+
+        /// <summary>This request's decrees, all after the same one, with the rows that each rests on. Any of them may have been decided, or may still be.</summary>
+        private readonly List<(Decree Decree, IReadOnlyList<PartitionRows> Rows)> _tried = [];
+
+        public Attempts(AgreementWriteCoordinator owner, in ConditionalRequest request, RivalLines.Place place, long began)
+        {
+            (_owner, _request, _place, _began) = (owner, request, place, began);
+            (_replicas, _voters) = owner.Find(request);
+            _read = Voters.Encode(request.Read);
+        }
+
+        private TimeSpan Left => _request.Timeout - _owner._time.GetElapsedTime(_began);
+
+        /// <summary>Nobody leaves out the promises while the partition is on its way to others: who is new cannot tell what was accepted without them.</summary>
+        private bool MayGoAtOnce =>
+            _tried.Count == 0 && _owner._maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true && _owner._proposer.CountAlive(_voters) == _voters.Count;
+
+        public async Task<ConditionalOutcome> RunAsync()
+        {
+            var proposer = _owner._proposer;
+            if (MayGoAtOnce && await TryAtOnceAsync() is { } ended)
+            {
+                return ended;
+            }
+
+            for (var attempt = 0; Left > TimeSpan.Zero; attempt++)
+            {
+                var takesTurn = _place.MustWait;
+                if (takesTurn)
+                {
+                    await _place.WaitAsync(_voters.Nodes, Left);
+                }
+
+                // The range may have moved since.
+                (_replicas, _voters) = _owner.Find(_request);
+                if (proposer.CountAlive(_voters) < _voters.Majority)
+                {
+                    return _owner.Ended(_replicas, _tried.Count == 0 ? RequestResult.Unavailable : RequestResult.Timeout);
+                }
+
+                if (takesTurn && MayGoAtOnce && await TryAtOnceAsync() is { } inTurn)
+                {
+                    return inTurn;
+                }
+
+                var ballot = proposer.NextBallot();
+                var (outcome, tally) = await proposer.PrepareAsync(_voters, ballot, _read, withRows: true, Left);
+                switch (outcome)
+                {
+                    case PromiseOutcome.Behind:
+                        await proposer.SettleAsync(_voters, tally.Newest!, Left);
+                        break;
+                    case PromiseOutcome.InDoubt when _tried.Exists(one => one.Decree.Id == tally.InDoubt!.Id):
+                        if (await proposer.AcceptAsync(_voters, ballot, null, tally.InDoubt!, Left))
+                        {
+                            return await CommitEarlierAsync(tally.InDoubt!);
+                        }
+
+                        break;
+                    case PromiseOutcome.InDoubt:
+                        _place.MeetRival();
+                        await proposer.FinishAsync(_voters, ballot, tally.InDoubt!, Left);
+                        break;
+                    case PromiseOutcome.Clear when await DecideAsync(ballot, tally) is { } decided:
+                        return decided;
+                    case PromiseOutcome.Refused when tally.HighestRound > ballot.Round:
+                        _place.MeetRival();
+                        await proposer.PauseAsync(attempt);
+                        break;
+                    default:
+                        await proposer.PauseAsync(attempt);
+                        break;
+                }
+            }
+
+            return _owner.Ended(_replicas, RequestResult.Timeout);
+        }
+
+        /// <summary>Where nobody competes: one replica tells what is there, and then all accept if they have the same. Null: that did not come to an end.</summary>
+        private async Task<ConditionalOutcome?> TryAtOnceAsync()
+        {
+            var proposer = _owner._proposer;
+            var (outcome, tally) = await proposer.LookAsync(_voters, _read, Left);
+            if (outcome != PromiseOutcome.Clear)
+            {
+                return null;
+            }
+
+            var (rows, hash, newest) = RowsOf(tally);
+            ReadOnlyMemory<byte>? decided;
+            try
+            {
+                decided = _request.Decide(rows!);
+            }
+            catch (Exception)
+            {
+                // What is asked for cannot be done to these rows, and one replica alone may lack what others have: a majority must say so.
+                return null;
+            }
+
+            if (decided is not { IsEmpty: false } mutation)
+            {
+                return await TryRefuseAsync();
+            }
+
+            if (_place.MustWait)
+            {
+                return null;
+            }
+
+            // Replicas refuse a fast accept that is older than any of the rows that were read.
+            if (await StampAsync(mutation, newest, tally) is not { } stamped || NewestTimestamp.OfMutation(stamped.Span).CompareTo(newest) <= 0)
+            {
+                return null;
+            }
+
+            var decree = await FormAsync(stamped, rows!, tally);
+            return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), decree, Left, _place.MeetRival)
+                ? TryCommitAccepted(decree) ?? await CommitAsync(decree)
+                : null;
+        }
+
+        /// <summary>One replica says that there is nothing to write: a majority must say so. Null: it does not.</summary>
+        private async Task<ConditionalOutcome?> TryRefuseAsync()
+        {
+            var (outcome, tally) = await _owner._proposer.PrepareAsync(_voters, Ballot.None, _read, withRows: true, Left);
+            if (outcome != PromiseOutcome.Clear || RowsOf(tally).Rows is not { } rows)
+            {
+                return null;
+            }
+
+            var mutation = _request.Decide(rows);
+            return mutation is { IsEmpty: false } ? null : _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = mutation is not null, Rows = rows };
+        }
+
+        /// <summary>Null: a rival was faster, or replicas did not answer.</summary>
+        private async Task<ConditionalOutcome?> DecideAsync(Ballot ballot, PromiseTally tally)
+        {
+            var after = tally.Newest?.Stamp ?? 0;
+            if (_tried.Count > 0 && _tried[0].Decree.After != after)
+            {
+                var fates = _tried.ConvertAll(tried => tally.Granted.Select(one => one.Reply.State.HasDecided(tried.Decree.Id, tried.Decree.After)).FirstOrDefault(static known => known is not null));
+                if (fates.IndexOf(true) is >= 0 and var decided)
+                {
+                    // Somebody else has brought it to its end.
+                    return await CommitEarlierAsync(_tried[decided].Decree);
+                }
+
+                if (fates.Contains(null))
+                {
+                    // So much has been decided since that nobody can tell.
+                    return _owner.Ended(_replicas, RequestResult.Timeout);
+                }
+
+                _tried.Clear();
+            }
+
+            var (rows, _, newest) = RowsOf(tally);
+            if (rows is null && tally.Leftover is { } leftover)
+            {
+                // Who has accepted it answers no read before it is told that it came to nothing.
+                await _owner._proposer.EndAsync(_voters, ballot, leftover, Left);
+                return null;
+            }
+
+            if (rows is null)
+            {
+                // The decision sees when rows were deleted, as it does in the promises.
+                var read = await _owner._reads.ReadAsync(new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.Agreement, Left, WantVote: false) { WithDeletions = true });
+                if (!read.Outcome.IsSuccess)
+                {
+                    return null;
+                }
+
+                rows = read.Partitions;
+                newest = NewestTimestamp.Later(newest, new ReadResponse(rows, null).Newest());
+            }
+
+            if (_request.Decide(rows) is not { } mutation)
+            {
+                // What was tried after the same decree could still be decided, by whoever finds it.
+                return _tried.Count == 0 || await _owner._proposer.EndAsync(_voters, ballot, _tried[0].Decree, Left) ? _owner.Ended(_replicas, RequestResult.Success) with { Rows = rows } : null;
+            }
+
+            if (mutation.IsEmpty)
+            {
+                return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
+            }
+
+            if (await StampAsync(mutation, newest, tally) is not { } stamped)
+            {
+                return null;
+            }
+
+            var decree = await FormAsync(stamped, rows, tally);
+            return await _owner._proposer.AcceptAsync(_voters, ballot, null, decree, Left, _place.MeetRival) ? await CommitAsync(decree) : null;
+        }
+
+        private async ValueTask<Decree> FormAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, PromiseTally tally)
+        {
+            await (_request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
+            var decree = _owner._proposer.Form(tally.Newest?.Stamp ?? 0, mutation, _request.Agreement.Scope == RequirementScope.LocalDatacenter);
+            _tried.Add((decree, rows));
+            return decree;
+        }
+
+        /// <summary>
+        /// All replicas have accepted it, and whoever reads there waits until they have heard that it is decided: so the client need not. Null: others must have it, too.
+        /// </summary>
+        private ConditionalOutcome? TryCommitAccepted(Decree decree)
+        {
+            if (_voters.Count < _replicas.Count)
+            {
+                return null;
+            }
+
+            var partition = new ArrayBufferWriter<byte>();
+            DataKey.WritePartition(_request.Table.StorageId, _request.Read.Token, _request.Read.PartitionKey!.Value.Span, partition);
+            _owner._proposer.SettleAccepted(_voters, new AcceptedDecree(decree.Id, partition.WrittenMemory));
+            return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
+        }
+
+        /// <summary>The caller goes by its last decision, which may have been on other rows, even on those that this decree has written. So it decides once more on the decree's own.</summary>
+        private Task<ConditionalOutcome> CommitEarlierAsync(Decree decree)
+        {
+            _request.Decide(_tried.First(one => one.Decree.Id == decree.Id).Rows);
+            return CommitAsync(decree);
+        }
+
+        /// <summary>It is decided: what is left is a write as any other.</summary>
+        private async Task<ConditionalOutcome> CommitAsync(Decree decree)
+        {
+            var written = await _owner._writes.WriteAsync(new WriteRequest(
+                _request.Keyspace, _request.Table, _request.Read.Token, decree.Mutation, _request.Requirement, Left > TimeSpan.Zero ? Left : TimeSpan.FromMilliseconds(1), WantVote: false)
+            {
+                Decree = decree.ToBytes(),
+            });
+            return new ConditionalOutcome(written.WithoutPromise.Outcome, IsApplied: written.Outcome.IsSuccess, []);
+        }
+
+        /// <summary>The rows, if all who were asked have the same, with their hash, and the newest timestamp in them.</summary>
+        private static (IReadOnlyList<PartitionRows>? Rows, UInt128 Hash, WriteTimestamp Newest) RowsOf(PromiseTally tally)
+        {
+            ReadResponse? rows = null;
+            UInt128? hash = null;
+            var (newest, areEqual) = (WriteTimestamp.None, true);
+            foreach (var (slot, reply) in tally.Granted)
+            {
+                UInt128 own;
+                if (slot != tally.SlotOfRows)
+                {
+                    (own, var stamp) = ReadDigest.Decode(reply.Rows.Span);
+                    newest = NewestTimestamp.Later(newest, stamp);
+                }
+                else
+                {
+                    rows = ReadReply.Decode(reply.Rows);
+                    own = ReadDigest.HashOf(ReadReply.ResponseOf(reply.Rows.Span), DigestForm.Meaning);
+                    newest = NewestTimestamp.Later(newest, rows.Newest());
+                }
+
+                areEqual &= (hash ??= own) == own;
+            }
+
+            return rows is { StoppedAfter: not null } ? throw new TooMuchToCompareException() : (areEqual ? rows?.Partitions : null, hash ?? 0, newest);
+        }
+
+        /// <summary>Gives the mutation a timestamp above everything that it overwrites, deletions too. Otherwise an earlier write from a fast clock would hide it.</summary>
+        /// <param name="newest">The newest timestamp in the rows that were read.</param>
+        /// <returns>Null if those rows cannot be read.</returns>
+        private async ValueTask<ReadOnlyMemory<byte>?> StampAsync(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
+        {
+            if (_request.KeepsTimestamps)
+            {
+                return mutation.ToArray();
+            }
+
+            var write = new WriteRequest(_request.Keyspace, _request.Table, _request.Read.Token, mutation, _request.Agreement, Left, WantVote: false);
+            var bound = NewestTimestamp.Later(newest, new WriteTimestamp(tally.Written));
+            var isFarAhead = _owner._stored.IsFarAhead(bound, _request.Table.Options.Timestamps == TimestampSource.Server);
+            if ((isFarAhead ? await _owner._stored.NewestUnderAsync(write, bound) : bound) is not { } overwritten)
+            {
+                return null;
+            }
+
+            var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
+            MutationShift.Write(mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._time.Microseconds()), overwritten.Next()), _request.Table.Lists, stamped);
+            return stamped.WrittenMemory;
+        }
+    }
+}

@@ -1,0 +1,177 @@
+using System.Buffers;
+using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Contention;
+using Coterie.Coordinator.Writes;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Messages;
+using Coterie.Model.Reads;
+using Coterie.Model.Rows;
+
+namespace Coterie.Coordinator.RaftGroups;
+
+/// <summary>
+/// Decides on the rows that the leader has, and asks it to write if they are still those; if they are not, it decides again on what they are. So the
+/// condition is CQL's and the leader's part is a comparison of hashes. Where nothing is expected to be there, as by IF NOT EXISTS, that is the first guess, without a read.
+/// </summary>
+public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
+{
+    private readonly LeaderRequests _requests;
+    private readonly OwnWrites _own;
+    private readonly RivalLines _lines;
+    private readonly ReplicaMaps _maps;
+    private readonly CoordinatorCounters _counters;
+    private readonly TimeProvider _time;
+    private readonly MovedRanges _moved;
+
+    internal ConditionalWriteCoordinator(LeaderRequests requests, OwnWrites own, RivalLines lines, ReplicaMaps maps, CoordinatorCounters counters, TimeProvider time, MovedRanges moved)
+    {
+        _moved = moved;
+        _requests = requests;
+        _own = own;
+        _lines = lines;
+        _maps = maps;
+        _counters = counters;
+        _time = time;
+    }
+
+    public async ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request)
+    {
+        var began = _time.GetTimestamp();
+        var outcome = await TryAsync(request);
+        return outcome.Outcome.Result != RequestResult.Moved ? outcome
+            : await _moved.AgainAsync(request.Timeout - _time.GetElapsedTime(began), left => TryAsync(request with { Timeout = left }), static one => one.Outcome.Result)
+                ?? outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Timeout } };
+    }
+
+    private async ValueTask<ConditionalOutcome> TryAsync(ConditionalRequest request)
+    {
+        var placed = _maps.Metadata.Epoch;
+        var members = _maps.For(request.Keyspace.Name)?.Lookup(request.Read.Token) ?? ReplicaSet.Empty;
+        try
+        {
+            return await WriteAsync(request, members, placed);
+        }
+        catch (Exception e) when (e is MalformedDataException or TooMuchToCompareException)
+        {
+            return Ended(members, RequestResult.Failure) with { IsTooLarge = e is TooMuchToCompareException };
+        }
+    }
+
+    private async Task<ConditionalOutcome> WriteAsync(ConditionalRequest request, ReplicaSet members, Epoch placed)
+    {
+        var began = _time.GetTimestamp();
+        var form = _maps.Metadata.DigestForm;
+        var seen = request.ExpectsNothing ? Seen.Nothing(form) : null;
+        var wasOvertaken = false;
+        using var place = _lines.PlaceFor(request.Read, request.Read.Slices);
+        while (true)
+        {
+            if (seen is null)
+            {
+                (var result, seen) = await ReadAsync(members, placed, request.Read, form, request.Timeout - _time.GetElapsedTime(began));
+                if (seen is null)
+                {
+                    return Ended(members, result);
+                }
+            }
+
+            var decided = request.Decide(seen.Rows);
+            if (decided is not { IsEmpty: false } mutation)
+            {
+                if (!seen.IsGuessed)
+                {
+                    return Ended(members, RequestResult.Success) with { IsApplied = decided is not null, Rows = seen.Rows };
+                }
+
+                seen = null;
+                continue;
+            }
+
+            // A request whose condition a rival has spoilt has ended above. Only those that want to write again and again need a line.
+            if (wasOvertaken)
+            {
+                place.MeetRival();
+            }
+
+            if (place.MustWait && await place.WaitAsync(members.Nodes, request.Timeout - _time.GetElapsedTime(began)))
+            {
+                seen = null;
+                continue;
+            }
+
+            await (request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
+            var answer = await CompareAsync(members, request.Read, seen.Hash, form, mutation, request.Timeout - _time.GetElapsedTime(began));
+            if (answer.Result != RequestResult.Success)
+            {
+                return Ended(members, answer.Result);
+            }
+
+            if (answer.Reply.Verdict == LeaderVerdict.Done)
+            {
+                _own.Acknowledged(members, request.Read.Token);
+                return Ended(members, RequestResult.Success) with { IsApplied = true };
+            }
+
+            (seen, wasOvertaken) = (Seen.In(answer.Reply.Rows, form), !seen.IsGuessed);
+        }
+    }
+
+    /// <summary>What the leader has, as a linearizable read finds it.</summary>
+    private async Task<(RequestResult Result, Seen? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, DigestForm form, TimeSpan timeout)
+    {
+        var began = _time.GetTimestamp();
+        while (true)
+        {
+            var answer = await _requests.BarrierAsync(members, timeout - _time.GetElapsedTime(began));
+            if (answer.Result != RequestResult.Success)
+            {
+                return (answer.Result, null);
+            }
+
+            var (status, response) = await _requests.ReadAsync(answer.Leader, read, timeout - _time.GetElapsedTime(began), placed);
+            switch (status)
+            {
+                case ReplyStatus.Ok:
+                    return (RequestResult.Success, Seen.In(response, form));
+                case ReplyStatus.Moved:
+                    return (RequestResult.Moved, null);
+                case ReplyStatus.Failed or ReplyStatus.Stale:
+                    // Stale: the table has been truncated, or is gone.
+                    return (RequestResult.Failure, null);
+            }
+
+            await _requests.PauseAsync();
+        }
+    }
+
+    private Task<LeaderAnswer> CompareAsync(ReplicaSet members, ReadCommand read, UInt128 expected, DigestForm form, ReadOnlyMemory<byte> mutation, TimeSpan timeout)
+    {
+        var body = new ArrayBufferWriter<byte>();
+        CompareAndSet.Write(body, read, expected, form, mutation.Span);
+        return _requests.WriteAsync(members, _maps.Metadata.FormatLevel, isConditional: true, body.WrittenSpan, timeout);
+    }
+
+    private ConditionalOutcome Ended(ReplicaSet members, RequestResult result)
+    {
+        _counters.WriteEnded(result);
+        return new ConditionalOutcome(members.OutcomeOf(result), IsApplied: false, []);
+    }
+
+    /// <summary>Rows, and what stands for them in a comparison.</summary>
+    private sealed record Seen(IReadOnlyList<PartitionRows> Rows, UInt128 Hash, bool IsGuessed)
+    {
+        public static Seen Nothing(DigestForm form) => new([], CompareAndSet.HashOfNothing(form), IsGuessed: true);
+
+        /// <exception cref="MalformedDataException">Not a response.</exception>
+        /// <exception cref="TooMuchToCompareException">It has only a part of what was to be read.</exception>
+        public static Seen In(ReadOnlyMemory<byte> response, DigestForm form)
+        {
+            var rows = ReadResponse.Decode(response);
+            return rows.StoppedAfter is null
+                ? new Seen(rows.Partitions, ReadDigest.HashOf(response.Span, form), IsGuessed: false)
+                : throw new TooMuchToCompareException();
+        }
+    }
+}

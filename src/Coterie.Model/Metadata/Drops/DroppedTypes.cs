@@ -1,0 +1,38 @@
+using Coterie.Model.Schema;
+using Coterie.Model.Types;
+
+namespace Coterie.Model.Metadata.Drops;
+
+/// <summary>The user-defined types of a table that comes back, from a drop or from a backup: those of its keyspace, which may have changed since. Pure.</summary>
+public static class DroppedTypes
+{
+    /// <summary>Why the table's rows cannot be read with the keyspace's types, nested ones included; null: they can.</summary>
+    public static string? Problem(KeyspaceSchema keyspace, TableSchema table)
+    {
+        foreach (var column in table.Columns)
+        {
+            var isKey = column.Kind == ColumnKind.PartitionKey;
+            foreach (var type in column.Type.UserTypes)
+            {
+                if (!keyspace.Types.TryGetValue(type.Name, out var now))
+                {
+                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which was dropped. Create it again first: CREATE TYPE {keyspace.Name}.{CqlText.Name(type.Name)} ({FieldsOf(type)})";
+                }
+
+                if (!Reads(now, type, isKey || TypeChanges.IsInElementKey(column.Type, type.Name)))
+                {
+                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which has changed since. The rows were written with ({FieldsOf(type)})";
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Fields are only ever added at the end; where the bytes are those of a key, not even that.</summary>
+    private static bool Reads(UserType now, UserType then, bool inKey) =>
+        (inKey ? now.Fields.Length == then.Fields.Length : now.Fields.Length >= then.Fields.Length)
+        && then.FieldTypes.Zip(now.FieldTypes).All(static pair => pair.First.AsFrozen().CqlName == pair.Second.AsFrozen().CqlName);
+
+    private static string FieldsOf(UserType type) => string.Join(", ", type.Fields.Select(static field => $"{CqlText.Name(field.Name)} {field.Type.CqlName}"));
+}

@@ -1,0 +1,122 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Numerics;
+using Coterie.Model.Ids;
+using Coterie.Model.Wire;
+
+namespace Coterie.Model.Metadata.Ring;
+
+/// <summary>The bytes of a <see cref="LeaderLayout"/>. Described in <c>docs/formats.md</c>.</summary>
+internal static class LeaderLayoutCodec
+{
+    private const int KeyspaceBytesMax = 65_536;
+
+    /// <summary>Beside the number of founders: behind the roster stands more.</summary>
+    private const byte HasMore = 0x80;
+
+    public static void Write(IBufferWriter<byte> writer, LeaderLayout layout)
+    {
+        writer.WriteInt32(layout.Groups.Count);
+        foreach (var (group, seats) in layout.Groups)
+        {
+            writer.WriteUInt64(group.Value);
+            writer.WriteByte((byte)(seats.Founders | (HasMoreOf(seats) ? HasMore : 0)));
+            writer.WriteUInt64(seats.Present);
+            writer.WriteUInt64(seats.ToCome);
+            writer.WriteInt32(seats.Roster.Length);
+            foreach (var node in seats.Roster)
+            {
+                writer.WriteNode(node);
+            }
+
+            if (HasMoreOf(seats))
+            {
+                writer.WriteUInt64(seats.Past);
+                writer.WriteUInt64(seats.Parent?.Group.Value ?? 0);
+                writer.WriteInt64(seats.Parent?.Since.Value ?? 0);
+                writer.WriteInt64(seats.Parent?.Begun?.Value ?? 0);
+            }
+        }
+
+        writer.WriteInt32(layout.Keyspaces.Count);
+        foreach (var (keyspace, spans) in layout.Keyspaces)
+        {
+            writer.WriteString(keyspace);
+            writer.WriteInt32(spans.Length);
+            foreach (var span in spans)
+            {
+                writer.WriteInt64(span.End.Value);
+                writer.WriteUInt64(span.Group.Value);
+            }
+        }
+    }
+
+    /// <exception cref="MalformedDataException">Not the bytes of a layout.</exception>
+    public static LeaderLayout Read(ref ByteReader reader)
+    {
+        var groups = ImmutableSortedDictionary.CreateBuilder<GroupId, GroupSeats>();
+        GroupId? lastGroup = null;
+        for (var left = reader.ReadCount(Limits.GroupsMax, 29, "groups"); left > 0; left--)
+        {
+            groups.Add(ReadGroup(ref reader, ref lastGroup), ReadSeats(ref reader));
+        }
+
+        var keyspaces = ImmutableSortedDictionary.CreateBuilder<string, ImmutableArray<GroupSpan>>(StringComparer.Ordinal);
+        string? last = null;
+        for (var left = reader.ReadCount(Limits.KeyspacesMax, 8, "leader-based keyspaces"); left > 0; left--)
+        {
+            last = SchemaCodec.Ascending(last, reader.ReadString(KeyspaceBytesMax, "leader-based keyspace"), "leader-based keyspaces");
+            var spans = new GroupSpan[reader.ReadCount(Limits.GroupsMax, 16, "spans of groups")];
+            for (var i = 0; i < spans.Length; i++)
+            {
+                spans[i] = new GroupSpan(new Token(reader.ReadInt64()), new GroupId(reader.ReadUInt64()));
+                Require((i == 0 || spans[i - 1].End.CompareTo(spans[i].End) < 0) && groups.ContainsKey(spans[i].Group), "spans");
+            }
+
+            keyspaces.Add(last, [.. spans]);
+        }
+
+        return new LeaderLayout(groups.ToImmutable(), keyspaces.ToImmutable());
+    }
+
+    /// <summary>The next of several, in order of their ids.</summary>
+    public static GroupId ReadGroup(ref ByteReader reader, ref GroupId? last)
+    {
+        var group = new GroupId(reader.ReadUInt64());
+        Require(last is not { } before || before.CompareTo(group) < 0, "order");
+        last = group;
+        return group;
+    }
+
+    private static GroupSeats ReadSeats(ref ByteReader reader)
+    {
+        var head = reader.ReadByte();
+        var founders = head & ~HasMore;
+        var (present, toCome) = (reader.ReadUInt64(), reader.ReadUInt64());
+        var roster = new NodeId[reader.ReadCount(GroupSeats.Max, 16, "seats")];
+        for (var i = 0; i < roster.Length; i++)
+        {
+            roster[i] = reader.ReadNode();
+        }
+
+        Require(founders <= roster.Length && present != 0 && BitOperations.Log2(present | toCome) < roster.Length, "seats");
+        var seats = new GroupSeats([.. roster], founders, present, toCome);
+        return (head & HasMore) == 0 ? seats : seats with { Past = reader.ReadUInt64(), Parent = ReadPart(ref reader) };
+    }
+
+    private static bool HasMoreOf(GroupSeats seats) => seats.Past != 0 || seats.Parent is not null;
+
+    private static GroupPart? ReadPart(ref ByteReader reader)
+    {
+        var (group, since, begun) = (new GroupId(reader.ReadUInt64()), new Epoch(reader.ReadInt64()), new Epoch(reader.ReadInt64()));
+        return since == Epoch.Zero ? null : new GroupPart(group, since, begun == Epoch.Zero ? null : begun);
+    }
+
+    private static void Require(bool isSo, string what)
+    {
+        if (!isSo)
+        {
+            throw new MalformedDataException($"layout of leader-based keyspaces: {what} that cannot be");
+        }
+    }
+}

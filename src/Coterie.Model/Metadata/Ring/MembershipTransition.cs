@@ -1,0 +1,316 @@
+using System.Collections.Immutable;
+using Coterie.Model.Ids;
+using Coterie.Model.Schema;
+
+namespace Coterie.Model.Metadata.Ring;
+
+/// <summary>Applies changes of membership, as <see cref="MetadataTransition"/> does all others: pure, total, and the same on every node.</summary>
+internal static class MembershipTransition
+{
+    /// <param name="metadata">Of the epoch that the change makes.</param>
+    public static ChangeOutcome Apply(ClusterMetadata metadata, MembershipChange change) => change switch
+    {
+        AddNode add => Add(metadata, add),
+        RemoveNode remove => Remove(metadata, remove),
+        KeepNode keep => Keep(metadata, keep),
+        BeginRingChange begin => Begin(metadata, begin),
+        StepRingChange step => Step(metadata, step),
+        HoldRangesBack hold => HoldBack(metadata, hold),
+        ChangeRack moved => Change(metadata, moved),
+        MoveSeats move => Move(metadata, move),
+        TakeSeats take => Take(metadata, take),
+        DivideGroup divide => Divide(metadata, divide),
+        TakeOver taking => Remove(metadata, taking),
+
+        // That it is decided is what it is for.
+        LoseVotes => Done(metadata),
+        _ => Refused(metadata, $"Unknown change of membership {change.GetType().Name}"),
+    };
+
+    /// <summary>
+    /// Other copies are asked for. A keyspace without tables has them at once; else rows move first, and the replicas to come are made before they count. What was asked for before and is on its way is cancelled.
+    /// </summary>
+    public static ClusterMetadata Replicate(ClusterMetadata metadata, KeyspaceSchema keyspace, ReplicationStrategy asked)
+    {
+        var isEmpty = keyspace.Tables.IsEmpty && keyspace.Dropped.IsEmpty;
+        if (keyspace.IsLeaderBased && !isEmpty && metadata.Ring.Leaders is null)
+        {
+            // What follows from the tokens now is written down, and the groups change from there.
+            metadata = metadata with { Ring = metadata.Ring with { Leaders = LeaderLayout.Of(metadata) } };
+        }
+
+        var altered = keyspace with { Replication = isEmpty ? asked : keyspace.Replication, ToCome = isEmpty || asked == keyspace.Replication ? null : asked };
+        var stopped = metadata.Ring.Change?.Altered.Contains(keyspace.Name) == true ? Cancelled(metadata) : metadata;
+        var next = stopped with { Keyspaces = stopped.Keyspaces.SetItem(keyspace.Name, altered) };
+        return isEmpty ? next with { Ring = next.Ring with { Tenures = next.Ring.Tenures.Remove(keyspace.Name) } } : next;
+    }
+
+    /// <summary>Ranges stay where they were, and what has come elsewhere goes.</summary>
+    public static ClusterMetadata Cancelled(ClusterMetadata metadata) => WithoutIdle(TenureKeeping.Moved(metadata, With(metadata, null)));
+
+    private static ChangeOutcome Add(ClusterMetadata metadata, AddNode add)
+    {
+        var node = add.Node;
+        if (metadata.Nodes.TryGetValue(node.Id, out var same))
+        {
+            return same.PeerAddress.Equals(node.PeerAddress) ? new ChangeOutcome(metadata, false, ChangeRefusal.None, "") : Refused(metadata, $"{node.Id} is a member already, at {same.PeerAddress}");
+        }
+
+        return metadata.MemberAt(node.PeerAddress) is { } there ? Refused(metadata, $"The peer address {node.PeerAddress} belongs to another member, {there}")
+            : !node.Tokens.IsEmpty ? Refused(metadata, "A new member has no tokens yet")
+            : metadata.Nodes.Count >= Limits.NodesMax ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"The cluster has {Limits.NodesMax} nodes already, the most allowed")
+            : Replace(metadata, metadata with { Nodes = metadata.Nodes.Add(node.Id, node) }, add.Replaces);
+    }
+
+    /// <summary>Both, or neither.</summary>
+    private static ChangeOutcome Replace(ClusterMetadata metadata, ClusterMetadata added, NodeId? replaced)
+    {
+        if (replaced is not { } gone || added.Ring.Gone.Contains(gone))
+        {
+            return Done(added);
+        }
+
+        var outcome = Remove(added, new RemoveNode(gone, IsGone: true));
+        return outcome.Changed ? outcome : outcome with { Metadata = metadata };
+    }
+
+    private static ChangeOutcome Remove(ClusterMetadata metadata, RemoveNode remove)
+    {
+        if (!metadata.Nodes.TryGetValue(remove.Node, out var node))
+        {
+            return Refused(metadata, $"{remove.Node} is not a member of the cluster");
+        }
+
+        var ring = metadata.Ring;
+        if (!ring.Leaving.Contains(node.Id) && LeavingRules.Problem(metadata, node) is { } problem)
+        {
+            return Refused(metadata, problem);
+        }
+
+        ring = ring with { Leaving = ring.Leaving.Add(node.Id), Gone = remove.IsGone ? ring.Gone.Add(node.Id) : ring.Gone };
+        return ring.Leaving.Count == metadata.Ring.Leaving.Count && ring.Gone.Count == metadata.Ring.Gone.Count
+            ? new ChangeOutcome(metadata, false, ChangeRefusal.None, "")
+            : Done(WithVoters(WithoutIdle(metadata with { Ring = ring })));
+    }
+
+    private static ChangeOutcome Remove(ClusterMetadata metadata, TakeOver taking)
+    {
+        var gone = taking.Gone.Intersect(metadata.Nodes.Keys);
+        var ring = metadata.Ring with { Leaving = metadata.Ring.Leaving.Union(gone), Gone = metadata.Ring.Gone.Union(gone) };
+        return Done(WithVoters(WithoutIdle(Joined(metadata with { Epoch = taking.EpochAfter(metadata.Epoch), Ring = ring }))));
+    }
+
+    private static ChangeOutcome Keep(ClusterMetadata metadata, KeepNode keep)
+    {
+        if (!metadata.Nodes.TryGetValue(keep.Node, out var node))
+        {
+            return Refused(metadata, $"{keep.Node} is not a member of the cluster: a node that has left can join again, with an empty data directory");
+        }
+
+        var ring = metadata.Ring;
+        if (ring.Gone.Contains(node.Id))
+        {
+            return Refused(metadata, $"{node.CqlAddress} was removed for good, and any data that only it held is given up: it can join again, with an empty data directory");
+        }
+
+        if (!ring.Leaving.Contains(node.Id))
+        {
+            return new ChangeOutcome(metadata, false, ChangeRefusal.None, "");
+        }
+
+        // What is on its way from it stays where it is. If its ranges have moved already, it is given a share as a new member is.
+        var kept = metadata with { Ring = ring with { Leaving = ring.Leaving.Remove(node.Id) } };
+        return Done(WithVoters(!node.Tokens.IsEmpty && ring.Change?.Tokens.ContainsKey(node.Id) == false ? Cancelled(kept) : kept));
+    }
+
+    private static ChangeOutcome Change(ClusterMetadata metadata, ChangeRack change)
+    {
+        if (!metadata.Nodes.TryGetValue(change.Node, out var node))
+        {
+            return Refused(metadata, $"{change.Node} is not a member of the cluster");
+        }
+
+        if (metadata.Ring.Racks.GetValueOrDefault(node.Id, node.Rack) == change.Rack)
+        {
+            return new ChangeOutcome(metadata, false, ChangeRefusal.None, "");
+        }
+
+        // What moves for a rack in which the node is no more stays where it is.
+        var stopped = metadata.Ring.Change?.Racks.ContainsKey(node.Id) == true ? Cancelled(metadata) : metadata;
+        var racks = node.Rack == change.Rack ? stopped.Ring.Racks.Remove(node.Id) : stopped.Ring.Racks.SetItem(node.Id, change.Rack);
+        return Done(stopped with { Ring = stopped.Ring with { Racks = racks } });
+    }
+
+    private static ChangeOutcome Begin(ClusterMetadata metadata, BeginRingChange begin)
+    {
+        if (metadata.Ring.Change is not null || metadata.Ring.Epoch != begin.Ring)
+        {
+            return Refused(metadata, "The ring has changed meanwhile");
+        }
+
+        var stay = metadata.Nodes.Values.Where(node => !metadata.Ring.Leaving.Contains(node.Id)).ToList();
+        if (!begin.Tokens.Keys.All(id => stay.Exists(node => node.Id == id)) || !stay.TrueForAll(node => node.Tokens.IsEmpty || begin.Tokens.ContainsKey(node.Id)))
+        {
+            return Refused(metadata, "The members have changed meanwhile");
+        }
+
+        if (TokensProblem(begin.Tokens) is { } problem)
+        {
+            return Refused(metadata, problem);
+        }
+
+        var next = metadata with
+        {
+            Ring = metadata.Ring with
+            {
+                Change = new RingChange(RingStep.Filling, begin.Tokens, AlteredIn(metadata), metadata.Ring.Racks),
+                Leaders = metadata.Ring.Leaders ?? LeaderLayout.Of(metadata),
+            },
+        };
+        return Done(TenureKeeping.Moved(metadata, next));
+    }
+
+    private static ChangeOutcome Step(ClusterMetadata metadata, StepRingChange step)
+    {
+        if (metadata.Ring.Change is not { } change || metadata.Ring.Epoch != step.Ring)
+        {
+            return Refused(metadata, "The ring has changed meanwhile");
+        }
+
+        return (step.Move, change.Step) switch
+        {
+            (RingMove.Join, RingStep.Filling) => Done(TenureKeeping.Moved(metadata, Joined(With(metadata, change with { Step = RingStep.Joint })))),
+            (RingMove.GoBack, RingStep.Joint) => Done(TenureKeeping.Moved(metadata, With(metadata, change with { Step = RingStep.Filling }))),
+            (RingMove.Finish, RingStep.Joint) => Done(WithoutIdle(TenureKeeping.Moved(metadata, Finished(metadata, change)))),
+            (RingMove.Cancel, _) => Done(Cancelled(metadata)),
+            _ => Refused(metadata, $"From {change.Step}, a change of the ring cannot {step.Move}"),
+        };
+    }
+
+    private static ChangeOutcome HoldBack(ClusterMetadata metadata, HoldRangesBack hold)
+    {
+        if (metadata.Ring.Change is not { Step: RingStep.Filling } change || metadata.Ring.Epoch != hold.Ring)
+        {
+            return Refused(metadata, "The ring has changed meanwhile");
+        }
+
+        if (!hold.Absent.All(metadata.Nodes.ContainsKey) || hold.Absent.IsSubsetOf(change.Absent))
+        {
+            return Refused(metadata, "No other member is absent");
+        }
+
+        return Done(TenureKeeping.Moved(metadata, With(metadata, change with
+        {
+            Tokens = change.Tokens.RemoveRange(hold.Absent.Where(node => metadata.Nodes[node].Tokens.IsEmpty)),
+            Absent = change.Absent.Union(hold.Absent),
+            Gone = change.Absent.Union(hold.Absent).Intersect(metadata.Ring.Gone),
+        })));
+    }
+
+    private static ChangeOutcome Move(ClusterMetadata metadata, MoveSeats move)
+    {
+        var layout = metadata.Ring.Leaders ?? LeaderLayout.Of(metadata);
+        var groups = layout.Groups;
+        foreach (var one in move.Moves)
+        {
+            if (!groups.TryGetValue(one.Group, out var seats) || !seats.HasBegun || layout.IsDividing(one.Group) || !GroupCopies.Allow(metadata, one, seats) || seats.Replace(one.From, one.To) is not { } moved || (one.To is { } to && (!metadata.Nodes.ContainsKey(to) || metadata.Ring.Leaving.Contains(to))))
+            {
+                return Refused(metadata, $"{one.To?.ToString() ?? "Nobody"} cannot take the place of {one.From?.ToString() ?? "nobody"} in group {one.Group}");
+            }
+
+            groups = groups.SetItem(one.Group, moved);
+        }
+
+        return Done(metadata with { Ring = metadata.Ring with { Leaders = layout with { Groups = groups } } });
+    }
+
+    /// <summary>Requests that were placed before are refused from here on: they may have been sent to a node that keeps nothing of it any more.</summary>
+    private static ChangeOutcome Take(ClusterMetadata metadata, TakeSeats take)
+    {
+        if (metadata.Ring.Leaders is not { } layout || !take.Seats.All(pair => layout.Groups.TryGetValue(pair.Key, out var seats) && !seats.IsAtRest && seats.Wanted == pair.Value))
+        {
+            return Refused(metadata, "The planned members of the groups have changed in the meantime");
+        }
+
+        var groups = layout.Groups.SetItems(take.Seats.Select(pair => KeyValuePair.Create(pair.Key, layout.Groups[pair.Key].Settled(pair.Value, metadata.Epoch))));
+        return Done(WithoutIdle(Joined(metadata with { Ring = metadata.Ring with { Leaders = layout with { Groups = groups } } })));
+    }
+
+    private static ChangeOutcome Divide(ClusterMetadata metadata, DivideGroup divide) =>
+        metadata.Ring.Leaders?.After(divide, metadata.Epoch) is { } divided
+            ? Done(Joined(metadata with { Ring = metadata.Ring with { Leaders = divided } }))
+            : Refused(metadata, $"Group {divide.Group} cannot be divided now");
+
+    private static ClusterMetadata With(ClusterMetadata metadata, RingChange? change) => metadata with { Ring = metadata.Ring with { Change = change } };
+
+    private static ClusterMetadata Joined(ClusterMetadata metadata) => metadata with { Ring = metadata.Ring with { LeastPlaced = metadata.Epoch } };
+
+    private static ClusterMetadata Finished(ClusterMetadata metadata, RingChange change)
+    {
+        var ring = metadata.Ring;
+        return metadata with
+        {
+            Nodes = change.NodesToCome(metadata.Nodes.Values).ToImmutableSortedDictionary(static node => node.Id, static node => node),
+            Keyspaces = GroupCopies.WithAsked(metadata.Keyspaces, change.Altered),
+            DroppedKeyspaces = GroupCopies.WithAsked(metadata.DroppedKeyspaces, change.Altered),
+            Ring = ring with { Change = null, Racks = ring.Racks.RemoveRange(change.Racks.Keys), Tenures = TenureKeeping.HoldingBack(metadata) },
+        };
+    }
+
+    private static ImmutableSortedSet<string> AlteredIn(ClusterMetadata metadata) =>
+        metadata.Stored.Values.Where(static keyspace => keyspace is { IsLeaderBased: false, ToCome: not null }).Select(static keyspace => keyspace.Name).ToImmutableSortedSet(StringComparer.Ordinal);
+
+    /// <summary>Without those that are to go and keep nothing any more.</summary>
+    private static ClusterMetadata WithoutIdle(ClusterMetadata metadata)
+    {
+        var ring = metadata.Ring;
+        if (ring.Change is not null)
+        {
+            return metadata;
+        }
+
+        var leaders = ring.Leaders?.After(metadata);
+        var heldBack = ring.Tenures.Values.SelectMany(static tenures => tenures.HeldBack).SelectMany(static tenure => tenure.HeldBack!.All).ToHashSet();
+        var idle = ring.Leaving.Where(node => metadata.Nodes[node].Tokens.IsEmpty && !heldBack.Contains(node) && leaders?.Groups.Values.Any(seats => seats.Has(node)) != true).ToList();
+        return WithVoters(metadata with
+        {
+            Nodes = metadata.Nodes.RemoveRange(idle),
+            Ring = ring with { Leaving = ring.Leaving.Except(idle), Gone = ring.Gone.Except(idle), Racks = ring.Racks.RemoveRange(idle), Leaders = leaders },
+        });
+    }
+
+    /// <summary>
+    /// Voters stay, unless they are gone; there are as many as there can be, spread over racks. Only who keeps something votes: a new node that never comes up must not count.
+    /// </summary>
+    private static ClusterMetadata WithVoters(ClusterMetadata metadata)
+    {
+        var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id)).ToList();
+        var voters = metadata.Voters.Where(voter => metadata.MemberAt(voter) is { } member && !metadata.Ring.Gone.Contains(member)).ToList();
+        while (voters.Count < Limits.VotersMax)
+        {
+            var next = members.Where(node => !voters.Contains(node.PeerAddress))
+                .OrderBy(node => members.Count(other => voters.Contains(other.PeerAddress) && other.Datacenter == node.Datacenter && other.Rack == node.Rack))
+                .ThenBy(static node => node.Id).FirstOrDefault();
+            if (next is null)
+            {
+                break;
+            }
+
+            voters.Add(next.PeerAddress);
+        }
+
+        return voters.SequenceEqual(metadata.Voters) ? metadata : metadata with { Voters = [.. voters] };
+    }
+
+    private static string? TokensProblem(ImmutableSortedDictionary<NodeId, ImmutableArray<Token>> tokens)
+    {
+        var all = tokens.Values.SelectMany(static some => some).ToList();
+        return tokens.Values.Any(static some => some.Length is 0 or > Limits.TokensPerNode) ? $"A node has 1 to {Limits.TokensPerNode} tokens"
+            : all.Distinct().Count() != all.Count || all.Contains(Token.Minimum) ? "A token is given twice, or is the start of the ring"
+            : null;
+    }
+
+    private static ChangeOutcome Done(ClusterMetadata metadata) => new(metadata, true, ChangeRefusal.None, "");
+
+    private static ChangeOutcome Refused(ClusterMetadata metadata, string message) => new(metadata, false, ChangeRefusal.Invalid, message);
+}

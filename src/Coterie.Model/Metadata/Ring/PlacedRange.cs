@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using Coterie.Model.Ids;
+using Coterie.Model.Schema;
+
+namespace Coterie.Model.Metadata.Ring;
+
+/// <summary>A range of tokens of one keyspace, and who keeps it.</summary>
+/// <param name="End">The last token that belongs to it. The one before it in order ends where it begins.</param>
+/// <param name="Present">In placement order.</param>
+/// <param name="ToCome">Who will keep it when ranges have moved; null: the same.</param>
+/// <param name="Step">How far that is; null: it does not move.</param>
+/// <param name="Tenure">Since when the same nodes have kept it.</param>
+public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IReadOnlyList<NodeInfo>? ToCome, RingStep? Step, Tenure Tenure)
+{
+    /// <summary>Of a leader-based keyspace, the group that keeps it; null: of a leaderless one.</summary>
+    public (GroupId Id, GroupSeats Seats)? Group { get; init; }
+
+    /// <summary>It moves, and waits for somebody who does not answer, while others take their steps.</summary>
+    public bool IsHeldBack { get; init; }
+
+    /// <summary>Who will keep it when somebody is back in whose place another is to come; null: those to come.</summary>
+    public IReadOnlyList<NodeInfo>? Later { get; init; }
+
+    /// <summary>All ranges of a keyspace, in order of tokens; the last ends with the ring. Empty before formation.</summary>
+    public static IReadOnlyList<PlacedRange> AllOf(ClusterMetadata metadata, KeyspaceSchema keyspace)
+    {
+        if (keyspace.IsLeaderBased)
+        {
+            return metadata.Ring.Leaders is { } layout && layout.Keyspaces.TryGetValue(keyspace.Name, out var spans)
+                ? [.. spans.Select(span => Of(span, layout.Groups[span.Group], metadata.Nodes))]
+                : [.. AllOf(metadata.Nodes.Values, keyspace.Replication).Select(WithGroup)];
+        }
+
+        var present = new Placement(metadata.Nodes.Values, keyspace.Replication);
+        if (present.Ring.IsEmpty)
+        {
+            return [];
+        }
+
+        var change = metadata.Ring.Change;
+        var toCome = change is null ? null : new Placement(change.NodesToCome(metadata.Nodes.Values), change.ReplicationOf(keyspace));
+        var substitutes = change is null || change.Absent.IsEmpty ? null : new Placement(change.NodesToCome(metadata.Nodes.Values).Where(node => !change.Absent.Contains(node.Id)), change.ReplicationOf(keyspace));
+        var tenures = metadata.Ring.TenuresOf(keyspace.Name);
+        IEnumerable<Token> ends = present.Ring.Select(static place => place.Token);
+        ends = ends.Concat(toCome?.Ring.Select(static place => place.Token) ?? []).Concat(tenures.Ends).Append(new Token(long.MaxValue));
+        return [.. ends.Distinct().Order().Select(end => Of(end, present, toCome, substitutes, metadata, tenures.Of(end)))];
+    }
+
+    /// <summary>The same of a ring that is at rest, and always was.</summary>
+    public static IReadOnlyList<PlacedRange> AllOf(IEnumerable<NodeInfo> nodes, ReplicationStrategy strategy)
+    {
+        var placement = new Placement(nodes, strategy);
+        return placement.Ring.IsEmpty ? [] : [.. placement.Ring.Select(static place => place.Token).Append(new Token(long.MaxValue)).Distinct().Select(end => new PlacedRange(end, placement.ReplicasAt(placement.PlaceOf(end)), null, null, Tenure.First))];
+    }
+
+    /// <summary>The nodes with other tokens than they have, and some of them in other racks.</summary>
+    internal static IEnumerable<NodeInfo> WithPlaces(
+        IEnumerable<NodeInfo> nodes, ImmutableSortedDictionary<NodeId, ImmutableArray<Token>> tokens, ImmutableSortedDictionary<NodeId, string> racks) =>
+        nodes.Select(node => node with { Tokens = tokens.GetValueOrDefault(node.Id, []), Rack = racks.GetValueOrDefault(node.Id, node.Rack) });
+
+    private static PlacedRange WithGroup(PlacedRange range)
+    {
+        var nodes = range.Present.Select(static node => node.Id).ToList();
+        return range with { Group = (GroupId.Of(nodes), GroupSeats.Of(nodes)) };
+    }
+
+    private static PlacedRange Of(GroupSpan span, GroupSeats seats, ImmutableSortedDictionary<NodeId, NodeInfo> nodes)
+    {
+        var toCome = seats.IsMoving ? seats.In(seats.ToCome).Select(node => nodes[node]).ToList() : null;
+        return new PlacedRange(span.End, [.. seats.In(seats.Present).Select(node => nodes[node])], toCome, toCome is null ? null : RingStep.Filling, Tenure.First) { Group = (span.Group, seats) };
+    }
+
+    private static PlacedRange Of(Token end, Placement present, Placement? toCome, Placement? substitutes, ClusterMetadata metadata, Tenure tenure)
+    {
+        var now = tenure.HeldBack is { } held ? Nodes(held.Present) : present.ReplicasAt(present.PlaceOf(end));
+        var next = toCome?.ReplicasAt(toCome.PlaceOf(end)) ?? (tenure.HeldBack is { } late ? Nodes(late.ToCome) : null);
+        if (next is null || AreSame(now, next))
+        {
+            return new PlacedRange(end, now, null, null, tenure);
+        }
+
+        var range = new PlacedRange(end, now, next, RingStep.Filling, tenure);
+        if (metadata.Ring.Change is not { } change || substitutes is null || !Waits(range))
+        {
+            return metadata.Ring.Change is { } going ? range with { Step = going.Step } : range with { IsHeldBack = true };
+        }
+
+        // Who leaves does not wait until somebody is back who is to keep its ranges, or to give up some of them: another takes its place until then.
+        var stay = now.FindAll(node => change.Tokens.ContainsKey(node.Id));
+        var heirs = substitutes.Ring.IsEmpty ? [] : next.Concat(substitutes.ReplicasAt(substitutes.PlaceOf(end))).Where(node => !change.Absent.Contains(node.Id));
+        var detour = range with { ToCome = [.. stay.Concat(heirs).DistinctBy(static node => node.Id).Take(next.Count)], Later = next, Step = change.Step };
+        return stay.Count < now.Count && detour.ToCome.Count == next.Count && !Waits(detour) ? detour : range with { IsHeldBack = true };
+
+        bool Waits(PlacedRange moving) => RangeKeepers.Of(moving).Need(change.Absent, change.Gone, change.Absent);
+
+        List<NodeInfo> Nodes(ImmutableArray<NodeId> ids) => [.. ids.Select(id => metadata.Nodes[id])];
+    }
+
+    private static bool AreSame(List<NodeInfo> some, List<NodeInfo> others) => some.Count == others.Count && some.TrueForAll(one => others.Exists(other => other.Id == one.Id));
+}

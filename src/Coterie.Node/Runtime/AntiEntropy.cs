@@ -1,0 +1,96 @@
+using Coterie.Cluster.Transport;
+using Coterie.Repair;
+using Coterie.Replica;
+using Coterie.Replica.Deletes;
+using Coterie.Replica.Merkle;
+using Coterie.Replica.RaftGroups;
+
+namespace Coterie.Node.Runtime;
+
+/// <summary>
+/// Wires the part of a node that keeps its trees current, answers other replicas about them, and compares with them. Answers as soon as it is made;
+/// works by itself from <see cref="Start"/> on.
+/// </summary>
+internal sealed class AntiEntropy : IAsyncDisposable
+{
+    private readonly NodeContext _node;
+    private readonly ClusterRuntime _cluster;
+    private readonly Random _random;
+    private readonly TreeKeeper _keeper;
+    private readonly LeafSweep _sweep;
+    private GroupSweeps? _groupSweeps;
+
+    public AntiEntropy(NodeContext node, ClusterRuntime cluster, LiveTables tables, Horizons horizons)
+    {
+        _node = node;
+        _cluster = cluster;
+        _random = node.NextRandom();
+        var (messenger, counters) = (cluster.Messenger, node.Counters.Trees);
+        var clientsFirst = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
+        var answers = new TreeHandler(node.Engine, node.Leaves, tables, node.Time, clientsFirst, counters, node.CreateLogger<TreeHandler>());
+        messenger.Register(answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowFetch, Verb.RowScan);
+        _sweep = new LeafSweep(new Sweeper(node.Engine, node.Writer, node.Leaves, horizons), node.Leaves, counters);
+        Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
+        var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
+        messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
+        messenger.Register(new TreeRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<TreeRepairHandler>()), Verb.TreeRepair);
+        messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
+        _keeper = new TreeKeeper(
+            node.Engine, node.Writer, node.Leaves, tables, horizons, node.Time, node.Options.Trees, counters, node.CreateLogger<TreeKeeper>());
+    }
+
+    /// <summary>Null before the start.</summary>
+    public RepairService? Repair { get; private set; }
+
+    /// <summary>Of leaderless groups.</summary>
+    public Sweeps Sweeps { get; }
+
+    /// <summary>When the node is a member.</summary>
+    public void Start(GroupMembers groups)
+    {
+        _node.Start(_keeper);
+        _groupSweeps = new GroupSweeps(groups, _sweep, GroupSweepsParts(), _node.CreateLogger<GroupSweeps>());
+        _node.Start(_groupSweeps);
+        Repair = new RepairService(new RepairParts
+        {
+            Self = _cluster.Self,
+            Messenger = _cluster.Messenger,
+            Metadata = _cluster.Metadata,
+            Maps = _cluster.Maps,
+            Liveness = _cluster.Liveness,
+            Time = _node.Time,
+            Random = _random,
+            Counters = _node.Counters.Repair,
+            Logger = _node.CreateLogger<RepairService>(),
+            Broken = _node.Fail,
+            ClockSkewMax = _node.ClockSkewMax,
+            Options = _node.Options.Repair,
+        });
+        Repair.Start();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_groupSweeps is { } groupSweeps)
+        {
+            await groupSweeps.DisposeAsync();
+        }
+
+        if (Repair is { } repair)
+        {
+            await repair.DisposeAsync();
+        }
+
+        await Sweeps.DisposeAsync();
+        await _keeper.DisposeAsync();
+    }
+
+    private GroupSweepsParts GroupSweepsParts() => new()
+    {
+        Metadata = _cluster.Metadata,
+        Maps = _cluster.Maps,
+        Time = _node.Time,
+        Interval = _node.Options.Groups.SweepInterval,
+        ClockSkewMax = _node.ClockSkewMax,
+    };
+}

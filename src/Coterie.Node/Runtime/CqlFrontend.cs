@@ -1,0 +1,102 @@
+using Coterie.Server;
+using Coterie.Server.Access;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Events;
+using Coterie.Server.Cql.Execution;
+using Coterie.Server.Cql.Prepared;
+using Coterie.Server.Cql.SystemTables;
+using Coterie.Server.Cql.Tracing;
+
+namespace Coterie.Node.Runtime;
+
+/// <summary>What clients see of this node: CQL statements, compiled and executed, on the connections of one listener; and events.</summary>
+internal sealed class CqlFrontend : IAsyncDisposable
+{
+    private readonly NodeContext _node;
+    private readonly CqlListener _listener;
+    private readonly EventPublisher _events;
+    private readonly MemberSchemas _schemas;
+
+    /// <param name="stopping">Cancelled when no client waits any more.</param>
+    public CqlFrontend(NodeContext node, ClusterRuntime cluster, CoordinatorRuntime coordinator, ReplicaRuntime replica, Model.Time.HybridClock clock, CancellationToken stopping)
+    {
+        _node = node;
+        _schemas = new MemberSchemas(cluster.Metadata, cluster.Liveness, cluster.EpochOf);
+        var tables = new NodeTables(table => node.Leaves.Survey.Describe(table.Value).Entries, node.Engine.ApproximateBytes, replica.Indexes.IsBuilding);
+        var announced = new AnnouncedNodes();
+        var systemTables = new SystemTableReader(cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections, announced.Contains);
+        Logins = node.Options.NeedsLogin ? new Logins(cluster.Metadata, node.Parts.Passwords!, node.Parts.Ids, node.Parts.Audit, node.Time, node.Counters.Server, node.CreateLogger<Logins>()) : null;
+        Shares = new RoleShares(cluster.Metadata, node.Time, node.CreateLogger<RoleShares>());
+        var execution = new ExecutionServices
+        {
+            Metadata = cluster.Metadata,
+            RefreshMetadata = cluster.Metadata.RefreshAsync,
+            Changer = cluster.Metadata,
+            Reads = coordinator.Reads,
+            Writes = coordinator.Writes,
+            ConditionalWrites = coordinator.ConditionalWrites,
+            Retry = coordinator.Retry,
+            Truncations = coordinator.Truncations,
+            Batches = coordinator.Batches,
+            SystemTables = systemTables,
+            Traces = replica.Traces,
+            Compiler = new StatementCompiler(cluster.Metadata, systemTables, node.Parts.Ids, node.Options.Datacenter),
+            Access = new AccessControl(cluster.Metadata),
+            Logins = Logins,
+            Shares = Shares,
+            Passwords = node.Parts.Passwords,
+            Audit = node.Parts.Audit,
+            Prepared = Prepared,
+            Clock = clock,
+            ExpiryTime = node.Parts.ExpiryTime,
+            Ids = node.Parts.Ids,
+            Time = node.Time,
+            LocalDatacenter = node.Options.Datacenter,
+            Timeouts = node.Options.Timeouts,
+            Counters = node.Counters.Server,
+            Log = node.CreateLogger<RequestDispatcher>(),
+            Fatal = node.Fail,
+            Stopping = stopping,
+        };
+        Dynamo = new DynamoRuntime(node, cluster, execution);
+        IRequestDispatcher dispatcher = new RequestDispatcher(execution, Dynamo.Batches);
+        if (node.Parts.Traces is { PerSecond: > 0 and var perSecond })
+        {
+            dispatcher = new TraceChooser(dispatcher, replica.Traces.Log, new TraceRate(node.Time.TimestampFrequency, perSecond));
+        }
+
+        var connections = new ConnectionServices(
+            dispatcher, new RequestPool(new RequestBudget()), node.Time, node.Counters.Server, node.CreateLogger<CqlListener>())
+        {
+            VersionMax = execution.ProtocolVersionMax,
+            Slow = node.Options.SlowAfter > TimeSpan.Zero ? new SlowRequests(node.Options.SlowAfter, node.Time, node.Counters.Server, node.CreateLogger<SlowRequests>()) : null,
+        };
+        _listener = new CqlListener(connections, node.Options.Listener);
+        _events = new EventPublisher(_listener, announced, cluster.Metadata, cluster.Liveness, node.Parts.ClientNetwork ?? node.Parts.Network, node.Time, cluster.Own);
+    }
+
+    /// <summary>It executes its plans with the same services. Whoever stops the node disposes of it, once no request waits any more.</summary>
+    public DynamoRuntime Dynamo { get; }
+
+    public PreparedStatements Prepared { get; } = new();
+
+    /// <summary>Null: clients are not asked who they are.</summary>
+    public Logins? Logins { get; }
+    public RoleShares Shares { get; }
+
+    /// <summary>Completes when clients can connect.</summary>
+    /// <exception cref="IOException">The address cannot be bound.</exception>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        _events.Start();
+        await _listener.StartAsync(_node.Parts.ClientNetwork ?? _node.Parts.Network, _node.Options.CqlAddress, cancellationToken);
+    }
+
+    /// <summary>Takes no more clients, and answers what is in flight.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _listener.DisposeAsync();
+        await _events.DisposeAsync();
+        _schemas.Dispose();
+    }
+}

@@ -1,0 +1,45 @@
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Node.Runtime;
+
+internal static partial class NodeLog
+{
+    [LoggerMessage(40, LogLevel.Critical, "The node is stopping: it is not safe to continue.")]
+    public static partial void Fatal(this ILogger log, Exception error);
+
+    [LoggerMessage(52, LogLevel.Error, "{Loop} failed and will restart in a few seconds.")]
+    public static partial void LoopFailed(this ILogger log, string loop, Exception error);
+
+    [LoggerMessage(41, LogLevel.Warning, "The clock's ceiling could not be saved: {Reason}")]
+    public static partial void CeilingNotKept(this ILogger log, string reason);
+
+    [LoggerMessage(42, LogLevel.Information, "Node {Node} serves.")]
+    public static partial void Serving(this ILogger log, Model.Ids.NodeId node);
+
+    [LoggerMessage(43, LogLevel.Information, "Not every peer has answered yet; serving clients without waiting for the rest.")]
+    public static partial void FirstRoundIncomplete(this ILogger log);
+
+    [LoggerMessage(44, LogLevel.Information, "The last stop was not a clean one: the timestamp clock is {Lead} ahead of the wall clock, so this node waits until the others can accept its timestamps.")]
+    public static partial void ClockAhead(this ILogger log, TimeSpan lead);
+
+    [LoggerMessage(46, LogLevel.Warning, "The machine went down while writes were not synced: what this node acknowledged last may be lost. It answers no reads of a range until it has synced with all other replicas of that range; data with no other replica cannot be recovered.")]
+    public static partial void WritesLost(this ILogger log);
+
+    [LoggerMessage(47, LogLevel.Warning, "The machine went down while writes were not synced: what this node acknowledged last may be lost, and there is no other node to recover it from.")]
+    public static partial void WritesLostAlone(this ILogger log);
+
+    [LoggerMessage(45, LogLevel.Warning, "The store is empty, but the cluster knows this node as {Node}: its data is lost. It resumes that identity, and answers no reads of a range until it has synced with all other replicas of that range.")]
+    public static partial void StoreLost(this ILogger log, Model.Ids.NodeId node);
+
+    [LoggerMessage(48, LogLevel.Warning, "This node lacks data that others have: it answers no reads of {Count} tables and replica groups until it has everything back. Do not remove any other node's data until this node reports that it is whole.")]
+    public static partial void Incomplete(this ILogger log, int count);
+
+    [LoggerMessage(50, LogLevel.Information, "{Reason}")]
+    public static partial void Left(this ILogger log, string reason);
+
+    [LoggerMessage(51, LogLevel.Warning, "This node does not serve clients yet: {Reason}")]
+    public static partial void Lonely(this ILogger log, string reason);
+
+    [LoggerMessage(49, LogLevel.Information, "This node is whole: it has recovered what it lost.")]
+    public static partial void Whole(this ILogger log);
+}

@@ -1,0 +1,224 @@
+using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Contention;
+using Coterie.Replica;
+using Coterie.Replica.Deletes;
+using Coterie.Replica.Hints;
+using Coterie.Replica.Indexes;
+using Coterie.Replica.Local;
+using Coterie.Replica.Mutations;
+using Coterie.Replica.Outliers;
+using Coterie.Replica.Paxos;
+using Coterie.Replica.RaftGroups;
+using Coterie.Replica.RaftGroups.Restore;
+using Coterie.Replica.Ranges;
+using Coterie.Replica.Reads;
+using Coterie.Server.Cql.Tracing;
+using Coterie.Storage.Writer;
+
+namespace Coterie.Node.Runtime;
+
+/// <summary>
+/// What this node keeps for the cluster: answers reads and writes of its rows, keeps hints and batches, is a member of groups, and compares itself with other
+/// replicas. Answers as soon as it is made; does anything by itself from <see cref="Start"/> on.
+/// </summary>
+internal sealed class ReplicaRuntime : IAsyncDisposable
+{
+    private readonly NodeContext _node;
+    private readonly ClusterRuntime _cluster;
+    private readonly LiveTables _tables;
+    private readonly AgreementRecall _recall;
+    private readonly PartitionSizes _sizes;
+    private readonly RangeKeeper _ranges;
+    private readonly SeatKeeper _seats;
+
+    /// <param name="deletes">Knows already what this node has lost: reads that it cannot answer are refused from the first on.</param>
+    public ReplicaRuntime(NodeContext node, ClusterRuntime cluster, Horizons deletes)
+    {
+        _node = node;
+        _cluster = cluster;
+        _tables = new LiveTables(cluster.Metadata);
+        Outliers = new PartitionOutliers(node.Options.Outliers, _tables, node.Time, node.CreateLogger<PartitionOutliers>());
+        _sizes = new PartitionSizes(node.Engine, node.Leaves, _tables, Outliers, node.Options.Outliers, node.Time, node.CreateLogger<PartitionSizes>());
+        Doubts = new Doubts(node.Time);
+        Deletes = deletes;
+        deletes.Exchanges.OldestDoubt = Doubts.OldestOf;
+        Counting = new CountingIdentity(node.State, deletes.Index);
+        cluster.Messenger.Register(Counts, Verb.Count);
+        cluster.Messenger.Register(new LineKeeper(node.Time), Verb.LineJoin, Verb.LineLeave);
+        var writes = new IndexWrites(node.Engine, _tables);
+        Indexes = new IndexKeeper(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexKeeper>());
+        DroppedColumns = new DroppedColumns(node.Engine, node.Writer, _tables, node.Time, node.CreateLogger<DroppedColumns>());
+        RegisterMutations();
+        RegisterHints();
+        Batches = RegisterBatches();
+        var groupTables = new GroupTables(cluster.Metadata, cluster.Maps);
+        var closed = new ClosedGroups(groupTables);
+        var reads = new ReadHandler(node.Engine, node.Rows, node.Notes, _tables, deletes.Index, node.Time, node.Counters.Replica, node.CreateLogger<ReadHandler>(), closed, Indexes, Doubts, Outliers);
+        cluster.Messenger.Register(reads, Verb.Read);
+        node.Writer.Followers = [writes, RegisterAgreement(reads, out _recall)];
+        Groups = RegisterGroups(groupTables, closed, out _seats);
+        _ranges = new RangeKeeper(cluster.Metadata, deletes, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeKeeper>());
+        Progress = new RingProgressHandler(cluster.Metadata, deletes.Index);
+        cluster.Messenger.Register(Progress, Verb.RingProgress);
+        Traces = new TraceReader(new TraceLog(cluster.Self, node.Time, node.Parts.Ids, node.Parts.Traces), cluster.Metadata, cluster.Messenger, cluster.Self);
+        cluster.Messenger.Register(Traces, Verb.TraceRead);
+        AntiEntropy = new AntiEntropy(node, cluster, _tables, deletes);
+    }
+
+    /// <summary>Floors, cuts and horizons, and what this node has lost.</summary>
+    public Horizons Deletes { get; }
+
+    /// <summary>For how many tables and groups of replicas this node answers no read, since it has not everything back that it lost. What it is only about to keep is not among them.</summary>
+    public int Incomplete => Math.Max(0, Deletes.Index.Incomplete - Filling());
+
+    /// <summary>Under which this node counts. To be loaded before it does.</summary>
+    public CountingIdentity Counting { get; }
+
+    /// <summary>Counts for coordinators, with a coordinator of its own.</summary>
+    public LateHandler Counts { get; } = new();
+
+    /// <summary>Logged batches under way that are kept here.</summary>
+    public BatchHandler Batches { get; }
+
+    /// <summary>The groups of leader-based keyspaces that this node is a member of.</summary>
+    public GroupMembers Groups { get; }
+
+    /// <summary>In which partitions this replica has accepted something whose end it does not know.</summary>
+    public Doubts Doubts { get; }
+
+    /// <summary>How far this node is with the ranges that it is to keep.</summary>
+    public RingProgressHandler Progress { get; }
+
+    public AntiEntropy AntiEntropy { get; }
+
+    /// <summary>Partitions and reads that stand out.</summary>
+    public PartitionOutliers Outliers { get; }
+
+    public IndexKeeper Indexes { get; }
+
+    public DroppedColumns DroppedColumns { get; }
+
+    /// <summary>Of the requests that clients have had traced here.</summary>
+    public TraceReader Traces { get; }
+
+    /// <exception cref="Model.MalformedDataException">What is stored is damaged.</exception>
+    public static Horizons LoadDeletes(NodeContext node, ClusterRuntime cluster)
+    {
+        var options = new HorizonsOptions { ClockSkewMax = node.ClockSkewMax, WritesWaitedFor = node.Options.Timeouts.LongestWrite };
+        return new Horizons(cluster.Self, node.Engine, node.Writer, cluster.Metadata, cluster.Maps, node.Time, options);
+    }
+
+    /// <summary>When the node is a member.</summary>
+    public void Start()
+    {
+        _node.Start(Indexes);
+        _node.Start(DroppedColumns);
+        AntiEntropy.Start(Groups);
+        Groups.Start();
+        _node.Start(_recall);
+        _node.Start(_sizes);
+        _node.Start(_ranges);
+        _node.Start(_seats);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _seats.DisposeAsync();
+        await _ranges.DisposeAsync();
+        await _sizes.DisposeAsync();
+        await _recall.DisposeAsync();
+        await Groups.DisposeAsync();
+        await AntiEntropy.DisposeAsync();
+        await Indexes.DisposeAsync();
+        await DroppedColumns.DisposeAsync();
+        Doubts.Dispose();
+    }
+
+    /// <summary>Tables and groups that others keep, and of which this node has not been given everything yet.</summary>
+    private int Filling()
+    {
+        var metadata = _cluster.Metadata.Current;
+        return !metadata.Ring.IsMoving ? 0 : metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).Sum(keyspace =>
+            (_cluster.Maps.For(keyspace.Name)?.Groups ?? []).Where(group => group.Joining.Contains(_cluster.Self))
+                .Sum(group => keyspace.Tables.Values.Count(table => Deletes.Index.StateOf(table.StorageId, group) is { Deletes.IsIncomplete: true })));
+    }
+
+    private void RegisterMutations()
+    {
+        var mutations = new MutationHandler(
+            _node.Writer, _tables, Deletes.Index, _node.Stamps, _node.Time, _node.Counters.Replica, _node.CreateLogger<MutationHandler>(), Outliers);
+        _cluster.Messenger.Register(mutations, Verb.Mutate, Verb.MutateStamped, Verb.Replay, Verb.ReadRepair);
+        _cluster.Messenger.Register(new HorizonHandler(Deletes.Exchanges), Verb.HorizonLearn);
+    }
+
+    private IBatchFollower RegisterAgreement(ReadHandler reads, out AgreementRecall recall)
+    {
+        var parts = new AgreementParts
+        {
+            Self = _cluster.Self,
+            Engine = _node.Engine,
+            Writer = _node.Writer,
+            Reads = reads,
+            Stamps = _node.Stamps,
+            Doubts = Doubts,
+            Messenger = _cluster.Messenger,
+            Liveness = _cluster.Liveness,
+            Tables = _tables,
+            Horizons = Deletes.Index,
+            Memory = new AgreementMemory(_node.Engine, _node.Writer, Deletes.LastLoss),
+            Time = _node.Time,
+            Counters = _node.Counters.Replica,
+            Outliers = Outliers,
+            Logger = _node.CreateLogger<AgreementHandler>(),
+        };
+        var agreement = new AgreementHandler(parts);
+        _cluster.Messenger.Register(agreement, Verb.PartitionPrepare, Verb.PartitionAccept, Verb.PartitionSettle, Verb.PartitionSettleAccepted);
+        _cluster.Messenger.Register(new AgreementReview(agreement, parts), Verb.PartitionReview);
+        _cluster.Messenger.Register(new MemoryHandler(agreement, parts), Verb.PartitionRecall, Verb.PartitionNames);
+        recall = new AgreementRecall(agreement, parts, () => _cluster.Metadata.Current.Nodes.Keys.Except([_cluster.Self, .. _cluster.Metadata.Current.Ring.Gone]), Deletes.LastLoss);
+        return agreement.Accepted;
+    }
+
+    private void RegisterHints()
+    {
+        var hints = new HintHandler(_node.Engine, _node.Writer, _cluster.Self, _node.Counters.Replica, _node.CreateLogger<HintHandler>());
+        _cluster.Messenger.Register(hints, Verb.HintStore, Verb.HintRead, Verb.HintForget);
+    }
+
+    private BatchHandler RegisterBatches()
+    {
+        var batches = new BatchHandler(
+            _node.Engine, _node.Writer, _cluster.Self, _node.Time, _node.Counters.Replica, _node.CreateLogger<BatchHandler>());
+        _cluster.Messenger.Register(batches, Verb.BatchStore, Verb.BatchRead, Verb.BatchForget);
+        return batches;
+    }
+
+    private GroupMembers RegisterGroups(GroupTables groupTables, ClosedGroups closed, out SeatKeeper seats)
+    {
+        var parts = new GroupParts
+        {
+            Self = _cluster.Self,
+            Engine = _node.Engine,
+            Writer = _node.Writer,
+            Tables = _tables,
+            Messenger = _cluster.Messenger,
+            GroupTables = groupTables,
+            Closed = closed,
+            LastLoss = Deletes.LastLoss,
+            Liveness = _cluster.Liveness,
+            Time = _node.Time,
+            Random = _node.NextRandom(),
+            Options = _node.Options.Groups,
+            Logger = _node.CreateLogger<GroupMembers>(),
+        };
+        var counters = _node.Counters.Replica;
+        var members = new GroupMembers(parts, _cluster.Metadata, _cluster.Messenger);
+        seats = new SeatKeeper(members, parts, _cluster.Metadata, _cluster.Proposals);
+        _cluster.Messenger.Register(new RaftHandler(members, counters, _node.CreateLogger<RaftHandler>()), Verb.Raft);
+        var leaders = new LeaderHandler(members, _tables, _node.Time, counters, Outliers, _node.CreateLogger<LeaderHandler>());
+        _cluster.Messenger.Register(leaders, Verb.LeaderWrite, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSet, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);
+        var restores = new RestoreHandler(members, groupTables, closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>());
+        _cluster.Messenger.Register(restores, Verb.GroupRows, Verb.GroupTerm);
+        return members;
+    }
+}

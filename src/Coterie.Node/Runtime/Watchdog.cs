@@ -1,0 +1,40 @@
+using Coterie.Model.Threading;
+
+namespace Coterie.Node.Runtime;
+
+/// <summary>Finds a loop that has stopped and a lock that is never released. Its owner calls <see cref="Look"/> at each <see cref="Interval"/>, from a thread that nothing else uses.</summary>
+/// <remarks>It counts looks and reads no clock. So a paused process or a clock jump counts as one look. See docs/decisions/0028-deadlocks.md.</remarks>
+/// <param name="marks">Must take no lock.</param>
+public sealed class Watchdog(Func<IEnumerable<ProgressMark>> marks)
+{
+    private const int LooksUntilUnhealthy = 12;
+    private const int LooksUntilHopeless = 36;
+
+    private Dictionary<ProgressMark, (long Steps, int Looks)> _seen = [];
+    private volatile string? _problem;
+
+    public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>What has been stuck for a minute or more; null if nothing has.</summary>
+    public string? Problem => _problem;
+
+    /// <summary>It has been stuck for three minutes. Only a restart will help.</summary>
+    public bool IsHopeless { get; private set; }
+
+    public void Look()
+    {
+        var seen = new Dictionary<ProgressMark, (long Steps, int Looks)>();
+        foreach (var mark in marks())
+        {
+            if (mark.Steps is { } steps)
+            {
+                seen[mark] = (steps, _seen.TryGetValue(mark, out var before) && before.Steps == steps ? before.Looks + 1 : 0);
+            }
+        }
+
+        _seen = seen;
+        var stuck = seen.Where(static one => one.Value.Looks >= LooksUntilUnhealthy).Select(static one => one.Key.Name).Distinct().Order(StringComparer.Ordinal).ToList();
+        IsHopeless = seen.Values.Any(static one => one.Looks >= LooksUntilHopeless);
+        _problem = stuck.Count == 0 ? null : $"no progress for over a minute in: {string.Join("; ", stuck)}";
+    }
+}

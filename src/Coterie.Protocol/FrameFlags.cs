@@ -1,0 +1,15 @@
+namespace Coterie.Protocol;
+
+/// <summary>Flags of a frame (native protocol v4 §2.2).</summary>
+[Flags]
+public enum FrameFlags : byte
+{
+    None = 0,
+    Compressed = 0x01,
+
+    /// <summary>Asks for a trace; in an answer: its id stands first, under which <c>system_traces</c> has it.</summary>
+    Tracing = 0x02,
+    CustomPayload = 0x04,
+    Warning = 0x08,
+    Beta = 0x10,
+}

@@ -1,0 +1,196 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Net;
+using System.Numerics;
+using System.Text;
+using Coterie.Model;
+using Coterie.Model.Pooling;
+
+namespace Coterie.Protocol;
+
+/// <summary>
+/// Writes the frames of one response into one reusable buffer, with the notations of native protocol v4 §3. A frame begins with room for
+/// its header, which <see cref="EndFrame"/> fills in. Owned by one request at a time; a buffer that grew large goes back to the pool.
+/// </summary>
+public sealed class FrameWriter : IBufferWriter<byte>
+{
+    private const int KeptBytesMax = 64 * 1024;
+
+    private byte[] _buffer = [];
+    private int _written;
+    private int _frameStart;
+    private FrameFlags _flags;
+
+    public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _written);
+
+    /// <summary>Called before the buffer grows, with the bytes that this adds beyond a large ordinary answer. It may throw.</summary>
+    public Action<long>? Growing { get; init; }
+
+    public int WrittenCount => _written;
+
+    /// <summary>The body of the frame that was begun last.</summary>
+    public ReadOnlySpan<byte> Body => _buffer.AsSpan(_frameStart + FrameHeader.Size, _written - _frameStart - FrameHeader.Size);
+
+    public void Advance(int count)
+    {
+        Check.Request(count >= 0 && count <= _buffer.Length - _written);
+        _written += count;
+    }
+
+    public Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        Reserve(Math.Max(sizeHint, 1));
+        return _buffer.AsMemory(_written);
+    }
+
+    public Span<byte> GetSpan(int sizeHint = 0)
+    {
+        Reserve(Math.Max(sizeHint, 1));
+        return _buffer.AsSpan(_written);
+    }
+
+    /// <summary>Forgets what was written, so that the next response can be.</summary>
+    public void Clear()
+    {
+        if (_buffer.Length > KeptBytesMax)
+        {
+            PooledArray.Release(ref _buffer);
+        }
+
+        _written = 0;
+        _frameStart = 0;
+        _flags = FrameFlags.None;
+    }
+
+    public void BeginFrame(FrameFlags flags)
+    {
+        _frameStart = _written;
+        _flags = flags;
+        Reserve(FrameHeader.Size);
+        _written += FrameHeader.Size;
+    }
+
+    /// <summary>Drops everything of the frame that was begun, for an answer that turned out to be an error.</summary>
+    public void AbandonFrame() => _written = _frameStart;
+
+    public void EndFrame(Opcode opcode, short stream, byte version = ProtocolVersions.V4)
+    {
+        var length = _written - _frameStart - FrameHeader.Size;
+        new FrameHeader((byte)(version | ProtocolVersions.ResponseBit), _flags, stream, opcode, length).Write(_buffer.AsSpan(_frameStart));
+    }
+
+    /// <summary>Puts other bytes in the place of the body: its compressed form.</summary>
+    public void ReplaceBody(ReadOnlySpan<byte> body, FrameFlags addedFlag)
+    {
+        _written = _frameStart + FrameHeader.Size;
+        Write(body);
+        _flags |= addedFlag;
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        Reserve(bytes.Length);
+        bytes.CopyTo(_buffer.AsSpan(_written));
+        _written += bytes.Length;
+    }
+
+    public void WriteByte(byte value)
+    {
+        Reserve(1);
+        _buffer[_written++] = value;
+    }
+
+    public void WriteShort(int value)
+    {
+        Check.Request(value is >= 0 and <= ushort.MaxValue);
+        Reserve(2);
+        BinaryPrimitives.WriteUInt16BigEndian(_buffer.AsSpan(_written), (ushort)value);
+        _written += 2;
+    }
+
+    public void WriteInt(int value)
+    {
+        Reserve(4);
+        BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(_written), value);
+        _written += 4;
+    }
+
+    /// <summary>Leaves room for an [int] that is known later: <see cref="PatchInt"/>.</summary>
+    public int ReserveInt()
+    {
+        var at = _written;
+        WriteInt(0);
+        return at;
+    }
+
+    public void PatchInt(int at, int value) => BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(at), value);
+
+    /// <summary>[string]. What is longer than a short can say is cut at a character: only texts for people can be so long.</summary>
+    public void WriteString(string value)
+    {
+        var text = value.AsSpan();
+        while (Encoding.UTF8.GetByteCount(text) > ushort.MaxValue)
+        {
+            text = text[..Math.Min(text.Length - 1, ushort.MaxValue / 3)];
+        }
+
+        var bytes = Encoding.UTF8.GetByteCount(text);
+        WriteShort(bytes);
+        Reserve(bytes);
+        _written += Encoding.UTF8.GetBytes(text, _buffer.AsSpan(_written));
+    }
+
+    public void WriteStringList(IReadOnlyList<string> values)
+    {
+        WriteShort(values.Count);
+        foreach (var value in values)
+        {
+            WriteString(value);
+        }
+    }
+
+    public void WriteShortBytes(ReadOnlySpan<byte> value)
+    {
+        WriteShort(value.Length);
+        Write(value);
+    }
+
+    public void WriteBytes(ReadOnlySpan<byte> value)
+    {
+        WriteInt(value.Length);
+        Write(value);
+    }
+
+    /// <summary>[inet]: an [inetaddr], the port.</summary>
+    public void WriteInet(IPEndPoint endPoint)
+    {
+        WriteAddress(endPoint.Address);
+        WriteInt(endPoint.Port);
+    }
+
+    /// <summary>[inetaddr]: the length of the address in a byte, the address.</summary>
+    public void WriteAddress(IPAddress address)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        address.TryWriteBytes(bytes, out var length);
+        WriteByte((byte)length);
+        Write(bytes[..length]);
+    }
+
+    private void Reserve(int count)
+    {
+        if (_buffer.Length - _written >= count)
+        {
+            return;
+        }
+
+        if ((long)_written + count > Limits.CqlResponseBytesMax)
+        {
+            throw ClientErrorException.Invalid($"The result is larger than the {Limits.CqlResponseBytesMax} bytes that an answer may have: read it in smaller pages");
+        }
+
+        var before = Math.Max(_buffer.Length, Limits.CqlAnswerBytesAhead);
+        Growing?.Invoke(Math.Min((long)BitOperations.RoundUpToPowerOf2((uint)(_written + count)), Limits.CqlResponseBytesMax) - before);
+        PooledArray.Reserve(ref _buffer, _written, count);
+    }
+}

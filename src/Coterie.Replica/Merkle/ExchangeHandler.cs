@@ -1,0 +1,87 @@
+using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Messages;
+using Coterie.Model.Wire;
+using Coterie.Replica.Deletes;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Replica.Merkle;
+
+/// <summary>Begins and ends exchanges at this replica: what both sides must agree on and have durable, so that deletions can be swept.</summary>
+public sealed class ExchangeHandler(
+    Horizons horizons, Sweeps sweeps, LiveTables tables, TreeCounters counters, ILogger<ExchangeHandler> logger) : IRequestHandler
+{
+    public void Handle(in Request request)
+    {
+        try
+        {
+            var exchange = ExchangeRequest.Read(request.Body);
+            if (!tables.Keeps(exchange.Table))
+            {
+                request.Reply.Send(ReplyStatus.Stale, []);
+                return;
+            }
+
+            _ = AnswerAsync(request.From, request.Verb, exchange, request.Reply);
+        }
+        catch (MalformedDataException exception)
+        {
+            counters.Malformed.Increment();
+            ReplicaLog.Malformed(logger, "request about an exchange", request.From, exception.Message);
+            request.Reply.Send(ReplyStatus.Failed, []);
+        }
+    }
+
+    private async Task AnswerAsync(NodeId from, Verb verb, ExchangeRequest exchange, ReplyTo reply)
+    {
+        var (status, body) = (ReplyStatus.Failed, Array.Empty<byte>());
+        try
+        {
+            if (GroupOf(exchange) is not { } group)
+            {
+                reply.Send(ReplyStatus.Moved, []);
+                return;
+            }
+
+            switch (verb)
+            {
+                case Verb.TreeBegin:
+                    body = await BeginAsync(exchange, group);
+                    status = ReplyStatus.Ok;
+                    break;
+                case Verb.TreeBarrier:
+                    await horizons.Exchanges.BarrierAsync();
+                    status = ReplyStatus.Ok;
+                    break;
+                default:
+                    status = await horizons.Exchanges.EndAsync(exchange.Table, group, exchange.Peer, exchange.Begun) ? ReplyStatus.Ok : ReplyStatus.Failed;
+                    break;
+            }
+        }
+        catch (MalformedDataException exception)
+        {
+            counters.Malformed.Increment();
+            ReplicaLog.Malformed(logger, "request about an exchange", from, exception.Message);
+        }
+        catch (Exception exception)
+        {
+            // Nobody awaits this: whatever it was, whoever asked is told that it failed.
+            ReplicaLog.TreeNotAnswered(logger, verb, exception);
+        }
+
+        reply.Send(status, body);
+    }
+
+    private async Task<byte[]> BeginAsync(ExchangeRequest exchange, ReplicaGroup group)
+    {
+        var state = await horizons.Exchanges.BeginAsync(exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon);
+        var isSwept = await sweeps.IsSweptAsync(exchange.Table, group, state.Deletes.Horizon);
+        var isTooSoon = horizons.Exchanges.IsTooSoon(exchange.Table, group, exchange.Peer);
+        return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon).ToBytes();
+    }
+
+    /// <summary>Null: its ranges have gone to others, or have taken a step on their way, or this node has not made room for them yet.</summary>
+    private ReplicaGroup? GroupOf(ExchangeRequest exchange) => horizons.Index.StatesOf(exchange.Table).FirstOrDefault(state => state.Group.Name == exchange.Group).Group;
+}

@@ -1,0 +1,26 @@
+using Coterie.Cluster.Ring;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Rows;
+using Coterie.Storage;
+
+namespace Coterie.Replica.Merkle;
+
+/// <summary>One hash of all rows that a replica has in some ranges right now. Unlike a tree it reads them all, and leaves out no recent write: it is for tests, whose tables are small.</summary>
+public static class RangeDigest
+{
+    public static UInt128 Of(IStorageEngine engine, StorageId table, IEnumerable<TokenSpan> spans)
+    {
+        var sum = UInt128.Zero;
+        foreach (var range in spans.Select(span => KeyRange.OfTokens(table, span.Start, span.End)))
+        {
+            using var rows = StoredRows.Scan(engine, range.Lower, range.Upper);
+            while (rows.MoveNext())
+            {
+                sum += EntryHash.TryOf(DigestForm.Meaning, rows.Key, rows.Row, out var hash) ? hash : 0;
+            }
+        }
+
+        return sum;
+    }
+}

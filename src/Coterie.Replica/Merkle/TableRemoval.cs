@@ -1,0 +1,28 @@
+using Coterie.Model.Formats;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Replica.Paxos;
+using Coterie.Storage;
+using Coterie.Storage.Writer;
+
+namespace Coterie.Replica.Merkle;
+
+/// <summary>Removes the rows and the leaves of a table that was dropped or truncated, and what was agreed on in it. Storage ids are never used again, so nothing can follow it.</summary>
+/// <param name="format">Of the store.</param>
+internal sealed class TableRemoval(uint table, FormatLevel format) : AwaitedWrite
+{
+    public override int Bytes => 4 * sizeof(uint);
+
+    public override bool MayUseReserve => true;
+
+    public override void AppendTo(StorageBatch batch)
+    {
+        var range = KeyRange.Of(new StorageId(table));
+        batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper);
+        batch.DeleteRange(StorageArea.Trees, range.Lower, range.Upper);
+        if (format >= StorageAreas.AgreementsSince)
+        {
+            PartitionStates.Remove(range, batch);
+        }
+    }
+}

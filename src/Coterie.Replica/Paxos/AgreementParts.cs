@@ -1,0 +1,47 @@
+using Coterie.Cluster.Membership;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Ids;
+using Coterie.Replica.Deletes;
+using Coterie.Replica.Mutations;
+using Coterie.Replica.Outliers;
+using Coterie.Replica.Reads;
+using Coterie.Storage;
+using Coterie.Storage.Writer;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Replica.Paxos;
+
+/// <summary>What a replica's part in agreements is wired with.</summary>
+public sealed record AgreementParts
+{
+    public required NodeId Self { get; init; }
+
+    public required IStorageEngine Engine { get; init; }
+
+    public required IStorageWriter Writer { get; init; }
+
+    public required ReadHandler Reads { get; init; }
+
+    public required ClockStamps Stamps { get; init; }
+
+    public required Doubts Doubts { get; init; }
+
+    public required IMessenger Messenger { get; init; }
+
+    public required ILiveness Liveness { get; init; }
+
+    public required LiveTables Tables { get; init; }
+
+    public required HorizonIndex Horizons { get; init; }
+
+    public required AgreementMemory Memory { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    public required ReplicaCounters Counters { get; init; }
+
+    /// <summary>Null: nobody asks what stands out.</summary>
+    public PartitionOutliers? Outliers { get; init; }
+
+    public required ILogger<AgreementHandler> Logger { get; init; }
+}

@@ -1,0 +1,29 @@
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Transport;
+using Coterie.Model;
+using Coterie.Model.Wire;
+
+namespace Coterie.Replica.Paxos;
+
+/// <summary>Tells this node's coordinator in which partitions something was left in doubt.</summary>
+public sealed class AgreementReview(AgreementHandler handler, AgreementParts parts) : IRequestHandler
+{
+    private static readonly TimeSpan DoubtAge = TimeSpan.FromSeconds(2);
+
+    private readonly PartitionStates _states = handler.States;
+
+    public void Handle(in Request request)
+    {
+        if (request.From != parts.Self)
+        {
+            throw new MalformedDataException("what is in doubt is asked for by this node alone");
+        }
+
+        if (parts.Doubts.Forget((table, token) => parts.Tables.Keeps(table) && parts.Horizons.Keeps(table, token)) is { Count: > 0 } forgotten)
+        {
+            parts.Writer.TryEnqueue(new DoubtRemoval(_states, forgotten.ConvertAll(partition => _states.Rent(PartitionStates.KeyOf(partition.Span)))));
+        }
+
+        request.Reply.Send(ReplyStatus.Ok, new PartitionReview(parts.Doubts.For(DoubtAge, PartitionReview.PartitionsMax)).ToBytes());
+    }
+}

@@ -1,0 +1,73 @@
+using Coterie.Cluster.Transport;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Wire;
+using Coterie.Storage;
+
+namespace Coterie.Replica.Paxos;
+
+/// <summary>Tells others that have lost their store what this replica remembers: of which partitions, and of each.</summary>
+public sealed class MemoryHandler(AgreementHandler handler, AgreementParts parts) : IRequestHandler
+{
+    public void Handle(in Request request)
+    {
+        Work work = request.Verb == Verb.PartitionRecall
+            ? new Recollection(handler.States, handler.States.Rent(PartitionStates.KeyOf(request.Body)), parts, request.Reply)
+            : new Listing(handler.States, request.From, request.Body.ToArray(), parts, request.Reply);
+        work.Start();
+    }
+
+    /// <summary>On the I/O pool: the disk is needed.</summary>
+    private abstract class Work(AgreementParts parts, ReplyTo reply) : IStorageWork
+    {
+        public void Start()
+        {
+            if (!parts.Engine.TrySchedule(this))
+            {
+                End(ReplyStatus.Overloaded, []);
+            }
+        }
+
+        public void Run()
+        {
+            try
+            {
+                End(ReplyStatus.Ok, Answer());
+            }
+            catch (Exception exception)
+            {
+                // The edge of the I/O pool, which no exception may pass.
+                ReplicaLog.AgreementFailed(parts.Logger, exception);
+                End(ReplyStatus.Failed, []);
+            }
+        }
+
+        protected abstract byte[] Answer();
+
+        protected virtual void End(ReplyStatus status, ReadOnlySpan<byte> answer) => reply.Send(status, answer);
+    }
+
+    private sealed class Recollection(PartitionStates states, Partition partition, AgreementParts parts, ReplyTo reply) : Work(parts, reply)
+    {
+        protected override byte[] Answer()
+        {
+            states.TryLoad(partition, cachedOnly: false);
+            return partition.State.ToBytes();
+        }
+
+        protected override void End(ReplyStatus status, ReadOnlySpan<byte> answer)
+        {
+            states.Return(partition);
+            base.End(status, answer);
+        }
+    }
+
+    /// <summary>Of those partitions that both keep.</summary>
+    private sealed class Listing(PartitionStates states, NodeId other, byte[] after, AgreementParts parts, ReplyTo reply) : Work(parts, reply)
+    {
+        private readonly AgreementParts _parts = parts;
+
+        protected override byte[] Answer() =>
+            states.NamesAfter(after, partition => _parts.Tables.Contains(DataKey.TableOf(partition.Span)) && _parts.Horizons.ReplicasOf(partition.Span).Contains(other)).ToBytes();
+    }
+}

@@ -1,0 +1,22 @@
+using Coterie.Protocol;
+using Coterie.Server.Cql.Execution;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Server.Cql.Connections;
+
+/// <summary>What all connections of a node share.</summary>
+internal sealed record ConnectionServices(
+    IRequestDispatcher Dispatcher,
+    RequestPool Pool,
+    TimeProvider Time,
+    ServerCounters Counters,
+    ILogger Log)
+{
+    /// <summary>Null: nobody asks how long they take.</summary>
+    public SlowRequests? Slow { get; init; }
+
+    public RefusalLog Refusals { get; } = new(Time, Log);
+
+    /// <summary>The highest version of the protocol that clients are offered now.</summary>
+    public Func<byte> VersionMax { get; init; } = static () => ProtocolVersions.Maximum;
+}

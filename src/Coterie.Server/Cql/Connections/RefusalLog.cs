@@ -1,0 +1,105 @@
+using System.Net;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Server.Cql.Connections;
+
+/// <summary>
+/// Says whose connection was refused and why, and stays readable where that happens a thousand times: who is refused is named at once, and what else is refused for the same reason is counted and told in one line a minute.
+/// </summary>
+public sealed partial class RefusalLog(TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan BetweenLines = TimeSpan.FromMinutes(1);
+
+    /// <summary>So many addresses are named for one reason, each once, until it has not come up for a minute.</summary>
+    private const int NamedMax = 5;
+
+    /// <summary>A reason may quote what a stranger has sent, so there can be any number of them.</summary>
+    private const int ReasonsMax = 20;
+
+    private const string OtherReasons = "for other reasons than these";
+
+    private readonly TrackedLock _gate = new();
+    private readonly Dictionary<string, Refusals> _refusals = [];
+    private bool _isCounting;
+
+    public void Refused(INetworkConnection connection, string reason)
+    {
+        if (IsToBeNamed(connection, reason))
+        {
+            LogRefused(connection.RemoteEndPoint, connection.LocalEndPoint, reason);
+        }
+    }
+
+    private bool IsToBeNamed(INetworkConnection connection, string reason)
+    {
+        using (_gate.Enter())
+        {
+            var kind = _refusals.ContainsKey(reason) || _refusals.Count < ReasonsMax ? reason : OtherReasons;
+            if (!_refusals.TryGetValue(kind, out var refusals))
+            {
+                _refusals.Add(kind, refusals = new Refusals(connection.LocalEndPoint));
+            }
+
+            if (!_isCounting)
+            {
+                _isCounting = true;
+                _ = TellCountsAsync();
+            }
+
+            if (refusals.Named.Count < NamedMax && refusals.Named.Add(connection.RemoteEndPoint.Address))
+            {
+                return true;
+            }
+
+            refusals.More++;
+            return false;
+        }
+    }
+
+    private async Task TellCountsAsync()
+    {
+        do
+        {
+            await Task.Delay(BetweenLines, time);
+        }
+        while (TellCounts());
+    }
+
+    /// <returns>Whether there may be more to tell in a minute.</returns>
+    private bool TellCounts()
+    {
+        using (_gate.Enter())
+        {
+            foreach (var (reason, refusals) in _refusals)
+            {
+                if (refusals.More == 0)
+                {
+                    _refusals.Remove(reason);
+                    continue;
+                }
+
+                LogMore(refusals.More, refusals.Local, reason);
+                refusals.More = 0;
+            }
+
+            return _isCounting = _refusals.Count > 0;
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "A connection from {Remote} to {Local} was refused: {Reason}")]
+    private partial void LogRefused(IPEndPoint remote, IPEndPoint local, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Count} more connections to {Local} were refused within a minute: {Reason}")]
+    private partial void LogMore(int count, IPEndPoint local, string reason);
+
+    private sealed class Refusals(IPEndPoint local)
+    {
+        public IPEndPoint Local => local;
+
+        public HashSet<IPAddress> Named { get; } = [];
+
+        public int More { get; set; }
+    }
+}

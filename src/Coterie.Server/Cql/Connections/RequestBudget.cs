@@ -1,0 +1,31 @@
+using Coterie.Model;
+
+namespace Coterie.Server.Cql.Connections;
+
+/// <summary>The bytes of all requests of a node that are being answered or have arrived in part. Over the limit requests are refused.</summary>
+public sealed class RequestBudget(long bytesMax)
+{
+    internal const string Refusal = "Too many bytes of requests are being answered by this node";
+
+    private long _bytes;
+
+    public RequestBudget()
+        : this(Limits.CqlRequestBytesMax)
+    {
+    }
+
+    public long Bytes => Interlocked.Read(ref _bytes);
+
+    public bool TryTake(long bytes)
+    {
+        if (Interlocked.Add(ref _bytes, bytes) <= bytesMax)
+        {
+            return true;
+        }
+
+        Interlocked.Add(ref _bytes, -bytes);
+        return false;
+    }
+
+    public void Return(long bytes) => Interlocked.Add(ref _bytes, -bytes);
+}

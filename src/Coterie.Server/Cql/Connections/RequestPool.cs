@@ -1,0 +1,39 @@
+using Coterie.Model.Threading;
+
+namespace Coterie.Server.Cql.Connections;
+
+/// <summary>The requests of a node that are not in use, and the budget of those that are.</summary>
+internal sealed class RequestPool(RequestBudget budget)
+{
+    private const int KeptMax = 2_048;
+
+    private readonly TrackedLock _gate = new();
+    private readonly Stack<ClientRequest> _free = new(KeptMax);
+
+    public RequestBudget Budget { get; } = budget;
+
+    public ClientRequest Rent()
+    {
+        using (_gate.Enter())
+        {
+            if (_free.TryPop(out var request))
+            {
+                return request;
+            }
+        }
+
+        return new ClientRequest(this);
+    }
+
+    public void Return(ClientRequest request, long charged)
+    {
+        Budget.Return(charged);
+        using (_gate.Enter())
+        {
+            if (_free.Count < KeptMax)
+            {
+                _free.Push(request);
+            }
+        }
+    }
+}

@@ -1,0 +1,192 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
+using Coterie.Model;
+using Coterie.Model.Pooling;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Messages;
+using K4os.Compression.LZ4;
+
+namespace Coterie.Server.Cql.Connections;
+
+/// <summary>
+/// What a client of protocol v5 sends, without the segments around it (native protocol v5 §2): whoever reads it sees frames, one after the other, as in v4. A read fails with a
+/// <see cref="MalformedDataException"/> when a checksum is wrong: nothing after it can be trusted.
+/// </summary>
+/// <remarks>
+/// Invariant: of what has come no more is taken out of its segments than <see cref="PlainBytesAhead"/> and the last of them, whatever it decompresses to. An idle connection holds no buffer.
+/// </remarks>
+internal sealed class SegmentReader(PipeReader source, bool compresses) : PipeReader
+{
+    private const int PlainBytesAhead = 256 * 1024;
+
+    private readonly SegmentChecksum _checksum = new();
+    private readonly int _headerSize = SegmentHeader.SizeOf(compresses);
+    private byte[] _plain = [];
+    private int _length;
+    private bool _hasUnexamined;
+
+    /// <summary>Of a frame that is sent in parts: what is still to come.</summary>
+    private long _leftOfLarge;
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
+    {
+        if (_hasUnexamined)
+        {
+            return new ReadResult(new ReadOnlySequence<byte>(_plain, 0, _length), isCanceled: false, isCompleted: false);
+        }
+
+        while (true)
+        {
+            var result = await source.ReadAsync(cancellationToken);
+            var buffer = result.Buffer;
+            var before = _length;
+            var tookAll = false;
+            try
+            {
+                tookAll = TakeSegments(ref buffer);
+            }
+            finally
+            {
+                // What is looked at but not taken is waited for: only if it is not a whole segment.
+                source.AdvanceTo(buffer.Start, tookAll ? buffer.End : buffer.Start);
+            }
+
+            if (_length > before || result.IsCanceled || result.IsCompleted)
+            {
+                return new ReadResult(new ReadOnlySequence<byte>(_plain, 0, _length), result.IsCanceled, result.IsCompleted && tookAll);
+            }
+        }
+    }
+
+    public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
+
+    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+    {
+        _hasUnexamined = examined.GetInteger() < _length;
+        var read = consumed.GetInteger();
+        if (read == 0 && _length > 0)
+        {
+            // A large frame that is still arriving.
+            return;
+        }
+
+        _plain.AsSpan(read, _length - read).CopyTo(_plain);
+        _length -= read;
+        if (_length == 0)
+        {
+            PooledArray.Release(ref _plain);
+        }
+    }
+
+    public override void CancelPendingRead() => source.CancelPendingRead();
+
+    public override void Complete(Exception? exception = null) => PooledArray.Release(ref _plain);
+
+    public override bool TryRead(out ReadResult result) => throw new NotSupportedException();
+
+    /// <summary>False: another whole segment may stand there, and enough have been taken.</summary>
+    private bool TakeSegments(ref ReadOnlySequence<byte> buffer)
+    {
+        Span<byte> start = stackalloc byte[_headerSize];
+        var enough = _length + PlainBytesAhead;
+        while (buffer.Length >= _headerSize)
+        {
+            if (_length >= enough)
+            {
+                return false;
+            }
+
+            buffer.Slice(0, _headerSize).CopyTo(start);
+            var header = SegmentHeader.Read(start);
+            if (buffer.Length < _headerSize + header.PayloadLength + SegmentHeader.TrailerSize)
+            {
+                return true;
+            }
+
+            Take(header, buffer.Slice(_headerSize, header.PayloadLength), buffer.Slice(_headerSize + header.PayloadLength, SegmentHeader.TrailerSize));
+            buffer = buffer.Slice(_headerSize + header.PayloadLength + SegmentHeader.TrailerSize);
+        }
+
+        return true;
+    }
+
+    private void Take(in SegmentHeader header, in ReadOnlySequence<byte> payload, in ReadOnlySequence<byte> trailer)
+    {
+        Span<byte> sent = stackalloc byte[SegmentHeader.TrailerSize];
+        trailer.CopyTo(sent);
+        var computed = _checksum.OfPayload(payload);
+        if (BinaryPrimitives.ReadUInt32LittleEndian(sent) != computed)
+        {
+            throw new MalformedDataException($"The payload of a segment is damaged: its checksum is {BinaryPrimitives.ReadUInt32LittleEndian(sent):x8}, and should be {computed:x8}");
+        }
+
+        var length = header.PlainLength > 0 ? header.PlainLength : header.PayloadLength;
+        PooledArray.Reserve(ref _plain, _length, length);
+        var plain = _plain.AsSpan(_length, length);
+        if (header.PlainLength > 0)
+        {
+            Decompress(payload, plain);
+        }
+        else
+        {
+            payload.CopyTo(plain);
+        }
+
+        CheckBounds(plain, header.IsSelfContained);
+        _length += length;
+    }
+
+    private static void Decompress(in ReadOnlySequence<byte> payload, Span<byte> plain)
+    {
+        byte[] rented = [];
+        try
+        {
+            var compressed = payload.FirstSpan;
+            if (!payload.IsSingleSegment)
+            {
+                rented = PooledArray.Rent((int)payload.Length);
+                payload.CopyTo(rented);
+                compressed = rented.AsSpan(0, (int)payload.Length);
+            }
+
+            if (LZ4Codec.Decode(compressed, plain) != plain.Length)
+            {
+                throw new MalformedDataException($"The payload of a segment claims {plain.Length} bytes and does not decompress to them");
+            }
+        }
+        finally
+        {
+            PooledArray.Return(rented);
+        }
+    }
+
+    /// <summary>Frames are whole in a segment that says so; and one that is sent in parts ends before another begins.</summary>
+    private void CheckBounds(ReadOnlySpan<byte> plain, bool isSelfContained)
+    {
+        var isWhole = !isSelfContained || _leftOfLarge == 0;
+        while (plain.Length > 0 && isWhole)
+        {
+            if (_leftOfLarge == 0)
+            {
+                if (plain.Length < FrameHeader.Size)
+                {
+                    throw new MalformedDataException($"A segment ends in the header of a frame, of which it has {plain.Length} bytes");
+                }
+
+                _leftOfLarge = FrameHeader.Size + Math.Max(0L, FrameHeader.Read(plain).Length);
+            }
+
+            var here = (int)Math.Min(_leftOfLarge, plain.Length);
+            _leftOfLarge -= here;
+            plain = plain[here..];
+        }
+
+        if (isSelfContained && !(isWhole && _leftOfLarge == 0))
+        {
+            throw new MalformedDataException("A segment that claims to be self-contained has only a part of a frame");
+        }
+    }
+}

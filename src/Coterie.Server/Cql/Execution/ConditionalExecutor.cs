@@ -1,0 +1,141 @@
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Cql.Plans;
+using Coterie.Model;
+using Coterie.Model.Consistency;
+using Coterie.Model.Mutations;
+using Coterie.Model.Reads;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Messages;
+using Coterie.Server.Cql.Prepared;
+
+namespace Coterie.Server.Cql.Execution;
+
+/// <summary>
+/// Executes writes under conditions, and answers with rows: whether it was applied and, if not, what is there. Always with their metadata, since
+/// which columns there are depends on how it ended; so no client is told of any when it prepares.
+/// </summary>
+internal sealed class ConditionalExecutor(ExecutionServices services)
+{
+    private static readonly byte[] Applied = [0, 0, 0, 1, 1];
+    private static readonly byte[] NotApplied = [0, 0, 0, 1, 0];
+
+    /// <param name="statements">Each with values that stay as they are meanwhile.</param>
+    public async ValueTask ExecuteAsync(
+        ClientRequest request, CompiledStatement compiled, IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch)
+    {
+        var keyspace = ModificationExecutor.KeyspaceOf(compiled.Metadata, statements[0].Plan.Table.Keyspace);
+        if (!keyspace.IsLeaderBased)
+        {
+            CheckLeaderless(keyspace, request.Parameters.Consistency);
+        }
+
+        var requirements = isBatch ? Requirements.Of(keyspace, services.LocalDatacenter) : compiled.Requirements;
+        var requirement = Consistencies.OfWrite(request, requirements);
+        foreach (var (plan, values) in statements)
+        {
+            LeaderBasedRules.CheckStatement(keyspace, plan.GivesTimestamp(values));
+            values.BeginExecution(services.Time.GetUtcNow());
+        }
+
+        var formed = new FormationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var write = Invalid(() => new ConditionalWrite(statements, isBatch, formed, keyspace.IsLeaderBased, services.NowSecondsOf(request.Parameters)));
+        var timestamp = keyspace.IsLeaderBased ? new WriteTimestamp(0) : WriteTimestamp.Unstamped;
+        var conditional = new ConditionalRequest(
+            keyspace, write.Table, write.Read, rows => Invalid(() => Decide(request, write, timestamp, rows)), write.ExpectsNothing, services.Timeouts.Write)
+        {
+            Agreement = Consistencies.OfAgreement(request, requirements),
+            Requirement = requirement,
+        };
+        var outcome = await services.ConditionalWrites.WriteAsync(conditional);
+        if (await services.Truncations.MetAsync(write.Table, outcome.Outcome) is { } now)
+        {
+            outcome = await services.ConditionalWrites.WriteAsync(conditional with
+            {
+                Table = now,
+                Read = write.Read.In(now.StorageId),
+                Decide = rows => conditional.Decide(rows) is { } mutation ? mutation.IsEmpty ? mutation : MutationWriter.In(now.StorageId, mutation.Span) : null,
+            });
+        }
+
+        request.Trace?.Note(outcome.IsApplied ? "The condition holds, and everything is written" : "Nothing is written");
+        if (!outcome.Outcome.IsSuccess)
+        {
+            Answer.FailedWrite(request, new WriteFailure(outcome.Outcome, WriteType.CompareAndSet, null), compiled.Metadata);
+            return;
+        }
+
+        IReadOnlyList<PartitionRows> beside = [];
+        if (!outcome.IsApplied && write.ShownBeside is { } command)
+        {
+            var read = await services.Reads.ReadAsync(new ReadRequest(keyspace, write.Table, command, requirements[(int)ConsistencyLevel.Quorum], services.Timeouts.Read, WantVote: false));
+            if (!read.Outcome.IsSuccess)
+            {
+                Answer.FailedRead(request, read.Outcome, null, compiled.Metadata);
+                return;
+            }
+
+            beside = read.Partitions;
+        }
+
+        AnswerRows(request, write, outcome, beside);
+    }
+
+    /// <summary>Members of an earlier version do not know how to agree; and Cassandra refuses this level here, though not for other writes.</summary>
+    private void CheckLeaderless(KeyspaceSchema keyspace, ConsistencyLevel level)
+    {
+        if (services.Metadata.Current.FormatLevel < PartitionState.Since)
+        {
+            throw ClientErrorException.Invalid($"Conditional writes (IF …) in a leaderless keyspace need format level {PartitionState.Since}: see docs/guide/upgrade.md");
+        }
+
+        if (level == ConsistencyLevel.EachQuorum && keyspace.Replication is SimpleStrategy)
+        {
+            throw ClientErrorException.Invalid("Consistency level EACH_QUORUM is not compatible with SimpleStrategy, which ignores data centres");
+        }
+    }
+
+    /// <summary>Null: the condition does not hold.</summary>
+    /// <param name="timestamp">Until who puts the write in order gives it another.</param>
+    private ReadOnlyMemory<byte>? Decide(ClientRequest request, ConditionalWrite write, WriteTimestamp timestamp, IReadOnlyList<PartitionRows> rows)
+    {
+        request.Mutations.Clear();
+        if (!write.TryAppendTo(request.Mutations, new StampContext(timestamp, write.Now) { NowSeconds = services.NowSecondsOf(request.Parameters) }, rows))
+        {
+            return null;
+        }
+
+        return request.Mutations.Count > 0 ? request.Mutations.Encoded(0) : ReadOnlyMemory<byte>.Empty;
+    }
+
+    private static void AnswerRows(ClientRequest request, ConditionalWrite write, in ConditionalOutcome outcome, IReadOnlyList<PartitionRows> beside)
+    {
+        var count = outcome.IsApplied ? 0 : write.ShowRefusal(outcome.Rows, beside, request.Rows);
+        var columns = count > 0 ? ColumnSpecs.Of(write.Columns) : ColumnSpecs.Of([ConditionalWrite.AppliedOf(write.Table)]);
+        if (count == 0)
+        {
+            request.Rows.Write(outcome.IsApplied ? Applied : NotApplied);
+        }
+
+        Answer.Begin(request);
+        RowsMessage.Write(request.Response, columns, skipsMetadata: false, [], Math.Max(count, 1), request.Rows.Written);
+        Answer.End(request, Opcode.Result);
+    }
+
+    /// <summary>What the client bound is wrong in its own way: that is Invalid, not a broken protocol.</summary>
+    private static T Invalid<T>(Func<T> evaluate)
+    {
+        try
+        {
+            return evaluate();
+        }
+        catch (MalformedDataException e)
+        {
+            throw ClientErrorException.Invalid(e.Message);
+        }
+    }
+}

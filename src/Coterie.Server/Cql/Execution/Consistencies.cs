@@ -1,0 +1,57 @@
+using Coterie.Model.Consistency;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
+
+namespace Coterie.Server.Cql.Execution;
+
+/// <summary>Which levels a request may use, and how many replicas it needs: the level's count, or the payload's own.</summary>
+internal static class Consistencies
+{
+    public static ReplicaRequirement OfWrite(ClientRequest request, ReplicaRequirement[] requirements)
+    {
+        var level = request.Parameters.Consistency;
+        if (level is ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial)
+        {
+            throw ClientErrorException.Invalid($"{ConsistencyLevelNames.Format(level)} is not a consistency level of writes: it applies to reads and to the consensus on conditional writes. Use QUORUM or LOCAL_QUORUM");
+        }
+
+        return Required(request, requirements);
+    }
+
+    public static ReplicaRequirement OfRead(ClientRequest request, ReplicaRequirement[] requirements)
+    {
+        var level = request.Parameters.Consistency;
+        if (level == ConsistencyLevel.Any)
+        {
+            throw ClientErrorException.Invalid("ANY ConsistencyLevel is only supported for writes");
+        }
+
+        return Required(request, requirements);
+    }
+
+    /// <summary>Which replicas have to agree on a conditional write.</summary>
+    public static ReplicaRequirement OfAgreement(ClientRequest request, ReplicaRequirement[] requirements) =>
+        request.Parameters.SerialConsistency is var level && level is null or ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial
+            ? requirements[(int)(level ?? ConsistencyLevel.Serial)]
+            : throw ClientErrorException.Invalid($"Invalid consistency for conditional update: {ConsistencyLevelNames.Format(level.Value)}. Must be one of SERIAL or LOCAL_SERIAL");
+
+    public static bool IsSerial(ClientRequest request) => request.Payload.Required == 0 && request.Parameters.Consistency is ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial;
+
+    /// <summary>Whether the client asks for one replica by name, and not for a quorum, which of one replica is one.</summary>
+    public static bool IsOne(ClientRequest request) =>
+        request.Payload.Required is var required && required == 0 ? request.Parameters.Consistency is ConsistencyLevel.One or ConsistencyLevel.LocalOne : required == 1;
+
+    private static ReplicaRequirement Required(ClientRequest request, ReplicaRequirement[] requirements)
+    {
+        var required = request.Payload.Required;
+        if (required == 0)
+        {
+            return requirements[(int)request.Parameters.Consistency];
+        }
+
+        var replicas = requirements[(int)ConsistencyLevel.All].Count;
+        return required <= replicas
+            ? new ReplicaRequirement(RequirementScope.Anywhere, required)
+            : throw ClientErrorException.Invalid($"{PayloadRequest.RequiredKey} is {required}, and the keyspace keeps {replicas} replicas");
+    }
+}

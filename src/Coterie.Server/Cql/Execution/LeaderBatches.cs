@@ -1,0 +1,135 @@
+using Coterie.Cluster.Metadata;
+using Coterie.Cql.Plans;
+using Coterie.Dynamo;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Mutations;
+using Coterie.Protocol;
+using Coterie.Server.Dynamo.Items;
+using Coterie.Server.Dynamo.Transactions;
+
+namespace Coterie.Server.Cql.Execution;
+
+/// <summary>
+/// Writes a logged batch over several partitions of leader-based keyspaces, in the steps of a transaction of items: a record, holds, a check of the holds, the commit, the writes. CQL has no error for a
+/// conflict, so a batch waits for another. It waits only while it holds nothing later in the order of keys, so no two wait for each other.
+/// </summary>
+internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(32);
+
+    /// <returns>Null: all is written. <see cref="WriteType.Batch"/>: it has committed, and will be written. <see cref="WriteType.BatchLog"/>: it is not known to have committed.</returns>
+    public async Task<WriteType?> WriteAsync(MutationSet mutations)
+    {
+        var (began, attempt, failure) = (services.Time.GetTimestamp(), services.Ids.NextGuid(), WriteType.BatchLog);
+        var parts = PartsOf(mutations, attempt);
+        var patience = services.Timeouts.WriteOf(parts.Sum(static part => part.Hold.Mutation.Length));
+        try
+        {
+            var records = await items.Tables.RecordsOfAsync(parts[0].Hold.Keyspace);
+            var record = new TransactionRecord(
+                TransactionRecord.NameOf(attempt),
+                attempt,
+                TransactionState.Pending,
+                default,
+                items.Rows.NowSeconds + (long)Math.Ceiling(2 * patience.TotalSeconds),
+                [.. parts.Select(static part => (part.Partition.Table.StorageId, TransactionRecord.KeyOfPartition(part.Partition.Key)))]);
+            await items.Writer.PutAsync(records, TransactionRecord.KeyOf(records, record.Name), record.ToItem());
+            if (!await TryHoldAsync(parts, () => services.Time.GetElapsedTime(began) < patience) || await items.Holds.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
+            {
+                await items.Holds.FinishAsync(records, record with { State = TransactionState.Aborted });
+                return failure;
+            }
+
+            failure = WriteType.Batch;
+            await items.Holds.FinishAsync(records, record with { State = TransactionState.Committed });
+            return null;
+        }
+        catch (DynamoException e) when (e.Type is DynamoException.ValidationType or DynamoException.LimitType)
+        {
+            throw ClientErrorException.Invalid(e.Message);
+        }
+        catch (Exception e) when (e is DynamoException or MetadataUnavailableException)
+        {
+            // Whoever finds the record due ends the batch.
+            return failure;
+        }
+    }
+
+    private List<Part> PartsOf(MutationSet mutations, Guid attempt)
+    {
+        var metadata = services.Metadata.Current;
+        var parts = Enumerable.Range(0, mutations.Count).Select(i => new Part(
+            new HeldPartition(ModificationExecutor.KeyspaceOf(metadata, mutations.Table(i).Keyspace), mutations.Table(i), new MutationReader(mutations.Encoded(i).Span).PartitionKey.ToArray()),
+            new PartitionHold(mutations.Table(0).Keyspace, attempt, mutations.Encoded(i)))).ToList();
+        parts.Sort(static (left, right) => left.Partition.Table.StorageId.Value.CompareTo(right.Partition.Table.StorageId.Value) is var byTable and not 0
+            ? byTable
+            : left.Partition.Key.Span.SequenceCompareTo(right.Partition.Key.Span));
+        return parts;
+    }
+
+    /// <summary>True: at one moment it held them all. A plain DELETE of a partition takes a hold along, so it looks once more, and takes again what it has lost.</summary>
+    private async Task<bool> TryHoldAsync(List<Part> parts, Func<bool> hasTime)
+    {
+        try
+        {
+            for (var held = 0; hasTime();)
+            {
+                var holders = await Task.WhenAll(parts.Skip(held).Select(async part => (PartitionHold?)await items.Partitions.TakeAsync(part.Partition, part.Hold)));
+                if (Array.TrueForAll(holders, IsOwn))
+                {
+                    (held, holders) = (0, await Task.WhenAll(parts.Select(part => items.Partitions.LookAsync(part.Partition))));
+                }
+
+                if (Array.FindIndex(holders, holder => !IsOwn(holder)) is not (>= 0 and var first))
+                {
+                    return true;
+                }
+
+                await Task.WhenAll(parts.Skip(held).Zip(holders).Skip(first).Where(one => IsOwn(one.Second)).Select(one => items.Partitions.ReleaseAsync(one.First.Partition, one.First.Hold.Attempt, hasCommitted: false)));
+                held += first;
+                held += await WaitForAsync(parts[held], hasTime) ? 1 : 0;
+            }
+        }
+        catch (DynamoException e) when (e.IsTransient)
+        {
+        }
+
+        return false;
+
+        bool IsOwn(PartitionHold? holder) => holder?.Attempt == parts[0].Hold.Attempt;
+    }
+
+    /// <summary>Takes one partition as soon as its holder is done, decided or overdue. False: the time is up.</summary>
+    private async Task<bool> WaitForAsync(Part part, Func<bool> hasTime)
+    {
+        for (var pause = FirstPause; hasTime(); pause = pause < PauseMax ? 2 * pause : pause)
+        {
+            var holder = await items.Partitions.TakeAsync(part.Partition, part.Hold);
+            if (holder.Attempt == part.Hold.Attempt)
+            {
+                return true;
+            }
+
+            await (await OutcomeAsync(holder) is { } hasCommitted ? items.Partitions.ReleaseAsync(part.Partition, holder.Attempt, hasCommitted) : Task.Delay(pause, services.Time, services.Stopping));
+        }
+
+        return false;
+    }
+
+    /// <summary>Null: it is under way.</summary>
+    private async Task<bool?> OutcomeAsync(PartitionHold holder)
+    {
+        try
+        {
+            return await items.Holds.HasCommittedAsync(await items.Tables.RecordsOfAsync(holder.Keyspace), TransactionRecord.NameOf(holder.Attempt), holder.Attempt);
+        }
+        catch (DynamoException e) when (e.Type == DynamoException.NotFoundType)
+        {
+            // Its record went with its keyspace.
+            return false;
+        }
+    }
+
+    private sealed record Part(HeldPartition Partition, PartitionHold Hold);
+}

@@ -1,0 +1,114 @@
+using System.Runtime.CompilerServices;
+using Coterie.Coordinator.Reads;
+using Coterie.Cql.Plans;
+using Coterie.Model;
+using Coterie.Model.Reads;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Prepared;
+
+namespace Coterie.Server.Cql.Execution;
+
+/// <summary>Executes INSERT, UPDATE and DELETE: stamps them, reads first where CQL forces it, and makes one mutation for each partition.</summary>
+internal sealed class ModificationExecutor(ExecutionServices services, ConditionalExecutor conditional, MutationSender sender)
+{
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask ExecuteAsync(ClientRequest request, StatementContext statement)
+    {
+        var plan = (ModificationPlan)statement.Compiled.Plan;
+        if (plan.IsConditional)
+        {
+            await conditional.ExecuteAsync(request, statement.Compiled, [(plan, statement.Values)], isBatch: false);
+            return;
+        }
+
+        KeyspaceOf(statement.Compiled);
+        Consistencies.OfWrite(request, statement.Compiled.Requirements);
+        if (await AppendAsync(request, statement.Compiled, statement.Values, StampOf(request, plan.Table, plan.GivesTimestamp(statement.Values))))
+        {
+            await (plan.Table.IsCounter && request.Mutations.Count > 0 ? sender.WriteCountersAsync(request, statement.Compiled) : sender.WriteAsync(request, statement.Compiled));
+        }
+    }
+
+    /// <summary>Adds what a statement writes to the request's mutations. False: the read before it failed, and the request is answered.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<bool> AppendAsync(ClientRequest request, CompiledStatement compiled, BoundValues values, StampContext stamp)
+    {
+        var plan = (ModificationPlan)compiled.Plan;
+        var keyspace = KeyspaceOf(compiled);
+        LeaderBasedRules.CheckStatement(keyspace, plan.GivesTimestamp(values));
+        values.BeginExecution(services.Time.GetUtcNow());
+        List<PartitionRows>? prior = null;
+        foreach (var command in PriorReads(request, plan, values))
+        {
+            var requirement = Consistencies.OfRead(request, compiled.Requirements);
+            var outcome = await services.Retry.ReadAsync(new ReadRequest(
+                keyspace, plan.Table, command, requirement, services.Timeouts.Read, WantVote: false));
+            if (!outcome.Outcome.IsSuccess)
+            {
+                Answer.FailedRead(request, outcome.Outcome, null, compiled.Metadata);
+                return false;
+            }
+
+            (prior ??= []).AddRange(outcome.Partitions);
+        }
+
+        Append(request, plan, values, stamp, (IReadOnlyList<PartitionRows>?)prior ?? []);
+        return true;
+    }
+
+    /// <summary>
+    /// The stamp of what the request writes: the client's, if it gave one and the table goes by clients' clocks; else this node's. Statements that
+    /// say USING TIMESTAMP need none, so none is taken from the clock for them.
+    /// </summary>
+    public StampContext StampOf(ClientRequest request, TableSchema? table, bool hasTimestamp)
+    {
+        var formed = new FormationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        if (request.Parameters.DefaultTimestamp is { } timestamp && (table is null || table.Timestamps == TimestampSource.Client))
+        {
+            return new StampContext(new WriteTimestamp(timestamp), formed) { NowSeconds = services.NowSecondsOf(request.Parameters) };
+        }
+
+        if (hasTimestamp)
+        {
+            return new StampContext(new WriteTimestamp(0), formed) { NowSeconds = services.NowSecondsOf(request.Parameters) };
+        }
+
+        return services.Clock.TryNext(out var stamp)
+            ? new StampContext(stamp, formed) { IsOfClock = table?.Timestamps == TimestampSource.Server, NowSeconds = services.NowSecondsOf(request.Parameters) }
+            : throw new ClientErrorException(ErrorCode.Overloaded, "The clock is waiting for its new ceiling to be written to disk");
+    }
+
+    public static KeyspaceSchema KeyspaceOf(Model.Metadata.ClusterMetadata metadata, string name) =>
+        metadata.Keyspaces.TryGetValue(name, out var keyspace) ? keyspace : throw ClientErrorException.Invalid($"Keyspace {name} is not a user keyspace: it cannot be written");
+
+    private static KeyspaceSchema KeyspaceOf(CompiledStatement compiled) =>
+        compiled.Keyspace ?? throw ClientErrorException.Invalid($"{compiled.Table!.Keyspace} keyspace is not user-modifiable.");
+
+    private IReadOnlyList<ReadCommand> PriorReads(ClientRequest request, ModificationPlan plan, BoundValues values)
+    {
+        try
+        {
+            return plan.PriorReads(values, services.NowSecondsOf(request.Parameters) ?? services.Time.GetUtcNow().ToUnixTimeSeconds());
+        }
+        catch (MalformedDataException e)
+        {
+            throw ClientErrorException.Invalid(e.Message);
+        }
+    }
+
+    private static void Append(ClientRequest request, ModificationPlan plan, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior)
+    {
+        try
+        {
+            request.Mutations.Stamped(stamp);
+            plan.AppendTo(request.Mutations, values, stamp, prior);
+        }
+        catch (MalformedDataException e)
+        {
+            throw ClientErrorException.Invalid(e.Message);
+        }
+    }
+}

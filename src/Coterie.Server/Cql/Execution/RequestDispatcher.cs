@@ -1,0 +1,365 @@
+using System.Runtime.CompilerServices;
+using Coterie.Cql;
+using Coterie.Cql.Plans;
+using Coterie.Model;
+using Coterie.Protocol;
+using Coterie.Server.Access;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Messages;
+using Coterie.Server.Cql.Prepared;
+using Coterie.Server.Cql.Tracing;
+
+namespace Coterie.Server.Cql.Execution;
+
+/// <summary>
+/// From a request to its answer: which message it is, whether it may come now, and who executes it. The edge at which everything that goes
+/// wrong in a request becomes its answer.
+/// </summary>
+internal sealed class RequestDispatcher : IRequestDispatcher
+{
+    private readonly ExecutionServices _services;
+    private readonly SelectExecutor _select;
+    private readonly ModificationExecutor _modifications;
+    private readonly BatchExecutor _batches;
+    private readonly SchemaExecutor _schema;
+    private readonly DescribeExecutor _describe;
+    private readonly AccessExecutor _roles;
+
+    public RequestDispatcher(ExecutionServices services, LeaderBatches leaderBatches)
+    {
+        _services = services;
+        _select = new SelectExecutor(services);
+        var conditional = new ConditionalExecutor(services);
+        var sender = new MutationSender(services);
+        _modifications = new ModificationExecutor(services, conditional, sender);
+        _batches = new BatchExecutor(services, _modifications, conditional, sender, leaderBatches);
+        _schema = new SchemaExecutor(services);
+        _describe = new DescribeExecutor(services);
+        _roles = new AccessExecutor(services, services.Passwords);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask AnswerAsync(ClientRequest request)
+    {
+        try
+        {
+            using var turn = await _services.Large.TakeAsync(request.Body.Length);
+            await DispatchAsync(request);
+        }
+        catch (CqlInvalidException unknown) when (unknown.IsUnknownName)
+        {
+            await AnswerAfterNewsAsync(request, unknown);
+        }
+        catch (Exception e)
+        {
+            Fail(request, e);
+        }
+    }
+
+    /// <summary>Another node may have made what this one has not heard of yet. Statements are compiled before anything is done, so this one can begin again: once.</summary>
+    private async ValueTask AnswerAfterNewsAsync(ClientRequest request, CqlInvalidException unknown)
+    {
+        try
+        {
+            if (!await _services.RefreshMetadata())
+            {
+                Fail(request, unknown);
+                return;
+            }
+
+            request.Rewind();
+            await DispatchAsync(request);
+        }
+        catch (Exception e)
+        {
+            Fail(request, e);
+        }
+    }
+
+    private ValueTask DispatchAsync(ClientRequest request)
+    {
+        var body = new BodyReader(request.Body);
+        var opcode = request.Header.Opcode;
+        if ((request.Header.Flags & FrameFlags.CustomPayload) != 0)
+        {
+            request.Payload = PayloadRequest.Read(ref body);
+            if (request.Payload.TraceParent is not null && opcode is Opcode.Query or Opcode.Execute or Opcode.Batch)
+            {
+                request.Trace = _services.Traces.Log.Join(request) ?? request.Trace;
+            }
+        }
+
+        if ((request.Header.Flags & FrameFlags.Tracing) != 0 && opcode is Opcode.Query or Opcode.Prepare or Opcode.Execute or Opcode.Batch)
+        {
+            request.Trace = _services.Traces.Log.Begin(request, isAskedFor: true);
+        }
+
+        if (!request.Session.IsReady && opcode is not (Opcode.Startup or Opcode.Options) && !(request.Session.IsStarted && opcode == Opcode.AuthResponse))
+        {
+            throw ClientErrorException.Protocol($"Unexpected message {NameOf(opcode)}, expecting {(request.Session.IsStarted ? "AUTH_RESPONSE" : "STARTUP or OPTIONS")}");
+        }
+
+        switch (opcode)
+        {
+            case Opcode.Execute:
+                return ExecuteAsync(request, ref body);
+            case Opcode.Query:
+                return QueryAsync(request, ref body);
+            case Opcode.Batch:
+                return BatchAsync(request, ref body);
+            case Opcode.Prepare:
+                Prepare(request, ref body);
+                break;
+            case Opcode.Register:
+                Register(request, ref body);
+                break;
+            case Opcode.Options:
+                Answer.Begin(request);
+                SupportedMessage.Write(request.Response, _services.ProtocolVersionMax());
+                Answer.End(request, Opcode.Supported);
+                break;
+            case Opcode.Startup:
+                Startup(request, ref body);
+                break;
+            case Opcode.AuthResponse when !request.Session.IsReady && request.Session.TryBeginLogin():
+                return LogInAsync(request, body.ReadBytes() ?? default);
+            default:
+                throw ClientErrorException.Protocol($"Unexpected message {NameOf(opcode)}: it is not one that clients send, or not one that was asked for");
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
+    private ValueTask ExecuteAsync(ClientRequest request, ref BodyReader body)
+    {
+        var id = body.ReadShortBytes();
+        if (request.Header.Version >= ProtocolVersions.V5)
+        {
+            request.Parameters.KnownColumns = body.ReadShortBytes();
+        }
+
+        request.Parameters.Read(ref body, request.Values, request.Header.Version);
+        request.IsParsed = true;
+        var prepared = _services.Prepared.Find(id.Span) ?? throw new UnpreparedException(id);
+        var compiled = prepared.ForExecution(_services.Compiler) ?? throw new UnpreparedException(id);
+        return RunAsync(request, new StatementContext(
+            compiled, prepared, prepared.Text, prepared.Keyspace, ValueBinding.InOrder(request, compiled.Plan.Markers)));
+    }
+
+    private ValueTask QueryAsync(ClientRequest request, ref BodyReader body)
+    {
+        var text = body.ReadLongString(Limits.StatementBytesMax);
+        request.Parameters.Read(ref body, request.Values, request.Header.Version);
+        request.IsParsed = true;
+        var keyspace = request.Keyspace;
+        var compiled = _services.Compiler.Compile(text, keyspace, request);
+        return RunAsync(request, new StatementContext(compiled, null, text, keyspace, ValueBinding.InOrder(request, compiled.Plan.Markers)));
+    }
+
+    private ValueTask BatchAsync(ClientRequest request, ref BodyReader body)
+    {
+        var kind = BatchMessage.Read(ref body, request.Statements, request.Values, request.Parameters, request.Header.Version);
+        request.IsParsed = true;
+        request.Kind = RequestKind.Write;
+        request.Trace?.Execute("Execute batch of CQL3 queries", $"The batch has {request.Statements.Count} statements", new TraceSubject("BATCH", request.Keyspace, null, null), TraceParameters.Of(request));
+        return _services.Shares.Of(request.Session.Login) is { } turns ? RunBatchInTurnAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
+    }
+
+    private ValueTask RunAsync(ClientRequest request, in StatementContext statement)
+    {
+        request.Trace?.Execute(
+            statement.Prepared is null ? "Execute CQL3 query" : "Execute CQL3 prepared query",
+            statement.Prepared is null ? "The statement is compiled" : "The prepared statement is known",
+            TraceSubject.Of(statement),
+            TraceParameters.Of(request, statement));
+        request.Statement = statement;
+        _services.Access.Check(request.Session, statement.Compiled.Plan);
+        return _services.Shares.Of(request.Session.Login) is { } turns && RoleShares.Counts(statement.Compiled.Plan)
+            ? RunInTurnAsync(turns, request, statement)
+            : RunPlanAsync(request, statement);
+    }
+
+    private async ValueTask RunInTurnAsync(RoleTurns turns, ClientRequest request, StatementContext statement)
+    {
+        using var turn = await TakeTurnAsync(turns, request);
+        await RunPlanAsync(request, statement);
+    }
+
+    private async ValueTask RunBatchInTurnAsync(RoleTurns turns, ClientRequest request, BatchKind kind)
+    {
+        using var turn = await TakeTurnAsync(turns, request);
+        await _batches.ExecuteMessageAsync(request, kind);
+    }
+
+    /// <summary>How long a role with limits waits for them says nothing of how slow the node is.</summary>
+    private async ValueTask<RoleTurns.Turn> TakeTurnAsync(RoleTurns turns, ClientRequest request)
+    {
+        try
+        {
+            return await turns.BeginAsync();
+        }
+        finally
+        {
+            request.ArrivedAt = _services.Time.GetTimestamp();
+        }
+    }
+
+    private ValueTask RunPlanAsync(ClientRequest request, in StatementContext statement)
+    {
+        switch (statement.Compiled.Plan)
+        {
+            case SelectPlan:
+                request.Kind = RequestKind.Read;
+                return _select.ExecuteAsync(request, statement);
+            case ModificationPlan:
+                request.Kind = RequestKind.Write;
+                return _modifications.ExecuteAsync(request, statement);
+            case BatchPlan:
+                request.Kind = RequestKind.Write;
+                return _batches.ExecuteTextAsync(request, statement);
+            case SchemaPlan schema:
+                return ChangeAsync(request, statement, _schema.ChangeAsync(request, schema));
+            case NothingPlan:
+                Answer.Void(request, null, null);
+                return ValueTask.CompletedTask;
+            case DescribePlan describe:
+                DescribeExecutor.Describe(request, describe);
+                return ValueTask.CompletedTask;
+            case DescribeClusterPlan describe:
+                _describe.DescribeCluster(request, describe);
+                return ValueTask.CompletedTask;
+            case AccessPlan { Request: ListRolesRequest or ListPermissionsRequest } list:
+                return _roles.ExecuteAsync(request, list);
+            case AccessPlan access:
+                return ChangeAsync(request, statement, _roles.ExecuteAsync(request, access));
+            case UsePlan use:
+                _schema.Use(request, use);
+                return ValueTask.CompletedTask;
+            default:
+                throw new BrokenRequestException($"nothing executes a {statement.Compiled.Plan.GetType().Name}");
+        }
+    }
+
+    /// <summary>What has been changed an auditor hears of.</summary>
+    private ValueTask ChangeAsync(ClientRequest request, in StatementContext statement, ValueTask change)
+    {
+        return NoteAsync(PasswordText.Hide(statement.Text, statement.Compiled.Plan));
+
+        async ValueTask NoteAsync(string text)
+        {
+            await change;
+            _services.Audit.Note(new AuditEvent(AuditKind.Changed, request.Session.Login?.Role, request.Connection.RemoteEndPoint, text));
+        }
+    }
+
+    private void Prepare(ClientRequest request, ref BodyReader body)
+    {
+        var (text, own) = PrepareMessage.Read(ref body, request.Header.Version);
+        request.IsParsed = true;
+        var keyspace = own ?? request.Session.Keyspace;
+        var id = PreparedId.Of(keyspace, text);
+        var fresh = _services.Compiler.Compile(text, keyspace, request);
+        if (keyspace is not null && !fresh.Plan.DependsOnUse)
+        {
+            id = _services.Prepared.Ids.Choose(request.Connection.RemoteEndPoint, id, PreparedId.Of(null, text), fresh.Metadata.FormatLevel);
+        }
+
+        Span<byte> idBytes = stackalloc byte[PreparedId.Size];
+        id.Write(idBytes);
+        var prepared = _services.Prepared.Add(new PreparedStatement(id, keyspace, text, fresh));
+        var compiled = prepared.ForPreparation(_services.Compiler);
+        request.Trace?.Execute("Preparing CQL3 query", "The statement is compiled", new TraceSubject("PREPARE", keyspace, null, null), new SortedDictionary<string, string> { ["query"] = TraceParameters.Cut(PasswordText.Hide(text, compiled.Plan)) });
+        Answer.Begin(request);
+        PreparedMessage.Write(request.Response, idBytes, compiled.Markers, compiled.Plan.PartitionKeyMarkers.AsSpan(), compiled.Columns, request.Header.Version);
+        Answer.End(request, Opcode.Result);
+    }
+
+    private static void Register(ClientRequest request, ref BodyReader body)
+    {
+        request.Session.Events |= RegisterMessage.Read(ref body);
+        Answer.Begin(request);
+        Answer.End(request, Opcode.Ready);
+    }
+
+    private void Startup(ClientRequest request, ref BodyReader body)
+    {
+        if (request.Session.IsStarted)
+        {
+            throw ClientErrorException.Protocol("Unexpected message STARTUP: the connection has been started");
+        }
+
+        var startup = StartupMessage.Read(ref body);
+        if (startup.CqlVersion is null)
+        {
+            throw ClientErrorException.Protocol("Missing value CQL_VERSION in STARTUP message");
+        }
+
+        if (!startup.IsCqlVersionKnown)
+        {
+            throw ClientErrorException.Protocol($"CQL version {startup.CqlVersion} is not supported: 3.0.0 and later are");
+        }
+
+        if (startup.Compression is { } compression && !compression.Equals(Lz4Body.Name, StringComparison.OrdinalIgnoreCase))
+        {
+            throw ClientErrorException.Protocol($"Unknown compression algorithm: {compression}; {Lz4Body.Name} is supported");
+        }
+
+        request.Session.Start(startup.Compression is not null, startup.Options, needsLogin: _services.Logins is not null);
+        Answer.Begin(request);
+        if (_services.Logins is not null)
+        {
+            request.Response.WriteString(Logins.Authenticator);
+        }
+
+        Answer.End(request, _services.Logins is not null ? Opcode.Authenticate : Opcode.Ready);
+    }
+
+    private async ValueTask LogInAsync(ClientRequest request, ReadOnlyMemory<byte> token)
+    {
+        try
+        {
+            request.Session.Admit(await _services.Logins!.LogInAsync(request.Connection.RemoteEndPoint, token));
+        }
+        finally
+        {
+            request.Session.EndLogin();
+        }
+
+        Answer.Begin(request);
+        request.Response.WriteInt(-1);
+        Answer.End(request, Opcode.AuthSuccess);
+    }
+
+    private void Fail(ClientRequest request, Exception e)
+    {
+        if (e is MalformedDataException && request.IsParsed)
+        {
+            // The message was well formed, so the damage is here and not the client's.
+            e = new BrokenRequestException(e.Message);
+        }
+
+        if (e is UnpreparedException unprepared)
+        {
+            _services.Prepared.Ids.Missed(request.Connection.RemoteEndPoint, unprepared.Id.Span);
+        }
+
+        if (CqlErrors.IsUnexpected(e))
+        {
+            _services.Log.RequestFailed(e);
+        }
+
+        if (CqlErrors.CodeOf(e) == ErrorCode.Unauthorized)
+        {
+            _services.Audit.Note(new AuditEvent(AuditKind.Refused, request.Session.Login?.Role, request.Connection.RemoteEndPoint, e.Message));
+        }
+
+        Answer.Error(request, e);
+        if (e is BrokenInvariantException)
+        {
+            _services.Fatal(e);
+        }
+    }
+
+    private static string NameOf(Opcode opcode) =>
+        Enum.IsDefined(opcode) ? opcode.ToString().ToUpperInvariant() : $"0x{(byte)opcode:X2}";
+}

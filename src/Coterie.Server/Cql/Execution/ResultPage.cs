@@ -1,0 +1,220 @@
+using Coterie.Coordinator;
+using Coterie.Coordinator.Reads;
+using Coterie.Cql.Plans;
+using Coterie.Model;
+using Coterie.Model.Reads;
+using Coterie.Protocol;
+
+namespace Coterie.Server.Cql.Execution;
+
+/// <summary>
+/// One page while it is filled: which read is next, how many rows it may bring, and where the page ends. No I/O: the executor reads. Pooled.
+/// </summary>
+/// <remarks>
+/// Invariant: a read is never asked for more rows than the page has room for, so a page always ends at the end of what was read, and the
+/// place to go on from is the last entry that came, dead or alive. The projector may return fewer rows than it was given; then reading goes on.
+/// </remarks>
+internal sealed class ResultPage
+{
+    /// <summary>Replicas stop after much that is not wanted, or after some rows that an index has named: so often for one page.</summary>
+    private const int StopsOfPage = 16;
+
+    private IReadOnlyList<ReadCommand> _reads = [];
+    private IRowProjector? _projector;
+    private FrameWriter? _rows;
+    private bool _isAggregate;
+    private int _command;
+    private int _limitLeft;
+    private int _pageLeft;
+    private ResumePoint? _after;
+    private int _filtered;
+    private int _partitionLimit;
+    private PagePosition? _restOfGroups;
+
+    /// <summary>Rows that were taken of the partition in which the read goes on, where only so many are wanted of each.</summary>
+    private int _taken;
+
+    /// <summary>The rows of the answer.</summary>
+    public int Count { get; private set; }
+
+    public Vote? Vote { get; set; }
+
+    /// <summary>Where the next page begins; null if there is none. As in Cassandra, a full page always has a next one, which may be empty, unless the LIMIT is reached.</summary>
+    public PagePosition? Rest => _restOfGroups ?? (IsFull && _limitLeft > 0 ? new PagePosition(_command, _limitLeft, _after) { Taken = _taken } : null);
+
+    private bool IsFull => _pageLeft == 0;
+
+    /// <param name="partitionLimit">Rows that are wanted of each partition.</param>
+    /// <param name="pageSize">0: everything in one answer, as Cassandra does for clients that do not page.</param>
+    public void Begin(IReadOnlyList<ReadCommand> reads, IRowProjector projector, in PagePosition position, int partitionLimit, int pageSize, bool isAggregate, FrameWriter rows)
+    {
+        _reads = reads;
+        _projector = projector;
+        _rows = rows;
+        _isAggregate = isAggregate;
+        _command = position.Command;
+        _after = position.After;
+        _taken = isAggregate ? 0 : position.Taken;
+        _partitionLimit = isAggregate ? int.MaxValue : partitionLimit;
+        _limitLeft = isAggregate ? int.MaxValue : position.Left;
+        _pageLeft = pageSize == 0 || isAggregate ? int.MaxValue : Math.Min(pageSize, Limits.PageRowsMax);
+        _restOfGroups = null;
+        projector.BeginGroups(new GroupPosition(position.After, position.Taken, position.Left), pageSize == 0 ? int.MaxValue : Math.Min(pageSize, Limits.PageRowsMax));
+        Count = _filtered = 0;
+    }
+
+    /// <summary>Lets go of what it was filled from, so that it can be kept for another.</summary>
+    public void Clear()
+    {
+        _reads = [];
+        _projector = null;
+        _rows = null;
+        _after = null;
+        Vote = null;
+    }
+
+    /// <summary>The read to make next; null when the page is full or there is nothing left.</summary>
+    public ReadCommand? Next()
+    {
+        if (IsFull || _limitLeft <= 0 || _command >= _reads.Count || _projector!.EndOfGroups is not null)
+        {
+            return null;
+        }
+
+        var command = _reads[_command];
+        var limit = _projector!.IsFiltering ? Limits.FilteredRowsAtOnceMax : Limits.PageRowsMax;
+        limit = _projector.IsFiltering && !command.TestsSuffice ? limit : Math.Min(limit, Math.Min(_pageLeft, _limitLeft));
+        if (_taken > 0)
+        {
+            var left = _projector.IsFiltering ? int.MaxValue : _partitionLimit - _taken;
+            return command.RestOf(_after!.Value, Math.Min(limit, left), command.DroppedFrom is null ? left : int.MaxValue);
+        }
+
+        return _after is null && command.Limit <= limit ? command : command.With(_after, Math.Min(command.Limit, limit));
+    }
+
+    /// <summary>Projects what was read and moves on.</summary>
+    public void Take(in ReadOutcome outcome)
+    {
+        var isRest = _taken > 0;
+        for (var i = 0; i < outcome.Partitions.Count; i++)
+        {
+            var taken = i == 0 ? _taken : 0;
+            var count = _projector!.Project(outcome.Partitions[i], Math.Min(Math.Min(_pageLeft, _limitLeft), _partitionLimit - taken), _rows!);
+            _taken = _partitionLimit == int.MaxValue ? 0 : taken + count;
+            if (!_isAggregate)
+            {
+                Count += count;
+                _pageLeft -= _pageLeft == int.MaxValue ? 0 : count;
+                _limitLeft -= _limitLeft == int.MaxValue ? 0 : count;
+            }
+
+            if (_projector.EndOfGroups is { } end)
+            {
+                _restOfGroups = RestAfter(end);
+                return;
+            }
+
+            if (_projector.IsFiltering && !EndFiltered(outcome.Partitions, i))
+            {
+                return;
+            }
+        }
+
+        GoOn(outcome, isRest);
+    }
+
+    /// <summary>Null: the statement's LIMIT is reached. What was read last may be of a partition that no group was made of yet.</summary>
+    private PagePosition? RestAfter(in GroupPosition end)
+    {
+        var isOfThis = _reads[_command].PartitionKey is not { } key || key.Span.SequenceEqual(end.After.GetValueOrDefault().PartitionKey.Span);
+        return end.Left == 0 ? null : isOfThis ? new PagePosition(_command, end.Left, end.After) { Taken = end.Taken } : new PagePosition(_command, end.Left, null);
+    }
+
+    /// <param name="isRest">Only the rest of one partition was read.</param>
+    private void GoOn(in ReadOutcome outcome, bool isRest)
+    {
+        if (outcome.StoppedAfter is { } stop)
+        {
+            var isInLast = outcome.Partitions.Count > 0 && outcome.Partitions[^1].PartitionKey.Span.SequenceEqual(stop.PartitionKey.Span) && !stop.EntryKey.IsEmpty;
+            (_after, _taken) = (stop, isInLast ? _taken : 0);
+            EndIfLong(Limits.FilteredRowsOfPageMax / StopsOfPage);
+            return;
+        }
+
+        var isOver = outcome.Exhausted || outcome.Partitions.Count == 0;
+        if (isRest && _reads[_command].PartitionKey is null && (isOver || _taken == _partitionLimit))
+        {
+            // The partition is done with; the others are not.
+            (_after, _taken) = (_after!.Value with { EntryKey = default }, 0);
+        }
+        else if (isOver && (!IsFull || outcome.Partitions.Count == 0))
+        {
+            // A full page keeps its last row as the position, so that another statement can continue there.
+            _command++;
+            (_after, _taken) = (null, 0);
+        }
+        else
+        {
+            var last = outcome.Partitions[^1];
+            _after = _taken == _partitionLimit ? new ResumePoint(last.Token, last.PartitionKey, default) : EndOf(last);
+            _taken = _after.Value.EntryKey.IsEmpty ? 0 : _taken;
+        }
+    }
+
+    /// <summary>More was read than there is room for, or so much in vain that the client should hear something.</summary>
+    /// <returns>False: the page has ended before the end of what was read, and the next one goes on there.</returns>
+    private bool EndFiltered(IReadOnlyList<PartitionRows> partitions, int index)
+    {
+        var partition = partitions[index];
+        EndIfLong(partition.Rows.Count);
+
+        var isWhole = _projector!.LookedAt == partition.Rows.Count || _taken == _partitionLimit;
+        if ((!IsFull && _limitLeft > 0) || (isWhole && index == partitions.Count - 1))
+        {
+            return true;
+        }
+
+        _after = isWhole ? new ResumePoint(partition.Token, partition.PartitionKey, default) : new ResumePoint(partition.Token, partition.PartitionKey, partition.Rows[_projector.LookedAt - 1].EntryKey);
+        _taken = isWhole ? 0 : _taken;
+        return false;
+    }
+
+    /// <param name="rows">That were looked at, here or by replicas.</param>
+    private void EndIfLong(int rows)
+    {
+        _filtered += rows;
+        if (_pageLeft == int.MaxValue || _isAggregate || _filtered < Limits.FilteredRowsOfPageMax)
+        {
+            return;
+        }
+
+        // Stock drivers take an empty page for the end, whatever it says of more.
+        if (Count > 0)
+        {
+            _pageLeft = 0;
+        }
+        else if (_filtered >= Limits.FilteredRowsInVainMax)
+        {
+            throw ClientErrorException.Invalid($"Over {Limits.FilteredRowsInVainMax} rows were scanned for this page, and none matched: query a part of the table with token(), or create an index");
+        }
+    }
+
+    public void Finish(bool isGrouped)
+    {
+        if (_isAggregate)
+        {
+            var hasEnded = _projector!.EndOfGroups is not null;
+            Count = _projector.Finish(_rows!);
+            if (!hasEnded && isGrouped && _projector.EndOfGroups is { Left: > 0 } end)
+            {
+                _restOfGroups = new PagePosition(_reads.Count, end.Left, null);
+            }
+        }
+    }
+
+    private static ResumePoint EndOf(PartitionRows last) => new(
+        last.Token,
+        last.PartitionKey,
+        last.Limited || last.Rows.Count == 0 ? default : last.Rows[^1].EntryKey);
+}

@@ -1,0 +1,68 @@
+using Coterie.Cql.Plans;
+using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Messages;
+
+namespace Coterie.Server.Cql.Execution;
+
+/// <summary>Executes what changes the metadata (CREATE, ALTER, DROP, TRUNCATE) by agreement, and USE.</summary>
+internal sealed class SchemaExecutor(ExecutionServices services)
+{
+    public async ValueTask ChangeAsync(ClientRequest request, SchemaPlan plan)
+    {
+        if (services.SystemTables.Keyspaces.ContainsKey(plan.Keyspace))
+        {
+            throw ClientErrorException.Invalid($"{plan.Keyspace} keyspace is not user-modifiable.");
+        }
+
+        var result = await services.Changer.ChangeAsync(Owned(request, plan.Change), services.Stopping);
+        ThrowIfRefused(result.Outcome, plan);
+        request.Warnings = [.. new[] { plan.Warning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning }.OfType<string>()];
+        Answer.Begin(request);
+        if (plan.ChangeType is { } change && result.Outcome.Changed)
+        {
+            new SchemaChangeMessage(change, plan.Keyspace, plan.Type ?? plan.Table, plan.Type is not null).WriteResult(request.Response);
+        }
+        else
+        {
+            ResultMessages.WriteVoid(request.Response);
+        }
+
+        Answer.End(request, Opcode.Result);
+    }
+
+    public void Use(ClientRequest request, UsePlan plan)
+    {
+        if (!services.Metadata.Current.Keyspaces.ContainsKey(plan.Keyspace) && !services.SystemTables.Keyspaces.ContainsKey(plan.Keyspace))
+        {
+            throw ClientErrorException.Invalid($"Keyspace '{plan.Keyspace}' does not exist");
+        }
+
+        request.Session.Keyspace = plan.Keyspace;
+        Answer.Begin(request);
+        ResultMessages.WriteSetKeyspace(request.Response, plan.Keyspace);
+        Answer.End(request, Opcode.Result);
+    }
+
+    private static string? Shortage(ClusterMetadata metadata, MetadataChange change) =>
+        change is AlterKeyspace { Replication: not null } alter && metadata.Keyspaces.TryGetValue(alter.Name, out var keyspace) ? LeavingRules.Warning(metadata, keyspace) : null;
+
+    private static MetadataChange Owned(ClientRequest request, MetadataChange change) =>
+        change is CreateKeyspace or CreateTable && request.Session.Login is { } login ? new MadeBy(change, login.Role) : change;
+
+    private static void ThrowIfRefused(ChangeOutcome outcome, SchemaPlan plan)
+    {
+        switch (outcome.Refusal)
+        {
+            case ChangeRefusal.None:
+                return;
+            case ChangeRefusal.KeyspaceExists or ChangeRefusal.TableExists:
+                throw new AlreadyExistsException(outcome.Message, plan.Keyspace, plan.Table ?? "");
+            default:
+                throw ClientErrorException.Invalid(outcome.Message);
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using System.Runtime.CompilerServices;
+using Coterie.Coordinator;
+using Coterie.Coordinator.Reads;
+using Coterie.Cql.Plans;
+using Coterie.Model;
+using Coterie.Model.Consistency;
+using Coterie.Model.Pooling;
+using Coterie.Model.Reads;
+using Coterie.Protocol;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Messages;
+using Coterie.Server.Cql.SystemTables;
+
+namespace Coterie.Server.Cql.Execution;
+
+/// <summary>
+/// Executes SELECT: reads one page, one read after the other, projects the rows as they come, and says where the next page begins.
+/// Aggregates read all pages and answer with one row. System tables are read here too; only where the rows come from differs.
+/// </summary>
+internal sealed class SelectExecutor(ExecutionServices services)
+{
+    private readonly BoundedPool<ResultPage> _pages = new(Limits.CoordinatedReadsMax, static () => new ResultPage());
+    private volatile PagingState? _paging;
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask ExecuteAsync(ClientRequest request, StatementContext statement)
+    {
+        var page = _pages.Rent();
+        var turn = await services.Large.TakeForAnswerAsync(request, statement);
+        try
+        {
+            var requirement = RequirementOf(request, statement);
+            Begin(page, request, statement);
+            while (page.Next() is { } command)
+            {
+                var outcome = await ReadAsync(request, statement, command, requirement);
+                if (outcome.Outcome.Result == RequestResult.Timeout && turn.IsNone && services.Large.ExpectedOf(statement) > 0)
+                {
+                    // It was one of many such that began before one of them was answered, and showed how large they are.
+                    turn = await services.Large.TakeForAnswerAsync(request, statement);
+                    outcome = await ReadAsync(request, statement, command, requirement);
+                }
+
+                if (!outcome.Outcome.IsSuccess)
+                {
+                    outcome = await services.Retry.AfterAsync(outcome, RequestOf(request, statement, command, requirement));
+                }
+
+                page.Vote = Vote.Join(page.Vote, outcome.Vote);
+                if (!outcome.Outcome.IsSuccess)
+                {
+                    Answer.FailedRead(request, outcome.Outcome, page.Vote, statement.Compiled.Metadata);
+                    return;
+                }
+
+                page.Take(outcome);
+            }
+
+            Finish(request, statement, page);
+        }
+        finally
+        {
+            turn.Dispose();
+            page.Clear();
+            _pages.Return(page);
+        }
+    }
+
+    private static ReplicaRequirement RequirementOf(ClientRequest request, in StatementContext statement) =>
+        statement.Compiled.Keyspace is null ? default : Consistencies.OfRead(request, statement.Compiled.Requirements);
+
+    /// <summary>What the client bound is wrong in its own way: that is Invalid, not a broken protocol.</summary>
+    private void Begin(ResultPage page, ClientRequest request, in StatementContext statement)
+    {
+        var plan = (SelectPlan)statement.Compiled.Plan;
+        var moment = services.Time.GetUtcNow();
+        var now = services.NowSecondsOf(request.Parameters) ?? moment.ToUnixTimeSeconds();
+        statement.Values.BeginExecution(moment);
+        try
+        {
+            var limit = plan.Limit(statement.Values);
+            if (plan.IsOrdered && request.Parameters.PageSize > 0 && limit > request.Parameters.PageSize)
+            {
+                throw ClientErrorException.Invalid("Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
+            }
+
+            var reads = plan.Reads(statement.Values, now);
+            var projector = plan.CreateProjector(statement.Values, now);
+            var position = new PagePosition(0, limit, null);
+            if (request.Parameters.PagingState is { IsEmpty: false } state && (!plan.IsAggregate || plan.IsGrouped))
+            {
+                position = Paging().Read(state.Span, statement.Id, statement.Values, plan.Table.Id).Within(plan, statement.Values, reads);
+            }
+
+            page.Begin(reads, projector, position, plan.PartitionLimit(statement.Values), request.Parameters.PageSize, plan.IsAggregate, request.Rows);
+        }
+        catch (MalformedDataException e)
+        {
+            throw ClientErrorException.Invalid(e.Message);
+        }
+    }
+
+    private ValueTask<ReadOutcome> ReadAsync(ClientRequest request, in StatementContext statement, ReadCommand command, ReplicaRequirement requirement)
+    {
+        var table = statement.Compiled.Table!;
+        if (statement.Compiled.Keyspace is not null)
+        {
+            return services.Reads.ReadAsync(RequestOf(request, statement, command, requirement));
+        }
+
+        return table.Keyspace == SystemTableDefinitions.Traces
+            ? services.Traces.ReadAsync(table, command, services.Stopping)
+            : new ValueTask<ReadOutcome>(services.SystemTables.Read(table, command, services.Metadata.Current));
+    }
+
+    private ReadRequest RequestOf(ClientRequest request, in StatementContext statement, ReadCommand command, ReplicaRequirement requirement) => new(
+        statement.Compiled.Keyspace!,
+        statement.Compiled.Table!,
+        command,
+        requirement,
+        command.PartitionKey is null ? services.Timeouts.Range : services.Timeouts.Read,
+        request.WantsVote)
+    {
+        AnyReplica = Consistencies.IsOne(request),
+        IsSerial = command.PartitionKey is not null && Consistencies.IsSerial(request),
+    };
+
+    private void Finish(ClientRequest request, in StatementContext statement, ResultPage page)
+    {
+        page.Finish(((SelectPlan)statement.Compiled.Plan).IsGrouped);
+        var state = page.Rest is { } rest
+            ? Paging().Write(rest, statement.Id, statement.Values, statement.Compiled.Table!.Id, statement.Compiled.Metadata.FormatLevel)
+            : [];
+        Answer.Begin(request, page.Vote, statement.Compiled.Metadata);
+        RowsMessage.Write(
+            request.Response,
+            statement.Compiled.Columns!,
+            statement.SkipsMetadata(request.Parameters),
+            state,
+            page.Count,
+            request.Rows.Written,
+            statement.HasOtherColumns(request.Parameters));
+        Answer.End(request, Opcode.Result);
+        services.Large.Answered(statement, request.Rows.WrittenCount);
+    }
+
+    /// <summary>The cluster's id is known when the first statement comes, not when the node is put together.</summary>
+    private PagingState Paging() => _paging ??= new PagingState(services.Metadata.Current.ClusterId);
+}

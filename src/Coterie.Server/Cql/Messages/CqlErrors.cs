@@ -1,0 +1,217 @@
+using System.Globalization;
+using Coterie.Cluster.Metadata;
+using Coterie.Coordinator;
+using Coterie.Cql;
+using Coterie.Model;
+using Coterie.Model.Consistency;
+using Coterie.Model.Metadata;
+using Coterie.Model.Time;
+using Coterie.Protocol;
+
+namespace Coterie.Server.Cql.Messages;
+
+/// <summary>
+/// The one place where what went wrong becomes an ERROR body (native protocol v4 §9, v5 §8): exceptions and outcomes in, code, text and fields out.
+/// The texts that drivers and people know are worded as they know them.
+/// </summary>
+public static class CqlErrors
+{
+    /// <summary>The code by which the exception is told, for counting; <see cref="ErrorCode.Server"/> for what nobody expected.</summary>
+    public static ErrorCode CodeOf(Exception exception) => exception switch
+    {
+        ClientErrorException client => client.Code,
+        UnpreparedException => ErrorCode.Unprepared,
+        AlreadyExistsException => ErrorCode.AlreadyExists,
+        CqlSyntaxException => ErrorCode.Syntax,
+        CqlUnauthorizedException => ErrorCode.Unauthorized,
+        CqlInvalidException => ErrorCode.Invalid,
+        CqlConfigurationException => ErrorCode.Configuration,
+        CqlFunctionException => ErrorCode.FunctionFailure,
+        OverLimitException or LastTimestampException => ErrorCode.Invalid,
+        MalformedDataException => ErrorCode.Protocol,
+        OperationCanceledException or OutOfMemoryException => ErrorCode.Overloaded,
+
+        // It may be decided later. Of a server error drivers believe that the node is broken, and go on to the next.
+        MetadataUnavailableException => ErrorCode.WriteTimeout,
+        _ => ErrorCode.Server,
+    };
+
+    /// <summary>Whether the exception is a defect or damage here, which an operator must hear of, rather than a client's mistake or a state of the cluster.</summary>
+    public static bool IsUnexpected(Exception exception) =>
+        CodeOf(exception) == ErrorCode.Server && exception is not ClientErrorException;
+
+    public static void Write(FrameWriter frame, Exception exception, byte version = ProtocolVersions.V4)
+    {
+        var code = CodeOf(exception);
+        WriteHead(frame, code, MessageOf(exception));
+        switch (exception)
+        {
+            case UnpreparedException unprepared:
+                frame.WriteShortBytes(unprepared.Id.Span);
+                break;
+            case AlreadyExistsException exists:
+                frame.WriteString(exists.Keyspace);
+                frame.WriteString(exists.Table);
+                break;
+            case CqlFunctionException failure:
+                frame.WriteString(Server.Cql.SystemTables.SystemTableDefinitions.System);
+                frame.WriteString(failure.Function);
+                frame.WriteShort(failure.ArgumentTypes.Count);
+                foreach (var type in failure.ArgumentTypes)
+                {
+                    frame.WriteString(type);
+                }
+
+                break;
+            case MetadataUnavailableException:
+                var outcome = new RequestOutcome(RequestResult.Timeout, Required: 1, Answered: 0, Failed: 0, DataPresent: false);
+                WriteCounts(frame, code, outcome, ConsistencyLevel.Serial, version, null);
+                WriteTypeOf(frame, code, WriteType.CompareAndSet, version);
+                break;
+        }
+    }
+
+    /// <summary>An error that has a code and a text and nothing else.</summary>
+    public static void Write(FrameWriter frame, ErrorCode code, string message) => WriteHead(frame, code, message);
+
+    /// <param name="isCounted">The replicas were counted by the payload, and not by the level.</param>
+    /// <param name="metadata">Has the addresses of those that failed, which protocol v5 tells.</param>
+    public static ErrorCode WriteOfWrite(
+        FrameWriter frame, in RequestOutcome outcome, ConsistencyLevel level, bool isCounted, WriteType type, byte version = ProtocolVersions.V4, ClusterMetadata? metadata = null)
+    {
+        var code = outcome.Result switch
+        {
+            RequestResult.Unavailable => ErrorCode.Unavailable,
+            RequestResult.Timeout => ErrorCode.WriteTimeout,
+            RequestResult.Failure => ErrorCode.WriteFailure,
+            RequestResult.Overloaded => ErrorCode.Overloaded,
+            _ => throw new BrokenRequestException("an error is written for a success"),
+        };
+        WriteHead(frame, code, TextOf(outcome, level, isCounted));
+        WriteCounts(frame, code, outcome, level, version, metadata);
+        if (code is ErrorCode.WriteTimeout or ErrorCode.WriteFailure)
+        {
+            WriteTypeOf(frame, code, type, version);
+        }
+
+        return code;
+    }
+
+    public static ErrorCode WriteOfRead(
+        FrameWriter frame, in RequestOutcome outcome, ConsistencyLevel level, bool isCounted, byte version = ProtocolVersions.V4, ClusterMetadata? metadata = null)
+    {
+        var code = outcome.Result switch
+        {
+            RequestResult.Unavailable => ErrorCode.Unavailable,
+            RequestResult.Timeout => ErrorCode.ReadTimeout,
+            RequestResult.Failure => ErrorCode.ReadFailure,
+            RequestResult.Overloaded => ErrorCode.Overloaded,
+            _ => throw new BrokenRequestException("an error is written for a success"),
+        };
+        WriteHead(frame, code, TextOf(outcome, level, isCounted));
+        WriteCounts(frame, code, outcome, level, version, metadata);
+        if (code is ErrorCode.ReadTimeout or ErrorCode.ReadFailure)
+        {
+            frame.WriteByte(outcome.DataPresent ? (byte)1 : (byte)0);
+        }
+
+        return code;
+    }
+
+    private static void WriteTypeOf(FrameWriter frame, ErrorCode code, WriteType type, byte version)
+    {
+        frame.WriteString(NameOf(type));
+        if (code == ErrorCode.WriteTimeout && type == WriteType.CompareAndSet && version >= ProtocolVersions.V5)
+        {
+            // How often it has met others: a leader lets one write after the other through.
+            frame.WriteShort(0);
+        }
+    }
+
+    private static string NameOf(WriteType type) => type switch
+    {
+        WriteType.Batch => "BATCH",
+        WriteType.BatchLog => "BATCH_LOG",
+        WriteType.UnloggedBatch => "UNLOGGED_BATCH",
+        WriteType.CompareAndSet => "CAS",
+        WriteType.Counter => "COUNTER",
+        _ => "SIMPLE",
+    };
+
+    private static void WriteHead(FrameWriter frame, ErrorCode code, string message)
+    {
+        frame.WriteInt((int)code);
+        frame.WriteString(message);
+    }
+
+    private static void WriteCounts(FrameWriter frame, ErrorCode code, in RequestOutcome outcome, ConsistencyLevel level, byte version, ClusterMetadata? metadata)
+    {
+        switch (code)
+        {
+            case ErrorCode.Unavailable:
+                frame.WriteShort((int)level);
+                frame.WriteInt(outcome.Required);
+                frame.WriteInt(outcome.Answered);
+                break;
+            case ErrorCode.WriteTimeout or ErrorCode.ReadTimeout:
+                frame.WriteShort((int)level);
+                frame.WriteInt(outcome.Answered);
+                frame.WriteInt(outcome.Required);
+                break;
+            case ErrorCode.WriteFailure or ErrorCode.ReadFailure:
+                frame.WriteShort((int)level);
+                frame.WriteInt(outcome.Answered);
+                frame.WriteInt(outcome.Required);
+                if (version == ProtocolVersions.V4)
+                {
+                    frame.WriteInt(outcome.Failed);
+                }
+                else
+                {
+                    WriteReasons(frame, outcome, metadata);
+                }
+
+                break;
+        }
+    }
+
+    /// <summary>Where it failed, and why; of the reasons there are codes for, none is known to be one of those here.</summary>
+    private static void WriteReasons(FrameWriter frame, in RequestOutcome outcome, ClusterMetadata? metadata)
+    {
+        const int Unknown = 0;
+        var count = frame.ReserveInt();
+        var written = 0;
+        foreach (var replica in outcome.FailedReplicas ?? [])
+        {
+            if (metadata is not null && metadata.Nodes.TryGetValue(replica, out var node))
+            {
+                frame.WriteAddress(node.CqlAddress.Address);
+                frame.WriteShort(Unknown);
+                written++;
+            }
+        }
+
+        frame.PatchInt(count, written);
+    }
+
+    private static string TextOf(in RequestOutcome outcome, ConsistencyLevel level, bool isCounted) => outcome.Result switch
+    {
+        RequestResult.Unavailable when isCounted => Text($"Cannot reach as many replicas as {PayloadRequest.RequiredKey} asks for: {outcome.Required} are required, {outcome.Answered} are alive"),
+        RequestResult.Unavailable => Text($"Cannot achieve consistency level {ConsistencyLevelNames.Format(level)}: {outcome.Required} replicas are required, {outcome.Answered} are alive"),
+        RequestResult.Timeout => Text($"Operation timed out - received only {outcome.Answered} responses of {outcome.Required}"),
+        RequestResult.Failure => Text($"Operation failed - received {outcome.Answered} responses of {outcome.Required} and {outcome.Failed} failures"),
+        _ => "Too many requests are under way: the coordinator, or too many replicas, refused for lack of room",
+    };
+
+    private static string MessageOf(Exception exception) => exception switch
+    {
+        UnpreparedException unprepared => $"Prepared query with ID {Convert.ToHexStringLower(unprepared.Id.Span)} not found (either the query was not " +
+            "prepared on this host (maybe the host has been restarted?) or you have prepared too many queries and it has been evicted from the internal cache)",
+        OperationCanceledException => "The node is stopping",
+        _ when !IsUnexpected(exception) => exception.Message,
+        BrokenRequestException or BrokenInvariantException => exception.Message,
+        _ => $"The server failed to answer ({exception.GetType().Name}); see its log for details",
+    };
+
+    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+}

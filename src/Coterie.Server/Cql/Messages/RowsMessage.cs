@@ -1,0 +1,54 @@
+using Coterie.Protocol;
+
+namespace Coterie.Server.Cql.Messages;
+
+/// <summary>RESULT Rows (native protocol v4 and v5 §4.2.5.2).</summary>
+internal static class RowsMessage
+{
+    [Flags]
+    public enum Flag
+    {
+        None = 0,
+        GlobalTableSpec = 1,
+        HasMorePages = 2,
+        NoMetadata = 4,
+
+        /// <summary>The columns are others than the client took them to be; their id is told (v5).</summary>
+        MetadataChanged = 8,
+    }
+
+    /// <param name="pagingState">Empty: there are no more pages.</param>
+    /// <param name="rows">The rows as the projector wrote them.</param>
+    /// <param name="tellsId">The client knows other columns by their id, and learns these and theirs. Not together with <paramref name="skipsMetadata"/>.</param>
+    public static void Write(
+        FrameWriter frame, ColumnSpecs columns, bool skipsMetadata, ReadOnlySpan<byte> pagingState, int count, ReadOnlySpan<byte> rows, bool tellsId = false)
+    {
+        frame.WriteInt((int)ResultKind.Rows);
+        WriteMetadata(frame, columns, skipsMetadata, pagingState, tellsId);
+        frame.WriteInt(count);
+        frame.Write(rows);
+    }
+
+    public static void WriteMetadata(FrameWriter frame, ColumnSpecs columns, bool skipsMetadata, ReadOnlySpan<byte> pagingState, bool tellsId = false)
+    {
+        var flags = pagingState.IsEmpty ? Flag.None : Flag.HasMorePages;
+        flags |= skipsMetadata ? Flag.NoMetadata : columns.IsOfOneTable ? Flag.GlobalTableSpec : Flag.None;
+        flags |= tellsId ? Flag.MetadataChanged : Flag.None;
+        frame.WriteInt((int)flags);
+        frame.WriteInt(columns.Count);
+        if (!pagingState.IsEmpty)
+        {
+            frame.WriteBytes(pagingState);
+        }
+
+        if (tellsId)
+        {
+            frame.WriteShortBytes(columns.Id);
+        }
+
+        if (!skipsMetadata)
+        {
+            frame.Write(columns.Encoded);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+using Coterie.Protocol;
+using Coterie.Server.Cql.SystemTables;
+
+namespace Coterie.Server.Cql.Messages;
+
+/// <summary>SUPPORTED (native protocol v4 §4.2.4): a [string multimap]. Python's driver fails without COMPRESSION.</summary>
+internal static class SupportedMessage
+{
+    /// <param name="maximum">The highest version that is offered.</param>
+    public static void Write(FrameWriter frame, byte maximum)
+    {
+        frame.WriteShort(3);
+        Write(frame, "COMPRESSION", [Lz4Body.Name]);
+        Write(frame, "CQL_VERSION", [SystemSource.CqlVersion]);
+        Write(frame, "PROTOCOL_VERSIONS", ProtocolVersions.Names(maximum));
+    }
+
+    private static void Write(FrameWriter frame, string key, string[] values)
+    {
+        frame.WriteString(key);
+        frame.WriteStringList(values);
+    }
+}

@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Coterie.Model;
+using Coterie.Model.Formats;
+
+namespace Coterie.Server.Cql.Prepared;
+
+/// <summary>
+/// Chooses the id of a prepared statement. Up to 0.9.0 it always included the session's keyspace; from format level 9 on, only if the statement depends on it.
+/// A driver that prepares again after an Unprepared error fails unless it gets the id that it holds, so a client that has just asked for either id gets that one.
+/// </summary>
+internal sealed class PreparedIdChoice
+{
+    private static readonly FormatLevel Since = new(9);
+
+    /// <summary>Unknown ids that clients have asked for, each with a number that rises. Port 0 stands for all connections of a host: a driver may prepare on another one.</summary>
+    private readonly ConcurrentDictionary<(IPAddress Client, int Port, PreparedId Id), long> _missed = [];
+    private long _misses;
+
+    /// <summary>The client is about to be answered with Unprepared.</summary>
+    public void Missed(IPEndPoint client, ReadOnlySpan<byte> id)
+    {
+        if (id.Length != PreparedId.Size)
+        {
+            return;
+        }
+
+        var number = Interlocked.Increment(ref _misses);
+        if (number % Limits.PreparedMissesMax == 0)
+        {
+            foreach (var old in _missed.Where(one => one.Value < number - Limits.PreparedMissesMax))
+            {
+                _missed.TryRemove(old);
+            }
+        }
+
+        _missed[(client.Address, client.Port, PreparedId.Read(id))] = _missed[(client.Address, 0, PreparedId.Read(id))] = number;
+    }
+
+    /// <summary>For a statement that does not depend on the keyspace that the session has.</summary>
+    public PreparedId Choose(IPEndPoint client, PreparedId withKeyspace, PreparedId without, FormatLevel level)
+    {
+        var order = Order(client.Port) is not 0 and var own ? own : Order(0);
+        return order > 0 || (order == 0 && level < Since) ? withKeyspace : without;
+
+        int Order(int port) => _missed.GetValueOrDefault((client.Address, port, withKeyspace)).CompareTo(_missed.GetValueOrDefault((client.Address, port, without)));
+    }
+}

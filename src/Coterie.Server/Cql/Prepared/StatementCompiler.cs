@@ -1,0 +1,103 @@
+using System.Buffers;
+using Coterie.Cluster.Metadata;
+using Coterie.Cql;
+using Coterie.Cql.Plans;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Messages;
+
+namespace Coterie.Server.Cql.Prepared;
+
+/// <summary>Compiles texts against the metadata of the moment, and keeps what was compiled as long as the metadata allows.</summary>
+internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system, IdSource ids, string localDatacenter)
+{
+    /// <summary>Compiling an ordinary statement allocates less, and keeps a small part of it. The limits on numbers of requests and prepared statements bound those.</summary>
+    private const long OrdinaryBytes = 64 * 1024;
+
+    /// <summary>What compiling allocates for each term of a dense statement, roughly.</summary>
+    private const long TermBytes = 1024;
+
+    private static readonly SearchValues<char> TermSeparators = SearchValues.Create(",+-*/%.([:");
+
+    /// <summary>A large plan is charged to the request: by an estimate before it is built, and afterwards by what it took.</summary>
+    public CompiledStatement Compile(string text, string? keyspace, ClientRequest request)
+    {
+        var estimate = text.Length < OrdinaryBytes ? 0 : Math.Min(TermBytes * TermsIn(text), Limits.CqlRequestBytesMax / 2);
+        request.Charge(estimate);
+        var compiled = Compile(text, keyspace, view.Current);
+        request.Refund(estimate);
+        request.Charge(Math.Min(compiled.ExtraBytes, Limits.CqlRequestBytesMax / 2));
+        return compiled;
+    }
+
+    /// <summary>One statement of a batch as a statement of its own.</summary>
+    public CompiledStatement Part(ModificationPlan plan, ClusterMetadata metadata) => Describe(plan, metadata, ColumnSpecs.Empty, null, extraBytes: 0);
+
+    /// <summary>
+    /// The statement itself while the metadata is the same or has changed elsewhere only; else compiled again. Most calls compare one reference.
+    /// </summary>
+    public CompiledStatement Refresh(CompiledStatement statement, string text, string? keyspace)
+    {
+        var current = view.Current;
+        if (ReferenceEquals(current, statement.Metadata))
+        {
+            return statement;
+        }
+
+        return IsUnchanged(statement.Plan, current)
+            ? Describe(statement.Plan, current, statement.Markers, statement.Columns, statement.ExtraBytes)
+            : Compile(text, keyspace, current);
+    }
+
+    /// <summary>Counts the signs between terms, outside strings.</summary>
+    private static int TermsIn(ReadOnlySpan<char> text)
+    {
+        var (count, isString) = (0, false);
+        foreach (var part in text.Split('\''))
+        {
+            (count, isString) = (count + (isString ? 0 : text[part].CountAny(TermSeparators)), !isString);
+        }
+
+        return count;
+    }
+
+    private CompiledStatement Compile(string text, string? keyspace, ClusterMetadata metadata)
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var plan = CqlCompiler.Compile(text, metadata, system, keyspace, ids);
+        var columns = plan is SelectPlan select ? ColumnSpecs.Of(select.Columns) : null;
+        return Describe(plan, metadata, ColumnSpecs.Of(plan.Markers), columns, Math.Max(0, GC.GetAllocatedBytesForCurrentThread() - before - OrdinaryBytes));
+    }
+
+    private CompiledStatement Describe(Plan plan, ClusterMetadata metadata, ColumnSpecs markers, ColumnSpecs? columns, long extraBytes)
+    {
+        KeyspaceSchema? keyspace = null;
+        if (CompiledStatement.TableOf(plan) is { } table)
+        {
+            metadata.Keyspaces.TryGetValue(table.Keyspace, out keyspace);
+        }
+
+        return new CompiledStatement
+        {
+            Plan = plan,
+            Metadata = metadata,
+            Markers = markers,
+            Columns = columns,
+            ExtraBytes = extraBytes,
+            Keyspace = keyspace,
+            Requirements = keyspace is null ? [] : Requirements.Of(keyspace, localDatacenter),
+        };
+    }
+
+    private bool IsUnchanged(Plan plan, ClusterMetadata current) => plan switch
+    {
+        BatchPlan batch => batch.Statements.All(s => IsUnchanged(s.Plan.Table, current)),
+        _ => CompiledStatement.TableOf(plan) is { } table && IsUnchanged(table, current),
+    };
+
+    private bool IsUnchanged(TableSchema table, ClusterMetadata current) =>
+        ReferenceEquals(current.Table(table.Keyspace, table.Name) ?? system.Table(table.Keyspace, table.Name), table);
+}

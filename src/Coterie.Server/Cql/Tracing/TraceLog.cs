@@ -1,0 +1,78 @@
+using System.Buffers.Binary;
+using System.Diagnostics;
+using Coterie.Cql.Plans;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Threading;
+using Coterie.Server.Cql.Connections;
+
+namespace Coterie.Server.Cql.Tracing;
+
+/// <summary>The last traces of the requests that this node coordinated and whose clients have asked for them, in memory: <see cref="Limits.TracesMax"/> of them.</summary>
+/// <param name="listener">Hears of all others, too. Null: there are no others.</param>
+internal sealed class TraceLog(NodeId self, TimeProvider time, IdSource ids, ITraceListener? listener)
+{
+    private const int NodeBytes = 6;
+
+    private readonly TrackedLock _gate = new();
+    private readonly Queue<Trace> _traces = [];
+
+    public IReadOnlyList<Trace> Traces
+    {
+        get
+        {
+            using (_gate.Enter())
+            {
+                return [.. _traces];
+            }
+        }
+    }
+
+    /// <summary>Whether the node has coordinated what was traced under the id.</summary>
+    public static bool IsOf(ReadOnlySpan<byte> id, NodeId node)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        node.Value.TryWriteBytes(bytes, bigEndian: true, out _);
+        return id.EndsWith(bytes[^NodeBytes..]);
+    }
+
+    public Trace Begin(ClientRequest request, bool isAskedFor) =>
+        new(NextId(), self, request.Connection.RemoteEndPoint, request.ArrivedAt, time, Add) { IsAskedFor = isAskedFor, Parent = request.Payload.TraceParent };
+
+    /// <summary>For a client whose own trace the request belongs to; null if nobody would hear of it, or the client does not keep that trace.</summary>
+    public Trace? Join(ClientRequest request) =>
+        listener is not null && ActivityContext.TryParse(request.Payload.TraceParent, null, out var parent) && parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
+            ? Begin(request, isAskedFor: false)
+            : null;
+
+    /// <summary>A time-based UUID, as Cassandra's are, whose node is this one: whoever is asked for a trace knows by it whom to ask.</summary>
+    private Guid NextId()
+    {
+        Span<byte> id = stackalloc byte[16];
+        Span<byte> node = stackalloc byte[16];
+        ids.NextGuid().TryWriteBytes(id, bigEndian: true, out _);
+        self.Value.TryWriteBytes(node, bigEndian: true, out _);
+        var random = BinaryPrimitives.ReadUInt16BigEndian(id);
+        TimeUuids.WriteTime(id, time.GetUtcNow().ToUnixTimeMilliseconds(), random % 10_000);
+        node[^NodeBytes..].CopyTo(id[^NodeBytes..]);
+        return new Guid(id, bigEndian: true);
+    }
+
+    private void Add(Trace trace)
+    {
+        listener?.Ended(trace);
+        if (!trace.IsAskedFor)
+        {
+            return;
+        }
+
+        using (_gate.Enter())
+        {
+            _traces.Enqueue(trace);
+            if (_traces.Count > Limits.TracesMax)
+            {
+                _traces.Dequeue();
+            }
+        }
+    }
+}

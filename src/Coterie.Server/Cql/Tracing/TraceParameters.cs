@@ -1,0 +1,64 @@
+using System.Globalization;
+using Coterie.Cql.Plans;
+using Coterie.Model;
+using Coterie.Model.Consistency;
+using Coterie.Model.Types;
+using Coterie.Server.Access;
+using Coterie.Server.Cql.Connections;
+using Coterie.Server.Cql.Execution;
+
+namespace Coterie.Server.Cql.Tracing;
+
+/// <summary>What a trace says of the request itself, under Cassandra's names. Long texts are cut, and of many values the first are told.</summary>
+internal static class TraceParameters
+{
+    public static SortedDictionary<string, string> Of(ClientRequest request, in StatementContext statement)
+    {
+        var parameters = Of(request);
+        parameters["query"] = Cut(PasswordText.Hide(statement.Text, statement.Compiled.Plan));
+        if (request.Parameters.PageSize > 0)
+        {
+            parameters["page_size"] = request.Parameters.PageSize.ToString(CultureInfo.InvariantCulture);
+        }
+
+        var markers = statement.Compiled.Plan.Markers;
+        for (var i = 0; i < Math.Min(Math.Min(markers.Length, statement.Values.Count), Limits.TraceValuesMax); i++)
+        {
+            parameters[$"bound_var_{i}_{markers[i].Name}"] = Cut(TextOf(markers[i].Type, statement.Values, i));
+        }
+
+        return parameters;
+    }
+
+    public static SortedDictionary<string, string> Of(ClientRequest request) => new(StringComparer.Ordinal)
+    {
+        ["consistency_level"] = ConsistencyLevelNames.Format(request.Parameters.Consistency),
+        ["serial_consistency_level"] = ConsistencyLevelNames.Format(request.Parameters.SerialConsistency ?? ConsistencyLevel.Serial),
+    };
+
+    /// <summary>For the log: its text, and of what it was given only the key of the partition.</summary>
+    public static string Describe(in StatementContext statement)
+    {
+        var (plan, values) = (statement.Compiled.Plan, statement.Values);
+        var key = new List<string>();
+        foreach (var marker in plan.PartitionKeyMarkers)
+        {
+            if (marker < values.Count)
+            {
+                key.Add($"{plan.Markers[marker].Name} = {TextOf(plan.Markers[marker].Type, values, marker)}");
+            }
+        }
+
+        var text = Cut(PasswordText.Hide(statement.Text, plan));
+        return key.Count == 0 ? text : $"{text} ({Cut(string.Join(", ", key))})";
+    }
+
+    public static string Cut(string text) => text.Length <= Limits.TraceTextMax ? text : $"{text.AsSpan(0, Limits.TraceTextMax)}...";
+
+    private static string TextOf(CqlType type, BoundValues values, int index) => values.State(index) switch
+    {
+        ValueState.Null => "null",
+        ValueState.Set => LoggedValue.Of(type, values.Bytes(index).Span),
+        _ => "not set",
+    };
+}

@@ -1,0 +1,85 @@
+using System.Buffers.Binary;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Ids;
+using Coterie.Model.Items;
+using Coterie.Model.Reads;
+using Coterie.Model.Schema;
+
+namespace Coterie.Server.Dynamo.Items;
+
+/// <summary>
+/// Removes expired items, and ends transactions whose records are due. The replicas' index on the time finds both. Each node that is up takes an equal part of the ring.
+/// </summary>
+/// <param name="expiryTime">The clock by which items expire.</param>
+internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : TableLoop(parts, TimeSpan.FromSeconds(10))
+{
+    private const int RowsOfPartitionAtOnce = 8;
+
+    /// <summary>As in DynamoDB, a time more than five years ago is taken for a mistake, and its item stays.</summary>
+    private const long PastSecondsMax = 5L * 365 * 24 * 60 * 60;
+
+    protected override bool Concerns(DynamoTable table) => table.Definition.ExpiryAttribute is not null;
+
+    protected override async Task VisitAsync(DynamoTable table)
+    {
+        var (alive, isOfRecords) = (Parts.Alive(), ItemSchema.IsInternal(table.Schema));
+        if (alive.IndexOf(Parts.Self) is not (>= 0 and var place))
+        {
+            return;
+        }
+
+        var now = (isOfRecords ? Parts.Time : expiryTime).GetUtcNow().ToUnixTimeSeconds();
+        var due = new ReadCommand
+        {
+            Table = table.Schema.StorageId,
+            NowSeconds = now,
+            Token = Token.Border(place, alive.Count),
+            EndToken = Token.Border(place + 1, alive.Count),
+            Slices = [RowSlice.All],
+            Limit = RowsAtOnce,
+            Tests = [new RowTest(ColumnKind.Regular, ItemSchema.ExpiryColumn.Value, TestedPart.Value, default, [new ValueRange(BytesOf(now - PastSecondsMax), true, BytesOf(now), false)])],
+            TestsSuffice = true,
+        };
+        var cursor = new RowCursor(Parts.Items.Rows, table, table.Schema, due, isConsistent: false);
+        while (!cursor.IsAtEnd)
+        {
+            Stopping.ThrowIfCancellationRequested();
+            var expired = (await cursor.NextItemsAsync(RowsAtOnce)).FindAll(row => IsExpired(table, row, now));
+            await (isOfRecords
+                ? WriteAllAsync(expired, row => Parts.Items.Holds.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!))
+                : RemoveAsync(table, expired, now));
+        }
+    }
+
+    /// <summary>Each only if it still says so: the replica that named it may be behind.</summary>
+    private async Task RemoveAsync(DynamoTable table, List<ItemRow> seen, long now)
+    {
+        var (items, current) = (Parts.Items, Parts.Items.Tables.Current(table));
+        if (table.Mode == TableMode.Eventual)
+        {
+            await Task.WhenAll(seen.Where(row => IsExpired(current, row, now)).Select(row => items.Writer.AmendEventualAsync(current, row, StoredItem.Nothing)));
+            return;
+        }
+
+        await WriteAllAsync(seen.Where(static row => row.Stored.Hold is not null), row => items.Holds.TryClearAsync(table, row));
+        await new ItemRewriter(items.Writer, table, row => row.Stored.Hold is null && IsExpired(current, row, now) ? StoredItem.Nothing : null).ChangeAsync(seen);
+    }
+
+    /// <summary>The compare-and-sets of a partition take turns, and their time runs while they wait. So only a few of them begin at once.</summary>
+    private static Task WriteAllAsync(IEnumerable<ItemRow> rows, Func<ItemRow, Task> write) => Task.WhenAll(rows.GroupBy(static row => row.Key.Row, RowKey.ByPartition).Select(async partition =>
+    {
+        foreach (var some in partition.Chunk(RowsOfPartitionAtOnce))
+        {
+            await Task.WhenAll(some.Select(write));
+        }
+    }));
+
+    private static bool IsExpired(DynamoTable table, ItemRow row, long now) => table.ExpiryOf(row.Stored.Item) is { } time && time < now && time >= now - PastSecondsMax;
+
+    private static byte[] BytesOf(long seconds)
+    {
+        var bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, seconds);
+        return bytes;
+    }
+}

@@ -1,0 +1,38 @@
+using Coterie.Server.Dynamo.Transactions;
+
+namespace Coterie.Server.Dynamo.Items;
+
+/// <summary>What executes the plans of DynamoDB's API, from the bottom up. Each part uses only those before it.</summary>
+internal sealed class ItemParts
+{
+    public ItemParts(ExecutionServices services)
+    {
+        Tables = new ItemTables(services);
+        Rows = new ItemRows(services);
+        Writer = new ItemWriter(services, Tables, Rows);
+        Partitions = new PartitionHolds(services);
+        Holds = new ItemHolds(services, Tables, Rows, Writer, Partitions);
+        Sweeper = new EntrySweeper(Rows, Writer, services.Time);
+        Reads = new ItemReader(Rows, Holds, Sweeper);
+        Actions = new ItemActions(Writer, Holds);
+        Transactions = new ItemTransactions(services, Tables, Rows, Writer, Holds);
+    }
+
+    public ItemTables Tables { get; }
+
+    public ItemRows Rows { get; }
+
+    public ItemWriter Writer { get; }
+
+    public PartitionHolds Partitions { get; }
+
+    public ItemHolds Holds { get; }
+
+    public EntrySweeper Sweeper { get; }
+
+    public ItemReader Reads { get; }
+
+    public ItemActions Actions { get; }
+
+    public ItemTransactions Transactions { get; }
+}

@@ -1,0 +1,111 @@
+using Coterie.Dynamo;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Model.Threading;
+
+namespace Coterie.Server.Dynamo.Items;
+
+/// <summary>
+/// Lets the changes of one item that come through this node wait for each other, and then makes all that have waited in one compare-and-set, one after the other. So an item's leader sees one rival
+/// for each node, however many clients there are. (Flat combining: Hendler, Incze, Shavit and Tzafrir, SPAA 2010.)
+/// </summary>
+internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<ItemRow[], StoredItem?[]>, bool, Task> compareAndSet)
+{
+    private readonly TrackedLock _gate = new();
+
+    /// <summary>The items that are being changed, with the changes that have come since.</summary>
+    private readonly Dictionary<ItemKey, List<Waiter>> _waiting = [];
+
+    /// <exception cref="DynamoException">What <paramref name="change"/> threw last, or why the write failed.</exception>
+    public Task ChangeAsync(DynamoTable table, ItemKey key, Func<ItemRow, StoredItem?> change, bool expectsNothing)
+    {
+        var waiter = new Waiter(change);
+        using (_gate.Enter())
+        {
+            if (_waiting.TryGetValue(key, out var others))
+            {
+                others.Add(waiter);
+                return waiter.Task;
+            }
+
+            _waiting.Add(key, []);
+        }
+
+        _ = DrainAsync(table, key, [waiter], expectsNothing);
+        return waiter.Task;
+    }
+
+    /// <summary>Never throws: the waiters are told.</summary>
+    private async Task DrainAsync(DynamoTable table, ItemKey key, List<Waiter> turn, bool expectsNothing)
+    {
+        for (; turn.Count > 0; turn = TakeNext(key), expectsNothing = false)
+        {
+            try
+            {
+                await compareAndSet(table, [key], rows => [Apply(turn, rows[0])], expectsNothing);
+                turn.ForEach(static waiter => waiter.Finish(null));
+            }
+            catch (Exception e)
+            {
+                turn.ForEach(waiter => waiter.Finish(e));
+            }
+        }
+    }
+
+    private List<Waiter> TakeNext(ItemKey key)
+    {
+        using (_gate.Enter())
+        {
+            _waiting.Remove(key, out var next);
+            if (next!.Count > 0)
+            {
+                _waiting.Add(key, []);
+            }
+
+            return next;
+        }
+    }
+
+    private static StoredItem? Apply(List<Waiter> turn, ItemRow row)
+    {
+        StoredItem? last = null;
+        foreach (var waiter in turn)
+        {
+            last = waiter.Apply(last is null ? row : row with { Stored = last }) ?? last;
+        }
+
+        return last;
+    }
+
+    private sealed class Waiter(Func<ItemRow, StoredItem?> change) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        private DynamoException? _refusal;
+
+        public StoredItem? Apply(ItemRow row)
+        {
+            try
+            {
+                _refusal = null;
+                return change(row);
+            }
+            catch (DynamoException refusal)
+            {
+                _refusal = refusal;
+                return null;
+            }
+        }
+
+        /// <param name="failure">Of the write. A refusal counts only without one: it may rest on changes that were never written.</param>
+        public void Finish(Exception? failure)
+        {
+            if ((failure ?? _refusal) is { } error)
+            {
+                SetException(error);
+            }
+            else
+            {
+                SetResult();
+            }
+        }
+    }
+}

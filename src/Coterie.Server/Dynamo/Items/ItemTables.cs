@@ -1,0 +1,86 @@
+using Coterie.Dynamo;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Ids;
+using Coterie.Model.Items;
+using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
+using Coterie.Server.Access;
+
+namespace Coterie.Server.Dynamo.Items;
+
+/// <summary>The tables of items as this node knows them, and the changes of the metadata that make, alter and drop them.</summary>
+internal sealed class ItemTables(ExecutionServices services)
+{
+    private volatile DynamoCatalog? _catalog;
+
+    public DynamoCatalog Catalog => _catalog is { } known && ReferenceEquals(known.Metadata, services.Metadata.Current) ? known : _catalog = new DynamoCatalog(services.Metadata.Current);
+
+    /// <summary>The same table as it is now: it may have gained an index since a request for it was compiled.</summary>
+    public DynamoTable Current(DynamoTable table) => Catalog.Find(table.Schema.StorageId) ?? throw DynamoException.NotFound(table.Name);
+
+    /// <summary>Null: it has been dropped, or it is a table of CQL. A table that this node has only not heard of yet is never taken for that.</summary>
+    public async ValueTask<DynamoTable?> FindAsync(StorageId table)
+    {
+        if (services.Metadata.Current.NextStorageId <= table.Value)
+        {
+            await services.RefreshMetadata();
+        }
+
+        var catalog = Catalog;
+        return catalog.Metadata.NextStorageId > table.Value ? catalog.Find(table) : throw DynamoException.Unavailable("This node has not heard of a table of the transaction yet");
+    }
+
+    /// <summary>The table for the records of the transactions of a keyspace. The first transaction creates it.</summary>
+    public async ValueTask<DynamoTable> RecordsOfAsync(string keyspace)
+    {
+        if (Catalog.TransactionsOf(keyspace) is { } records)
+        {
+            return records;
+        }
+
+        var created = await ChangeAsync(new CreateTable(TransactionRecord.TableOf(keyspace, services.Ids.NextGuid(), services.Time.GetUtcNow()), IfNotExists: true), keyspace);
+        return new DynamoCatalog(created.Metadata).TransactionsOf(keyspace) ?? throw (created.Metadata.Table(keyspace, TransactionRecord.TableName) is null
+            ? DynamoException.NotFound(keyspace)
+            : DynamoException.Validation($"Transactions need the table {keyspace}.{TransactionRecord.TableName}, and a user has one of that name"));
+    }
+
+    public async Task<DynamoTable> CreateAsync(CreateTablePlan plan, Login? login)
+    {
+        var name = ItemSchema.NameOf(plan.Table);
+        MetadataChange create = new CreateTable(plan.Table, IfNotExists: false);
+        if (!services.Metadata.Current.Keyspaces.ContainsKey(plan.Keyspace.Name) && create.LeastLevel <= services.Metadata.Current.FormatLevel)
+        {
+            await ChangeAsync(new CreateKeyspace(plan.Keyspace, IfNotExists: true), name);
+        }
+
+        var outcome = await ChangeAsync(login is null ? create : new MadeBy(create, login.Role), name);
+        return new DynamoCatalog(outcome.Metadata).Find(name)!;
+    }
+
+    /// <summary>Null: the table has changed since it was read, and nothing was done.</summary>
+    public async Task<DynamoTable?> TryChangeAsync(DynamoTable table, ItemTable next)
+    {
+        var outcome = await ChangeAsync(new ChangeItemTable(table.Schema.Keyspace, table.Schema.Name, table.Schema.Id, next), table.Name);
+        return outcome.Changed ? new DynamoCatalog(outcome.Metadata).Find(table.Schema.StorageId) : null;
+    }
+
+    public async Task<DynamoTable> DeleteAsync(DynamoTable table)
+    {
+        await ChangeAsync(new DropTable(table.Schema.Keyspace, table.Schema.Name, IfExists: false), table.Name);
+        return table;
+    }
+
+    private async Task<ChangeOutcome> ChangeAsync(MetadataChange change, string table)
+    {
+        var outcome = (await services.Changer.ChangeAsync(change, services.Stopping)).Outcome;
+        return outcome.Refusal switch
+        {
+            ChangeRefusal.None => outcome,
+            ChangeRefusal.TableExists => throw DynamoException.InUse($"Table already exists: {table}"),
+            ChangeRefusal.TableUnknown or ChangeRefusal.KeyspaceUnknown => throw DynamoException.NotFound(table),
+            ChangeRefusal.LimitReached => throw DynamoException.LimitExceeded(outcome.Message),
+            _ => throw DynamoException.Validation(outcome.Message),
+        };
+    }
+}

@@ -1,0 +1,102 @@
+using Coterie.Dynamo;
+using Coterie.Dynamo.Tables;
+using Coterie.Model;
+using Coterie.Model.Items;
+using Coterie.Model.Time;
+
+namespace Coterie.Server.Dynamo.Items;
+
+/// <summary>The one way in which items are written. It keeps the indexes right: new entries first, then the item, then the removal of entries that it has made obsolete.</summary>
+internal sealed class ItemWriter
+{
+    private readonly ExecutionServices _services;
+    private readonly ItemTables _tables;
+    private readonly ItemRows _rows;
+    private readonly ItemQueues _queues;
+
+    public ItemWriter(ExecutionServices services, ItemTables tables, ItemRows rows)
+    {
+        (_services, _tables, _rows) = (services, tables, rows);
+        _queues = new ItemQueues(ChangeAsync);
+    }
+
+    /// <summary>Replaces whatever is there, also the hold of a transaction.</summary>
+    /// <param name="item">Null: it is deleted.</param>
+    public Task PutAsync(DynamoTable table, ItemKey key, Item? item)
+    {
+        var (current, next) = (_tables.Current(table), new StoredItem(item));
+        return current.Mode == TableMode.Eventual ? PutEventualAsync(current, key, next)
+            : current is { Mode: TableMode.Global, Indexes.IsEmpty: true } ? WriteBlindAsync(current, ItemRow.Unread(key), next, new WriteTimestamp(0))
+            : ChangeAsync(current, key, row => row.Stored.IsNothing && item is null ? null : next);
+    }
+
+    /// <summary>Changes an item atomically. Not of eventual tables.</summary>
+    /// <param name="change">Gives what the row is to hold, or null to leave it alone. It may be called several times; what it did last counts.</param>
+    public Task ChangeAsync(DynamoTable table, ItemKey key, Func<ItemRow, StoredItem?> change, bool expectsNothing = false) => _queues.ChangeAsync(table, key, change, expectsNothing);
+
+    /// <summary>The same for several items of one partition.</summary>
+    public async Task ChangeAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, Func<ItemRow[], StoredItem?[]> change, bool expectsNothing = false)
+    {
+        table = _tables.Current(table);
+        var timestamp = table.Mode == TableMode.Global ? new WriteTimestamp(0) : WriteTimestamp.Unstamped;
+        ItemMutation? decided = null;
+        HashSet<RowKey> ahead = [];
+        await _rows.CompareAndSetAsync(table, keys, expectsNothing, Decide, table.Indexes.IsEmpty ? null : WriteAheadAsync);
+        if (!table.Indexes.IsEmpty)
+        {
+            await _rows.RemoveEntriesAsync(table, decided!.Dropped.Union(ahead.Where(decided.Outdates)));
+        }
+
+        ReadOnlyMemory<byte> Decide(ItemRow[] rows)
+        {
+            decided = new ItemMutation(table, timestamp, _rows.Now);
+            foreach (var (row, next) in rows.Zip(change(rows)))
+            {
+                decided.Add(row, next);
+            }
+
+            return decided.Finish() is { Length: <= Limits.MutationBytesMax } mutation ? mutation : throw DynamoException.Validation("The items of one partition are too large for one transaction");
+        }
+
+        Task WriteAheadAsync() => _rows.AddEntriesAsync(table, decided!.Added.FindAll(ahead.Add));
+    }
+
+    /// <summary>Writes an item of an eventual table just above the version that was read, so that every later put or delete wins over it.</summary>
+    public Task AmendEventualAsync(DynamoTable table, ItemRow row, StoredItem next) => WriteBlindAsync(table, row, next, AmendmentOf(row.Version));
+
+    /// <summary>Where a version expires or is amended. A put that replaces the version is above that.</summary>
+    private static WriteTimestamp AmendmentOf(long version) => new(version + 1);
+
+    /// <summary>As CQL's writes with a node's timestamp: if a replica has seen a greater one, it is written once more above that.</summary>
+    private async Task PutEventualAsync(DynamoTable table, ItemKey key, StoredItem next)
+    {
+        var before = table.Indexes.IsEmpty ? ItemRow.Unread(key) : await _rows.ReadAsync(table, key, isConsistent: false);
+        var stamp = _services.Clock.TryNext(out var now) ? new WriteTimestamp(Math.Max(now.Microseconds, AmendmentOf(before.Version).Microseconds + 1))
+            : throw DynamoException.Throttled("The clock is waiting for the disk");
+        var (written, newer) = await WriteBlindAsync(table, before, next, stamp, isStampedByClock: true);
+        if (newer is { } overtaking)
+        {
+            var above = stamp.MovedAbove(AmendmentOf(overtaking.Microseconds));
+            _services.Clock.Observe(above);
+            await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
+        }
+    }
+
+    private async Task<(StoredItem Written, WriteTimestamp? Newer)> WriteBlindAsync(DynamoTable table, ItemRow before, StoredItem next, WriteTimestamp timestamp, bool isStampedByClock = false)
+    {
+        var mutation = new ItemMutation(table, timestamp, _rows.Now);
+        var written = mutation.Add(before, next);
+        if (mutation.Added.Count > 0)
+        {
+            await _rows.AddEntriesAsync(table, mutation.Added);
+        }
+
+        var newer = await _rows.WriteAsync(table, before.Key.Row, mutation.Finish(), isStampedByClock);
+        if (mutation.Dropped.Count > 0)
+        {
+            await _rows.RemoveEntriesAsync(table, mutation.Dropped);
+        }
+
+        return (written, newer);
+    }
+}

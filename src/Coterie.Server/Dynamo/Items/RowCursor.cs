@@ -1,0 +1,27 @@
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Reads;
+using Coterie.Model.Schema;
+
+namespace Coterie.Server.Dynamo.Items;
+
+/// <summary>Goes through what a read asks for, some rows at a time.</summary>
+/// <param name="schema">The table itself, or the entries of one of its indexes.</param>
+internal sealed class RowCursor(ItemRows rows, DynamoTable table, TableSchema schema, ReadCommand command, bool isConsistent)
+{
+    /// <summary>Where the next rows begin; null: at the start.</summary>
+    public ResumePoint? After { get; private set; } = command.ResumeAfter;
+
+    public bool IsAtEnd { get; private set; }
+
+    /// <summary>Deleted rows may be among them, and do not count against the limit.</summary>
+    public async Task<List<(RowKey Key, ReadOnlyMemory<byte> Row)>> NextAsync(int limit)
+    {
+        var read = await rows.ReadAsync(table, schema, command.With(After, limit), isConsistent);
+        IsAtEnd = read.StoppedAfter is null && (read.Exhausted || read.Partitions.Count == 0);
+        After = read.StoppedAfter ?? (read.Partitions is [.., var last] ? new ResumePoint(last.Token, last.PartitionKey, last.Rows is [.., var row] ? row.EntryKey : default) : null);
+        return [.. read.Partitions.SelectMany(partition => partition.Rows.Select(row => (new RowKey(schema, partition.PartitionKey, row.EntryKey), row.Row)))];
+    }
+
+    /// <summary>Of the table itself.</summary>
+    public async Task<List<ItemRow>> NextItemsAsync(int limit) => (await NextAsync(limit)).ConvertAll(found => ItemRow.Of(table, found.Key, found.Row));
+}

@@ -1,0 +1,162 @@
+using Coterie.Dynamo;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Server.Dynamo.Items;
+
+namespace Coterie.Server.Dynamo.Transactions;
+
+/// <summary>
+/// Brings transactions to their end, whoever began them, and tells those who meet a held item what to make of it. Every step is a compare-and-set, so any number of nodes may take it at once.
+/// Clocks only decide when a transaction is given up, and never whether it has committed.
+/// </summary>
+internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer, PartitionHolds partitions)
+{
+    /// <summary>A request gives up after it has found its item held so many times.</summary>
+    public const int MeetingsMax = 4;
+
+    private const int TokenSeconds = 10 * 60;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>Removes the hold from a row if its transaction is decided, or overdue. False: it is under way.</summary>
+    public async Task<bool> TryClearAsync(DynamoTable table, ItemRow row)
+    {
+        var hold = row.Stored.Hold!;
+        if (await HasCommittedAsync(await tables.RecordsOfAsync(table.Keyspace.Name), hold.Transaction, hold.Attempt) is not { } hasCommitted)
+        {
+            return false;
+        }
+
+        await ReleaseAsync(table, [row.Key], hold.Attempt, hasCommitted);
+        return true;
+    }
+
+    /// <summary>For who has met a hold: aborts the transaction if it is overdue. Null: it is under way.</summary>
+    public async Task<bool?> HasCommittedAsync(DynamoTable records, string name, Guid attempt)
+    {
+        var record = await FindAsync(records, name, attempt);
+        return record is not { State: TransactionState.Pending } ? record?.HasCommitted == true
+            : record.Due >= rows.NowSeconds ? null
+            : (await DecideAsync(records, record, TransactionState.Aborted))?.HasCommitted == true;
+    }
+
+    /// <summary>
+    /// The item for a consistent read. It waits for the transaction's decision: a transaction takes effect at the moment when it holds all its items, so the old item may be out of date already.
+    /// </summary>
+    public async Task<Item?> ResolveAsync(DynamoTable table, ItemRow row)
+    {
+        var (began, pause, records) = (services.Time.GetTimestamp(), FirstPause, await tables.RecordsOfAsync(table.Keyspace.Name));
+        while (row.Stored.Hold is { } hold)
+        {
+            var (record, waited) = (await FindAsync(records, hold.Transaction, hold.Attempt), services.Time.GetElapsedTime(began));
+            if (record is null)
+            {
+                // It was aborted, unless it has been finished since the row was read.
+                row = await rows.ReadAsync(table, row.Key, isConsistent: true);
+                if (row.Stored.Hold?.Attempt == hold.Attempt)
+                {
+                    await TryFreeAsync(table, row.Key, hold);
+                    break;
+                }
+            }
+            else if (record.State != TransactionState.Pending)
+            {
+                return record.HasCommitted && hold.Writes ? hold.Item : row.Stored.Item;
+            }
+            else if (waited > services.Timeouts.Write || record.Due < rows.NowSeconds)
+            {
+                await DecideAsync(records, record, TransactionState.Aborted);
+            }
+            else
+            {
+                await Task.Delay(pause *= 2, services.Time, services.Stopping);
+            }
+
+            if (waited > services.Timeouts.Write + services.Timeouts.Read)
+            {
+                throw DynamoException.Internal("Transactions kept the item for too long");
+            }
+        }
+
+        return row.Stored.Item;
+    }
+
+    /// <summary>Commits or aborts a transaction that is still pending.</summary>
+    /// <returns>Its record then, which may say the opposite. Null: it is gone.</returns>
+    public async Task<TransactionRecord?> DecideAsync(DynamoTable records, TransactionRecord record, TransactionState decision)
+    {
+        TransactionRecord? decided = null;
+        await writer.ChangeAsync(records, TransactionRecord.KeyOf(records, record.Name), row =>
+        {
+            var found = Of(row, record.Attempt);
+            decided = found is { State: TransactionState.Pending } ? found with { State = decision } : found;
+            return decided == found ? null : new StoredItem(decided!.ToItem());
+        });
+        return decided;
+    }
+
+    /// <summary>Aborts it if it is still pending, writes or frees its items, and closes its record.</summary>
+    public async Task EndAsync(DynamoTable records, TransactionRecord record)
+    {
+        if ((record.State == TransactionState.Pending ? await DecideAsync(records, record, TransactionState.Aborted) : record) is { } decided)
+        {
+            await FinishAsync(records, decided);
+        }
+    }
+
+    /// <param name="record">Decided.</param>
+    public async Task FinishAsync(DynamoTable records, TransactionRecord record)
+    {
+        await Task.WhenAll(record.Items.GroupBy(static item => item.Table, static item => item.Key).Select(async held =>
+        {
+            if (await tables.FindAsync(held.Key) is { } table)
+            {
+                await Task.WhenAll(held.Select(table.KeyOf).GroupBy(static key => key.Row, RowKey.ByPartition).Select(keys => ReleaseAsync(table, [.. keys], record.Attempt, record.HasCommitted)));
+            }
+            else
+            {
+                await partitions.ReleaseAsync(held.Key, held.Select(TransactionRecord.PartitionOf), record.Attempt, record.HasCommitted);
+            }
+        }));
+
+        // Only now: without the record, what is still held would count as aborted.
+        var kept = record is { State: TransactionState.Committed, Request.IsEmpty: false } ? record with { State = TransactionState.Finished, Due = rows.NowSeconds + TokenSeconds, Items = [] } : null;
+        await writer.ChangeAsync(records, TransactionRecord.KeyOf(records, record.Name), row =>
+            Of(row, record.Attempt) is not { } found ? null
+            : found.State != TransactionState.Finished ? new StoredItem(kept?.ToItem())
+            : found.Due < rows.NowSeconds ? StoredItem.Nothing
+            : null);
+    }
+
+    /// <summary>A hold that was written after its transaction had been given up has no record by which it would be found. Only who meets it can remove it.</summary>
+    private async Task TryFreeAsync(DynamoTable table, ItemKey key, ItemHold hold)
+    {
+        try
+        {
+            await ReleaseAsync(table, [key], hold.Attempt, hasCommitted: false);
+        }
+        catch (DynamoException e) when (e.IsTransient)
+        {
+        }
+    }
+
+    /// <summary>Holds and later puts can make the items too large for one compare-and-set. Then they are released in halves.</summary>
+    private async Task ReleaseAsync(DynamoTable table, ItemKey[] keys, Guid attempt, bool hasCommitted)
+    {
+        try
+        {
+            await writer.ChangeAsync(table, keys, found =>
+                Array.ConvertAll(found, row => row.Stored.Hold is { } hold && hold.Attempt == attempt ? new StoredItem(hasCommitted && hold.Writes ? hold.Item : row.Stored.Item) : null));
+        }
+        catch (DynamoException e) when (e.Type == DynamoException.ValidationType && keys.Length > 1)
+        {
+            await ReleaseAsync(table, keys[..(keys.Length / 2)], attempt, hasCommitted);
+            await ReleaseAsync(table, keys[(keys.Length / 2)..], attempt, hasCommitted);
+        }
+    }
+
+    private async Task<TransactionRecord?> FindAsync(DynamoTable records, string name, Guid attempt) =>
+        Of(await rows.ReadAsync(records, TransactionRecord.KeyOf(records, name), isConsistent: true), attempt);
+
+    private static TransactionRecord? Of(ItemRow row, Guid attempt) => TransactionRecord.Of(row.Stored.Item) is { } record && record.Attempt == attempt ? record : null;
+}

@@ -1,0 +1,213 @@
+using Coterie.Dynamo;
+using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+using Coterie.Server.Dynamo.Items;
+
+namespace Coterie.Server.Dynamo.Transactions;
+
+/// <summary>
+/// Executes TransactWriteItems and TransactGetItems. Writes to one partition without a token are one compare-and-set. Others write a record, hold their items, check that they still hold them, commit
+/// in the record, and write the items. See docs/decisions/0026-dynamodb.md.
+/// </summary>
+internal sealed class ItemTransactions(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer, ItemHolds holds)
+{
+    public async Task WriteAsync(TransactWritePlan plan)
+    {
+        var partitions = Partition.AllOf([.. plan.Actions.Select(static action => (action.Table, action.Key))]);
+        if (plan.Token is null && partitions.Count == 1)
+        {
+            await ApplyAsync(plan, partitions, record: null);
+            return;
+        }
+
+        var (records, attempt) = (await tables.RecordsOfAsync(plan.Actions[0].Table.Keyspace.Name), services.Ids.NextGuid());
+        var due = rows.NowSeconds + (long)Math.Ceiling(2 * services.Timeouts.Write.TotalSeconds);
+        var record = new TransactionRecord(
+            plan.Token ?? TransactionRecord.NameOf(attempt), attempt, TransactionState.Pending, plan.Request, due, [.. plan.Actions.Select(static action => (action.Table.Schema.StorageId, action.Key.Attributes))]);
+        if (!await BeginAsync(records, record))
+        {
+            return;
+        }
+
+        try
+        {
+            await ApplyAsync(plan, partitions, record);
+            await CheckStillHeldAsync(partitions, attempt, plan.Actions.Length);
+        }
+        catch (DynamoException)
+        {
+            await AbortAsync(records, record);
+            throw;
+        }
+
+        // A record is finished and removed by others only after this call has committed it, so one that is gone here was aborted.
+        if (await holds.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
+        {
+            await AbortAsync(records, record);
+            throw DynamoException.Cancelled([.. plan.Actions.Select(static _ => DynamoException.Conflict())]);
+        }
+
+        await holds.FinishAsync(records, record with { State = TransactionState.Committed });
+    }
+
+    /// <summary>Items that are the same in two reads, one after the other, were all so at the moment between them.</summary>
+    public async Task<Item?[]> GetAsync(TransactGetPlan plan)
+    {
+        var partitions = Partition.AllOf([.. plan.Reads.Select(static read => (read.Table, read.Key))]);
+        var first = new ItemRow[plan.Reads.Length];
+        await Task.WhenAll(partitions.Select(async partition => partition.CopyTo(first, await WithoutHoldsAsync(partition, () => rows.LookAsync(partition.Table, partition.Keys)))));
+        var second = partitions.Count == 1 ? first : await LookAsync(partitions, first.Length);
+        CancelIfAny([.. first.Zip(second, static (one, other) => one.Stored.Hold is null && one.Version == other.Version ? null : DynamoException.Conflict())]);
+        return Array.ConvertAll(first, static row => row.Stored.Item);
+    }
+
+    /// <summary>Writes the record. False: its token has been used for the same request, which has committed.</summary>
+    private async Task<bool> BeginAsync(DynamoTable records, TransactionRecord record)
+    {
+        for (var attempt = 0; attempt < ItemHolds.MeetingsMax; attempt++)
+        {
+            var (now, earlier) = (rows.NowSeconds, (TransactionRecord?)null);
+            await writer.ChangeAsync(
+                records, TransactionRecord.KeyOf(records, record.Name), row => (earlier = TransactionRecord.Of(row.Stored.Item)) is null ? new StoredItem(record.ToItem()) : null, expectsNothing: true);
+            if (earlier is null)
+            {
+                return true;
+            }
+
+            var isOver = earlier.State == TransactionState.Aborted || (earlier.State != TransactionState.Committed && earlier.Due < now);
+            if (isOver)
+            {
+                await holds.EndAsync(records, earlier);
+                continue;
+            }
+
+            if (!earlier.Request.Span.SequenceEqual(record.Request.Span))
+            {
+                throw new DynamoException("IdempotentParameterMismatchException", "The ClientRequestToken was used for another request in the last ten minutes");
+            }
+
+            if (!earlier.HasCommitted)
+            {
+                break;
+            }
+
+            await (earlier.State == TransactionState.Committed ? holds.FinishAsync(records, earlier) : Task.CompletedTask);
+            return false;
+        }
+
+        throw new DynamoException("TransactionInProgressException", "A transaction with this ClientRequestToken is in progress");
+    }
+
+    /// <summary>In each partition, all actions are applied or none is.</summary>
+    /// <param name="record">The items are held for it; null: they are written.</param>
+    private async Task ApplyAsync(TransactWritePlan plan, List<Partition> partitions, TransactionRecord? record)
+    {
+        var reasons = new DynamoException?[plan.Actions.Length];
+        await Task.WhenAll(partitions.Select(partition => WithoutHoldsAsync(partition, async () =>
+        {
+            ItemRow[] seen = [];
+            var expectsNothing = partition.Places.TrueForAll(place => plan.Actions[place].ExpectsNothing);
+            await writer.ChangeAsync(partition.Table, partition.Keys, found => Decide(partition, seen = found), expectsNothing);
+            return seen;
+        })));
+        CancelIfAny(reasons);
+
+        StoredItem?[] Decide(Partition partition, ItemRow[] found)
+        {
+            var next = new StoredItem?[found.Length];
+            foreach (var (i, place) in partition.Places.Index())
+            {
+                (next[i], reasons[place]) = Apply(plan.Actions[place], found[i].Stored, record);
+            }
+
+            return partition.Places.Exists(place => reasons[place] is not null) ? new StoredItem?[found.Length] : next;
+        }
+    }
+
+    private static (StoredItem? Next, DynamoException? Reason) Apply(ItemAction action, StoredItem there, TransactionRecord? record)
+    {
+        try
+        {
+            var writes = action.Kind != ActionKind.Check;
+            var after = there.Hold is null ? action.Apply(there.Item) : throw DynamoException.Conflict();
+            return (record is not null ? there with { Hold = new ItemHold(record.Name, record.Attempt, writes, writes ? after : null) } : writes ? new StoredItem(after) : null, null);
+        }
+        catch (DynamoException reason)
+        {
+            return (null, reason);
+        }
+    }
+
+    /// <summary>
+    /// A put or a delete without a condition does not look for a hold, and replaces it. That is as if it came after the transaction, which is true only if the transaction held all its items by then.
+    /// </summary>
+    private async Task CheckStillHeldAsync(List<Partition> partitions, Guid attempt, int count)
+    {
+        if (partitions.Count > 1)
+        {
+            CancelIfAny(Array.ConvertAll(await LookAsync(partitions, count), row => row.Stored.Hold?.Attempt == attempt ? null : DynamoException.Conflict()));
+        }
+    }
+
+    /// <summary>Only the node that began a transaction commits it, so that node needs no decision to give it up. What cannot be freed now is freed when the record is due.</summary>
+    private async Task AbortAsync(DynamoTable records, TransactionRecord record)
+    {
+        try
+        {
+            await holds.FinishAsync(records, record with { State = TransactionState.Aborted });
+        }
+        catch (DynamoException e) when (e.IsTransient)
+        {
+        }
+    }
+
+    /// <summary>Repeats a step if it has met only holds that could be cleared.</summary>
+    /// <returns>The rows that it met last.</returns>
+    private async Task<ItemRow[]> WithoutHoldsAsync(Partition partition, Func<Task<ItemRow[]>> step)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var seen = await step();
+            var held = Array.FindAll(seen, static row => row.Stored.Hold is not null);
+            if (held.Length == 0 || attempt == ItemHolds.MeetingsMax || (await Task.WhenAll(held.Select(row => holds.TryClearAsync(partition.Table, row)))).Contains(false))
+            {
+                return seen;
+            }
+        }
+    }
+
+    private async Task<ItemRow[]> LookAsync(List<Partition> partitions, int count)
+    {
+        var all = new ItemRow[count];
+        await Task.WhenAll(partitions.Select(async partition => partition.CopyTo(all, await rows.LookAsync(partition.Table, partition.Keys))));
+        return all;
+    }
+
+    private static void CancelIfAny(DynamoException?[] reasons)
+    {
+        if (Array.Exists(reasons, static reason => reason is not null))
+        {
+            throw DynamoException.Cancelled(reasons);
+        }
+    }
+
+    /// <summary>The items of a transaction that are in one partition.</summary>
+    /// <param name="Places">Where they stand in the request.</param>
+    private sealed record Partition(DynamoTable Table, List<ItemKey> Keys, List<int> Places)
+    {
+        public static List<Partition> AllOf(List<(DynamoTable Table, ItemKey Key)> items) =>
+        [
+            .. items.Index().GroupBy(static one => one.Item.Key.Row, RowKey.ByPartition)
+                .Select(static group => new Partition(group.First().Item.Table, [.. group.Select(static one => one.Item.Key)], [.. group.Select(static one => one.Index)])),
+        ];
+
+        public void CopyTo(ItemRow[] all, ItemRow[] own)
+        {
+            foreach (var (place, row) in Places.Zip(own))
+            {
+                all[place] = row;
+            }
+        }
+    }
+}

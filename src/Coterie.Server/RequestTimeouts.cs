@@ -1,0 +1,21 @@
+using Coterie.Model;
+
+namespace Coterie.Server;
+
+/// <summary>How long requests may take, from the frame's arrival to the answer.</summary>
+public sealed record RequestTimeouts
+{
+    private static readonly TimeSpan PerMegabyte = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The longest that a coordinator waits for a write.</summary>
+    public TimeSpan LongestWrite => WriteOf(Limits.MutationBytesMax);
+
+    public TimeSpan Write { get; init; } = TimeSpan.FromSeconds(2);
+
+    public TimeSpan Read { get; init; } = TimeSpan.FromSeconds(5);
+
+    public TimeSpan Range { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>A write of megabytes takes a disk, and a network, longer than others.</summary>
+    public TimeSpan WriteOf(int bytes) => Write + (PerMegabyte * (bytes >> 20));
+}

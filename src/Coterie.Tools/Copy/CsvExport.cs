@@ -1,0 +1,95 @@
+using System.Buffers;
+using System.Text;
+using Coterie.Clients.Cql;
+using Coterie.Model;
+using Coterie.Model.Consistency;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Copy;
+
+/// <summary>Writes the rows of a table into a file, from which <see cref="CsvImport"/> reads the same values.</summary>
+public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTable table, ExportOptions options)
+{
+    private const int FlushBytes = 256 * 1024;
+
+    private readonly IReadOnlyList<TableColumn> _columns = options.Columns?.Select(table.Column).ToList() ?? table.Columns;
+    private readonly CellCodec _codec = new(options.Values, options.Null, EmptyCell.ByQuotes);
+    private long _written;
+
+    public long Written => Interlocked.Read(ref _written);
+
+    /// <inheritdoc cref="CellCodec.Formulas"/>
+    public long Formulas => _codec.Formulas;
+
+    /// <exception cref="FormatException">The encoding lacks a character.</exception>
+    /// <exception cref="CqlErrorException">The server refused, or did not manage.</exception>
+    /// <exception cref="IOException">The file cannot be written, or nobody answers.</exception>
+    public Task RunAsync(Stream file, CancellationToken cancellationToken) =>
+        RunAsync(file, new TokenRangeScan(server, level, table, _columns, options).PagesAsync(cancellationToken), cancellationToken);
+
+    internal async Task RunAsync(Stream file, IAsyncEnumerable<CqlResult> pages, CancellationToken cancellationToken)
+    {
+        var (record, text) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        var writer = new CsvWriter(record, options.Dialect);
+        text.Write(options.Encoding is { } encoding ? encoding.Preamble : []);
+        if (options.HasHeader)
+        {
+            foreach (var column in _columns)
+            {
+                writer.Write(Encoding.UTF8.GetBytes(column.Name));
+            }
+
+            writer.EndRecord();
+            Move(record, text);
+        }
+
+        await foreach (var page in pages)
+        {
+            foreach (var row in page.Rows.Take((int)Math.Min(options.RowsMax - _written, page.Rows.Count)))
+            {
+                Func<string, bool>? isName = _written < HeaderDetection.RecordsMax ? table.IsKeyCalled : null;
+                for (var i = 0; i < row.Length; i++)
+                {
+                    _codec.Write(writer, page.Columns![i].Type, row[i], isName);
+                }
+
+                writer.EndRecord();
+                Move(record, text);
+                Interlocked.Increment(ref _written);
+                if (text.WrittenCount >= FlushBytes)
+                {
+                    await FlushAsync(text, file, cancellationToken);
+                }
+            }
+
+            if (_written == options.RowsMax)
+            {
+                break;
+            }
+        }
+
+        await FlushAsync(text, file, cancellationToken);
+        await file.FlushAsync(cancellationToken);
+    }
+
+    /// <summary>Converts a record to the file's encoding.</summary>
+    private void Move(ArrayBufferWriter<byte> record, ArrayBufferWriter<byte> text)
+    {
+        try
+        {
+            text.Write(options.Encoding is null or UTF8Encoding ? record.WrittenSpan : options.Encoding.GetBytes(Encoding.UTF8.GetString(record.WrittenSpan)));
+            record.ResetWrittenCount();
+        }
+        catch (EncoderFallbackException e)
+        {
+            var row = ValueText.Escape(Quoted.Of(Encoding.UTF8.GetString(record.WrittenSpan).TrimEnd()));
+            throw new FormatException($"row {_written + 1} has a character that {options.Encoding!.WebName} lacks: {row}. Spreadsheets also read ENCODING = 'utf-8-sig'", e);
+        }
+    }
+
+    private static async Task FlushAsync(ArrayBufferWriter<byte> text, Stream destination, CancellationToken cancellationToken)
+    {
+        await destination.WriteAsync(text.WrittenMemory, cancellationToken);
+        text.ResetWrittenCount();
+    }
+}

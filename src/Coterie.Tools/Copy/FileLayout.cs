@@ -1,0 +1,61 @@
+using Coterie.Model;
+using Coterie.Model.Schema;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Copy;
+
+/// <summary>What stands where in a file, and how its values are written. <see cref="LayoutDetection"/> finds it.</summary>
+/// <param name="RecordsBefore">Titles and the header.</param>
+/// <param name="FieldNames">Of every field: the column's name, or what the header has.</param>
+/// <param name="Columns">Which fields are taken, and for which columns.</param>
+public sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnlyList<string> FieldNames, IReadOnlyList<(int Field, TableColumn Column)> Columns)
+{
+    /// <summary>The column in which a file of refused rows says why: passed over, so that such a file can be read when its rows have been corrected.</summary>
+    public const string ReasonColumn = "refused";
+
+    public ValueFormat Values { get; init; } = new();
+
+    /// <param name="named">The columns that the statement lists; null if it lists none.</param>
+    /// <exception cref="FormatException">The header has a name that the table lacks.</exception>
+    internal static FileLayout ByHeader(CsvDialect dialect, IReadOnlyList<string> header, CopyTable table, IReadOnlyList<TableColumn>? named, ImportOptions options)
+    {
+        var columns = header.Select(table.ColumnCalled).ToList();
+        if (header.Where((name, field) => columns[field] is null && name.Length > 0 && !options.Skips(name)).FirstOrDefault() is { } unknown)
+        {
+            var lacking = $"the file has a column '{Quoted.Of(unknown)}' that the table lacks";
+            if (named is null)
+            {
+                throw new FormatException($"{lacking}. To skip it: SKIPCOLS='{Quoted.Of(unknown)}', or name the columns to import: COPY table (a, b, c) FROM ...");
+            }
+
+            // As in cqlsh, the statement's list counts, unless the header contradicts it.
+            if (named.Except(columns).FirstOrDefault() is { } missing)
+            {
+                return options.HasHeader == true && named.Count == columns.Count && named.Zip(columns).All(static pair => pair.Second is null || pair.Second == pair.First)
+                    ? ByPosition(dialect, named, options)
+                    : throw new FormatException($"{lacking}, and none named {CqlText.Name(missing.Name)}. Rename it, or read by position: HEADER = false AND SKIPROWS = 1");
+            }
+        }
+
+        return new FileLayout(
+            dialect,
+            RecordsBefore: 1,
+            [.. header.Select((name, field) => columns[field]?.Name ?? name)],
+            [.. columns.Index().Where(one => one.Item is { } column && named?.Contains(column) != false && !options.SkippedColumns.Contains(column.Name)).Select(static one => (one.Index, one.Item!))]);
+    }
+
+    internal static FileLayout ByPosition(CsvDialect dialect, IReadOnlyList<TableColumn> columns, ImportOptions options) =>
+        new(dialect, RecordsBefore: 0, [.. columns.Select(static column => column.Name)], [.. columns.Index().Where(one => !options.SkippedColumns.Contains(one.Item.Name))]);
+
+    /// <exception cref="FormatException">A column is there twice, or a key is missing.</exception>
+    internal FileLayout Checked(CopyTable table)
+    {
+        if (Columns.GroupBy(static one => one.Column).FirstOrDefault(static group => group.Count() > 1) is { } twice)
+        {
+            throw new FormatException($"the file has two columns named '{Quoted.Of(twice.Key.Name)}'");
+        }
+
+        var missing = table.Columns.FirstOrDefault(column => column.Kind == ColumnKind.PartitionKey && Columns.All(one => one.Column != column));
+        return missing is null ? this : throw new FormatException($"the key column {CqlText.Name(missing.Name)} is missing from the file");
+    }
+}

@@ -1,0 +1,111 @@
+using Coterie.Clients.Cql;
+using Coterie.Model;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Copy;
+
+/// <summary>Detects what the options leave open: the delimiter, the header and the decimal separator. It reads the file's beginning with each delimiter, and takes the reading that fits the table best.</summary>
+/// <param name="types">Of all the table's columns, by name.</param>
+internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<string, WireType> types, ImportOptions options)
+{
+    private const int FittedRecordsMax = 50;
+    private const int NumberRecordsMax = 1_000;
+
+    private readonly RecordFit _fit = new(types, options);
+    private readonly List<TableColumn>? _named = options.Columns?.Select(table.Column).ToList();
+
+    /// <summary>Reports what it has found, and each line that will be skipped.</summary>
+    /// <exception cref="FormatException">The file does not fit the table; the message says what to do.</exception>
+    public FileLayout Find(ReadOnlyMemory<byte> sample)
+    {
+        // The first of equally good readings wins, so the comma wins a tie.
+        List<Reading> readings = [.. (options.Delimiter is { } given ? [given] : CsvDialect.Delimiters.ToArray()).Select(delimiter => Read(sample, delimiter))
+            .Where(static (reading, place) => place == 0 || reading.Records.Exists(static record => record.Cells.Count > 1))];
+        var best = readings.MaxBy(static reading => (reading.Fit, reading.Fit > 0 ? 0 : reading.Records.Count(static record => record.Cells.Count > 1)))!;
+        if (best == readings[0] && readings.Skip(1).FirstOrDefault(other => other.Fit == best.Fit && HasDecimalCommas(other)) is { } european)
+        {
+            options.Report("warning: the file also fits the table with a comma as its delimiter. If that is meant, set DELIMITER = ','");
+            best = european;
+        }
+
+        var layout = (best.Error is null ? best.Layout : throw best.Error).Checked(table);
+        layout = layout with { Values = FormatOf(CsvRecord.Read(sample, layout.Dialect, NumberRecordsMax).Skip(layout.RecordsBefore), layout) };
+        var header = best.Records.Take(layout.RecordsBefore).LastOrDefault();
+        options.Report(
+            $"delimiter {(layout.Dialect.Delimiter == '\t' ? "tab" : $"'{(char)layout.Dialect.Delimiter}'")}, decimal separator '{layout.Values.DecimalSeparator}', "
+            + $"{(header is null ? "no header" : $"header in line {header.Line}")}, columns {string.Join(", ", layout.Columns.Select(static one => one.Column.Name))}");
+        foreach (var title in best.Records.Take(layout.RecordsBefore - 1))
+        {
+            options.Report($"skipped line {title.Line}, above the header: {ValueText.Escape(Quoted.Of(title.Text))}");
+        }
+
+        return layout;
+    }
+
+    private Reading Read(ReadOnlyMemory<byte> sample, byte delimiter)
+    {
+        var dialect = new CsvDialect(delimiter, options.Quote, options.Escape);
+        var records = CsvRecord.Read(sample, dialect, FittedRecordsMax);
+        var layout = FileLayout.ByPosition(dialect, _named ?? table.Columns, options);
+        try
+        {
+            var header = new HeaderDetection(records, layout, table, _fit, options).Find();
+            if (header >= 0)
+            {
+                layout = FileLayout.ByHeader(dialect, [.. records[header].Cells.Select(static cell => cell.Text.Trim())], table, _named, options) with { RecordsBefore = header + 1 };
+            }
+            else if (options.HasHeader == true)
+            {
+                return _named is not null ? Fitted(layout with { RecordsBefore = 1 }, records, hasNames: false)
+                    : new Reading(layout, records, 0, new FormatException("no header line names the table's key columns. List the file's columns: COPY table (a, b, c) FROM ..."));
+            }
+
+            return Fitted(layout, records, hasNames: header >= 0);
+        }
+        catch (FormatException e)
+        {
+            // The key's name was found with this delimiter.
+            return new Reading(layout, records, 1, e);
+        }
+    }
+
+    /// <param name="hasNames">A header with the columns' names counts as one record that fits.</param>
+    private Reading Fitted(FileLayout layout, List<CsvRecord> records, bool hasNames) =>
+        new(layout, records, records.Skip(layout.RecordsBefore).Select(record => _fit.Of(record, layout)).Concat(hasNames ? [1] : []).DefaultIfEmpty().Average(), null);
+
+    /// <summary>A quote in the middle of a cell shows that this reading has cut a quoted field, and so is not the right one.</summary>
+    private bool HasDecimalCommas(Reading reading) =>
+        reading.Records.Any(record => _fit.CellsOf(record, reading.Layout, IsNumber).Any(static text => text.Contains(',', StringComparison.Ordinal)))
+        && !reading.Records.SelectMany(static record => record.Cells).Any(cell => !cell.IsQuoted && cell.Text.Contains($",{(char)options.Quote}", StringComparison.Ordinal));
+
+    /// <summary><c>1,250</c> and <c>1.250</c> decide nothing, since either may be a thousand. A value that does not fit the result is refused, never read as another number.</summary>
+    private ValueFormat FormatOf(IEnumerable<CsvRecord> rows, FileLayout layout)
+    {
+        if ((options.DecimalSeparator ?? options.Values.ThousandsSeparator switch { null => null, '.' => ',', _ => '.' }) is { } given)
+        {
+            return options.Values with { DecimalSeparator = given };
+        }
+
+        var numbers = rows.SelectMany(row => _fit.CellsOf(row, layout, IsNumber)).ToList();
+        var (hasComma, hasPoint) = (numbers.Exists(static text => IsDecimal(text, ',', '.')), numbers.Exists(static text => IsDecimal(text, '.', ',')));
+        var isCommaDelimited = layout.Dialect.Delimiter == ',';
+        var hasGroupedIntegers = !isCommaDelimited && rows.Any(row => _fit.CellsOf(row, layout, IsInteger).Any(NumberText.MayBeThousands));
+        return options.Values with
+        {
+            DecimalSeparator = hasComma && !hasPoint && !isCommaDelimited ? ',' : '.',
+            IsPointAmbiguous = hasComma || (!hasPoint && (layout.Dialect.Delimiter == ';' || hasGroupedIntegers)),
+        };
+    }
+
+    /// <summary>Whether the separator can only be the decimal one: it is there once, and either follows the other or cannot separate thousands.</summary>
+    private static bool IsDecimal(string text, char separator, char other) =>
+        text.IndexOf(separator) is var at and >= 0 && at == text.LastIndexOf(separator) && text.LastIndexOf(other) < at && !NumberText.MayBeThousands(text);
+
+    private static bool IsNumber(WireTypeId type) => IsInteger(type) || type is WireTypeId.Double or WireTypeId.Float or WireTypeId.Decimal;
+
+    private static bool IsInteger(WireTypeId type) => type is WireTypeId.Tinyint or WireTypeId.Smallint or WireTypeId.Int or WireTypeId.Bigint or WireTypeId.Varint;
+
+    /// <param name="Fit">The mean <see cref="RecordFit"/> of the rows.</param>
+    /// <param name="Error">Why the file is refused if this is the best reading.</param>
+    private sealed record Reading(FileLayout Layout, List<CsvRecord> Records, double Fit, FormatException? Error);
+}

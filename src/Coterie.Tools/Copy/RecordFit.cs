@@ -1,0 +1,39 @@
+using System.Buffers;
+using System.Text;
+using Coterie.Clients.Cql;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Copy;
+
+/// <summary>Measures how well a record fits a table's columns. Both decimal separators fit, because the file's is detected later.</summary>
+internal sealed class RecordFit(IReadOnlyDictionary<string, WireType> types, ImportOptions options)
+{
+    private readonly CellCodec[] _codecs = [.. ".,".Select(point => new CellCodec(options.Values with { DecimalSeparator = point }, options.Null, options.Empty))];
+
+    /// <summary>0 if the number of fields is wrong. Otherwise from 0.5 to 1, by the share of cells that are values of their columns.</summary>
+    public double Of(CsvRecord record, FileLayout layout)
+    {
+        var count = layout.FieldNames.Count;
+        return record.Cells.Count < count || record.Cells.Skip(count).Any(static cell => cell.Text.Length > 0) ? 0
+            : (1 + layout.Columns.Select(one => IsValue(record.Cells[one.Field], types[one.Column.Name]) ? 1.0 : 0).DefaultIfEmpty().Average()) / 2;
+    }
+
+    /// <summary>The cells of a record that are not empty, and whose column has one of these types.</summary>
+    public IEnumerable<string> CellsOf(CsvRecord record, FileLayout layout, Func<WireTypeId, bool> isWanted) => layout.Columns
+        .Where(one => one.Field < record.Cells.Count && isWanted(types[one.Column.Name].Id))
+        .Select(one => record.Cells[one.Field].Text.Trim())
+        .Where(static text => text.Length > 0);
+
+    private bool IsValue(CsvCell cell, WireType type) => _codecs.Any(codec =>
+    {
+        try
+        {
+            codec.Encode(type, Encoding.UTF8.GetBytes(cell.Text), cell.IsQuoted, new ArrayBufferWriter<byte>());
+            return true;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    });
+}

@@ -1,0 +1,67 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Copy;
+
+/// <summary>
+/// The file of rows that were refused: each as it was, behind a field that says why. The file is made with its first row, under a name that is free: somebody may be correcting the last one.
+/// </summary>
+internal sealed class RefusedRows(string path, CsvDialect dialect, IReadOnlyList<string> fieldNames) : IDisposable
+{
+    private readonly Lock _gate = new();
+    private readonly ArrayBufferWriter<byte> _line = new();
+    private FileStream? _file;
+
+    public long Count { get; private set; }
+
+    /// <summary>Null: no row was refused.</summary>
+    public string? Path { get; private set; }
+
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    public void Add(long line, ReadOnlySpan<byte> raw, string reason)
+    {
+        lock (_gate)
+        {
+            Count++;
+            _file ??= Create();
+            var writer = new CsvWriter(_line, dialect);
+            writer.Write(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"line {line}: {reason}")));
+            _line.Write([dialect.Delimiter]);
+            _line.Write(raw);
+            EndLine(writer);
+        }
+    }
+
+    public void Dispose() => _file?.Dispose();
+
+    private FileStream Create()
+    {
+        for (var number = 1; ; number++)
+        {
+            Path = number == 1 ? path : System.IO.Path.ChangeExtension(path, null) + $"-{number}" + System.IO.Path.GetExtension(path);
+            if (File.Exists(Path))
+            {
+                continue;
+            }
+
+            _file = new FileStream(Path, FileMode.CreateNew, FileAccess.Write, FileShare.Read);
+            var writer = new CsvWriter(_line, dialect);
+            foreach (var name in fieldNames.Prepend(FileLayout.ReasonColumn))
+            {
+                writer.Write(Encoding.UTF8.GetBytes(name));
+            }
+
+            EndLine(writer);
+            return _file;
+        }
+    }
+
+    private void EndLine(CsvWriter writer)
+    {
+        writer.EndRecord();
+        _file!.Write(_line.WrittenSpan);
+        _line.ResetWrittenCount();
+    }
+}

@@ -1,0 +1,119 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
+using Coterie.Clients.Cql;
+using Coterie.Model;
+using Coterie.Model.Schema;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Copy;
+
+/// <summary>A row on its way to the cluster, with what is needed to send it again or to say why it was refused.</summary>
+/// <param name="Values">Of the statement's markers, as EXECUTE has them.</param>
+internal sealed record OutgoingRow(long Line, string Statement, ReadOnlyMemory<byte> Values, ReadOnlyMemory<byte> Raw, RowPlace Place)
+{
+    public int Bytes => Values.Length + Raw.Length;
+}
+
+/// <summary>Makes the values of an INSERT from the fields of a record.</summary>
+internal sealed class RowEncoder
+{
+    private readonly FileLayout _layout;
+
+    /// <summary>Without the header's empty cells at its end.</summary>
+    private readonly int _namedCount;
+    private readonly CellCodec _codec;
+    private readonly IReadOnlyDictionary<string, WireType> _types;
+    private readonly Insert _whole;
+    private readonly Insert? _static;
+    private readonly int[] _clustering;
+    private readonly ArrayBufferWriter<byte> _values = new();
+
+    /// <param name="types">Of the columns, by name.</param>
+    public RowEncoder(CopyTable table, FileLayout layout, CellCodec codec, IReadOnlyDictionary<string, WireType> types, int? timeToLive)
+    {
+        _layout = layout;
+        _namedCount = layout.FieldNames.Reverse().SkipWhile(static name => name.Length == 0).Count();
+        _codec = codec;
+        _types = types;
+        _whole = new Insert(table, layout.Columns, timeToLive);
+        _clustering = [.. layout.Columns.Where(static one => one.Column.Kind == ColumnKind.Clustering).Select(static one => one.Field)];
+        _static = _clustering.Length > 0 && layout.Columns.Any(static one => one.Column.Kind == ColumnKind.Static)
+            ? new Insert(table, [.. layout.Columns.Where(static one => one.Column.Kind is ColumnKind.PartitionKey or ColumnKind.Static)], timeToLive)
+            : null;
+    }
+
+    public static string StatementOf(CopyTable table, IEnumerable<TableColumn> columns, int? timeToLive = null)
+    {
+        var names = columns.Select(static column => CqlText.QuotedName(column.Name)).ToList();
+        return $"INSERT INTO {table.QuotedName} ({string.Join(", ", names)}) VALUES ({string.Join(", ", names.Select(static _ => "?"))}){(timeToLive is { } seconds ? $" USING TTL {seconds}" : "")}";
+    }
+
+    /// <exception cref="FormatException">A field is no value of its column; the message is for whoever has the file.</exception>
+    public OutgoingRow Encode(CsvReader record)
+    {
+        CheckFieldCount(record);
+
+        // A partition that has static columns and no row.
+        var insert = _static is not null && Array.TrueForAll(_clustering, field => record.Field(field, out var isQuoted).IsEmpty && !isQuoted) ? _static : _whole;
+        _values.ResetWrittenCount();
+        BinaryPrimitives.WriteUInt16BigEndian(_values.GetSpan(sizeof(ushort)), (ushort)insert.Columns.Count);
+        _values.Advance(sizeof(ushort));
+        for (var i = 0; i < insert.Columns.Count; i++)
+        {
+            var start = _values.WrittenCount + sizeof(int);
+            EncodeField(record, insert.Columns[i].Field, insert.Columns[i].Column);
+            insert.Parts[i] = Math.Min(start, _values.WrittenCount).._values.WrittenCount;
+        }
+
+        return _values.WrittenCount < Limits.CqlFrameBytesMax - Limits.StatementBytesMax
+            ? new OutgoingRow(record.Line, insert.Statement, _values.WrittenSpan.ToArray(), record.Raw.ToArray(), insert.Places.Find(_values.WrittenSpan, insert.Parts))
+            : throw new FormatException($"the row has {_values.WrittenCount} bytes, too many for one request");
+    }
+
+    private void CheckFieldCount(CsvReader record)
+    {
+        if (record.Problem is { } problem)
+        {
+            throw new FormatException(problem);
+        }
+
+        // Spreadsheets write delimiters for columns that have nothing in them.
+        var hasMore = Enumerable.Range(0, record.FieldCount).Skip(_namedCount).Any(field => !record.Field(field, out _).IsEmpty);
+        if (hasMore || record.FieldCount < _layout.FieldNames.Count)
+        {
+            throw new FormatException($"expected {(hasMore ? _namedCount : _layout.FieldNames.Count)} fields, found {record.FieldCount}");
+        }
+    }
+
+    private void EncodeField(CsvReader record, int field, TableColumn column)
+    {
+        var type = _types[column.Name];
+        var text = record.Field(field, out var isQuoted);
+        if (column.IsKey && _codec.IsNull(type, text, isQuoted))
+        {
+            throw new FormatException($"{column.Name}: a key column must not be empty");
+        }
+
+        try
+        {
+            _codec.Encode(type, text, isQuoted, _values);
+        }
+        catch (Exception e) when (e is FormatException or MalformedDataException)
+        {
+            throw new FormatException($"{column.Name}: {e.Message}: '{Quoted.Of(Encoding.UTF8.GetString(text[..Math.Min(text.Length, 300)]))}'", e);
+        }
+    }
+
+    private sealed class Insert(CopyTable table, IReadOnlyList<(int Field, TableColumn Column)> columns, int? timeToLive)
+    {
+        public IReadOnlyList<(int Field, TableColumn Column)> Columns { get; } = columns;
+
+        /// <summary>Which bytes of the values are the value of each column, without its length.</summary>
+        public Range[] Parts { get; } = new Range[columns.Count];
+
+        public RowPlaces Places { get; } = new(table, [.. columns.Select(static one => one.Column)]);
+
+        public string Statement { get; } = StatementOf(table, columns.Select(static one => one.Column), timeToLive);
+    }
+}

@@ -1,0 +1,104 @@
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using Coterie.Clients.Cql;
+using Coterie.Model.Consistency;
+using Coterie.Model.Schema;
+
+namespace Coterie.Tools.Copy;
+
+/// <summary>
+/// Reads a table in the order of its tokens. Some ranges are read ahead, each over its own connection, and no more than a page or two of each is held: the pages come out as one scan would give them, in less time.
+/// </summary>
+internal sealed class TokenRangeScan(CqlServer server, ConsistencyLevel level, CopyTable table, IReadOnlyList<TableColumn> columns, ExportOptions options)
+{
+    private const int Ranges = 32;
+    private const int RangesAhead = 3;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
+
+    /// <exception cref="CqlErrorException">The server refused, or did not manage in as many attempts as there are.</exception>
+    /// <exception cref="IOException">Nobody answers.</exception>
+    public async IAsyncEnumerable<CqlResult> PagesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var ahead = new Queue<(Channel<CqlResult> Pages, Task Reading)>();
+        try
+        {
+            var next = 0;
+            while (next < Ranges || ahead.Count > 0)
+            {
+                while (next < Ranges && ahead.Count < RangesAhead)
+                {
+                    var pages = Channel.CreateBounded<CqlResult>(1);
+                    ahead.Enqueue((pages, ReadAsync(Bound(next), Bound(++next), pages.Writer, stopping.Token)));
+                }
+
+                await foreach (var page in ahead.Peek().Pages.Reader.ReadAllAsync(cancellationToken))
+                {
+                    yield return page;
+                }
+
+                ahead.Dequeue();
+            }
+        }
+        finally
+        {
+            await stopping.CancelAsync();
+            await Task.WhenAll(ahead.Select(static one => one.Reading));
+        }
+    }
+
+    private long Bound(int range) => (long)(options.FirstToken + (((Int128)options.LastToken - options.FirstToken) * range / Ranges));
+
+    /// <summary>Ends the channel, with what went wrong if anything did.</summary>
+    private async Task ReadAsync(long after, long last, ChannelWriter<CqlResult> pages, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ReadRangeAsync(after, last, pages, cancellationToken);
+            pages.Complete();
+        }
+        catch (Exception e) when (e is CqlErrorException or IOException or OperationCanceledException)
+        {
+            pages.Complete(e);
+        }
+    }
+
+    private async Task ReadRangeAsync(long after, long last, ChannelWriter<CqlResult> pages, CancellationToken cancellationToken)
+    {
+        var token = $"token({string.Join(", ", table.Columns.Where(static column => column.Kind == ColumnKind.PartitionKey).Select(static column => CqlText.QuotedName(column.Name)))})";
+        var statement = $"SELECT {string.Join(", ", columns.Select(static column => CqlText.QuotedName(column.Name)))} FROM {table.QuotedName} WHERE {token} > {after} AND {token} <= {last}";
+        ReadOnlyMemory<byte>? state = null;
+        CqlClientConnection? connection = null;
+        try
+        {
+            for (var attempt = 1; ;)
+            {
+                try
+                {
+                    connection ??= await CqlClientConnection.ConnectAsync(server, cancellationToken);
+                    var page = await connection.QueryAsync(statement, level, options.PageRowsAllowed, state, cancellationToken);
+                    await pages.WriteAsync(page, cancellationToken);
+                    attempt = 1;
+                    state = page.PagingState;
+                    if (state is null)
+                    {
+                        return;
+                    }
+                }
+                catch (Exception e) when (attempt < options.AttemptsMax && (e is IOException || (e is CqlErrorException error && IsPassing(error))))
+                {
+                    await (connection?.DisposeAsync() ?? ValueTask.CompletedTask);
+                    connection = null;
+                    await Task.Delay(FirstPause * attempt++, cancellationToken);
+                }
+            }
+        }
+        finally
+        {
+            await (connection?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+
+    private static bool IsPassing(CqlErrorException e) => e.CodeName is "Overloaded" or "Unavailable" or "IsBootstrapping" or "ReadTimeout" or "ReadFailure" or "ServerError";
+}

@@ -1,0 +1,160 @@
+using System.Text;
+using Coterie.Model;
+
+namespace Coterie.Tools.Csv;
+
+/// <summary>
+/// Reads records of UTF-8 text from a stream, one after the other, in memory of the size of the largest. Lines end with LF, CR LF or CR; records without anything in them are passed over.
+/// </summary>
+/// <remarks>
+/// A quote that is opened and not closed would make one record of the rest of the file. Where the quotes of a record make no sense, its first line alone is the record, with a
+/// <see cref="Problem"/>, and the next one begins behind it.
+/// </remarks>
+public sealed class CsvReader(Stream source, CsvDialect dialect)
+{
+    private const int BufferBytes = 256 * 1024;
+
+    private static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
+
+    private byte[] _buffer = new byte[BufferBytes];
+    private CsvFields _fields = new(dialect);
+    private int _start;
+    private int _end;
+    private int _rawLength;
+    private bool _hasEnded;
+    private bool _hasBegun;
+    private long _nextLine = 1;
+
+    /// <summary>In which the record begins, counted from 1.</summary>
+    public long Line { get; private set; }
+
+    /// <summary>Why the record has no fields; null: it has.</summary>
+    public string? Problem { get; private set; }
+
+    public int FieldCount => _fields.Count;
+
+    /// <summary>The record as it was written, without its line end.</summary>
+    public ReadOnlySpan<byte> Raw => _buffer.AsSpan(_start - _rawLength, _rawLength).TrimEnd("\r\n"u8);
+
+    /// <summary>The beginning of the file, before the first record is read. It ends with a whole record, or with a whole line if quotes make no sense in this dialect.</summary>
+    public ReadOnlyMemory<byte> Peek()
+    {
+        while (!_hasEnded && _end < Limits.RowBytesMax && _fields.Read(_buffer.AsSpan(_start, _end - _start), isLast: false, out _) == CsvOutcome.NeedsMore)
+        {
+            Fill();
+        }
+
+        var (sample, whole, outcome) = (_buffer.AsMemory(_start, _end - _start), 0, CsvOutcome.Record);
+        while (!_hasEnded && (outcome = _fields.Read(sample.Span[whole..], isLast: false, out var length)) == CsvOutcome.Record)
+        {
+            whole += length;
+        }
+
+        return _hasEnded ? sample : sample[..(outcome == CsvOutcome.NeedsMore && whole > 0 ? whole : sample.Span.LastIndexOfAny((byte)'\n', (byte)'\r') + 1)];
+    }
+
+    /// <summary>For what is read from now on.</summary>
+    public void Use(CsvDialect found) => _fields = new CsvFields(found);
+
+    /// <summary>A field without its quotes; good until another one is asked for.</summary>
+    public ReadOnlySpan<byte> Field(int index, out bool isQuoted) => _fields.Get(_buffer.AsSpan(_start - _rawLength, _rawLength), index, out isQuoted);
+
+    /// <summary>False: there is no other record.</summary>
+    /// <exception cref="IOException">The source cannot be read.</exception>
+    public bool TryRead()
+    {
+        while (TryReadAny())
+        {
+            if (Problem is not null || !_fields.AreBlank(_buffer.AsSpan(_start - _rawLength, _rawLength)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool TryReadAny()
+    {
+        Problem = null;
+        while (true)
+        {
+            var rest = _buffer.AsSpan(_start, _end - _start);
+            if (rest.IsEmpty && _hasEnded)
+            {
+                return false;
+            }
+
+            var outcome = _fields.Read(rest, _hasEnded, out _rawLength);
+
+            if (outcome == CsvOutcome.NeedsMore && rest.Length < Limits.RowBytesMax)
+            {
+                Fill();
+                continue;
+            }
+
+            if (outcome != CsvOutcome.Record)
+            {
+                TakeFirstLine(rest, outcome);
+            }
+
+            Line = _nextLine;
+            _nextLine += LineEnds(rest[.._rawLength]);
+            _start += _rawLength;
+            return true;
+        }
+    }
+
+    private void TakeFirstLine(ReadOnlySpan<byte> rest, CsvOutcome outcome)
+    {
+        var end = rest.IndexOfAny((byte)'\n', (byte)'\r');
+        _rawLength = end < 0 ? rest.Length : end + (rest[end..].StartsWith("\r\n"u8) ? 2 : 1);
+        _fields.Clear();
+        Problem = outcome == CsvOutcome.TextAfterQuote
+            ? "there is text between the end of a quoted field and the next delimiter"
+            : "a quote is opened and not closed";
+    }
+
+    private static int LineEnds(ReadOnlySpan<byte> record)
+    {
+        var feeds = record.Count((byte)'\n');
+        return feeds > 0 ? feeds : record.Count((byte)'\r');
+    }
+
+    private void Fill()
+    {
+        if (_start > 0)
+        {
+            _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
+            (_start, _end) = (0, _end - _start);
+        }
+
+        if (_end == _buffer.Length)
+        {
+            Array.Resize(ref _buffer, _buffer.Length * 2);
+        }
+
+        // As much as there is room for: a record that is not complete is read again from its beginning.
+        var room = _buffer.AsSpan(_end);
+        var read = Read(room);
+        _end += read;
+        _hasEnded = read < room.Length;
+        if (!_hasBegun)
+        {
+            _hasBegun = true;
+            _start = _buffer.AsSpan(0, _end).StartsWith(ByteOrderMark) ? ByteOrderMark.Length : 0;
+        }
+    }
+
+    private int Read(Span<byte> room)
+    {
+        try
+        {
+            return source.ReadAtLeast(room, room.Length, throwOnEndOfStream: false);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new IOException($"the file is not valid in its encoding, in or after line {_nextLine}: {e.Message} Check ENCODING", e);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using System.Net;
+using Coterie.Cluster.Membership;
+using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
+using Coterie.Coordinator.RaftGroups;
+using Coterie.Model.Ids;
+using Coterie.Model.Messages;
+using Coterie.Model.Wire;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Coterie.Coordinator.Tests.RaftGroups;
+
+public sealed class MemberCatchUpTests : IMessenger, ILiveness, ILeaderView
+{
+    private static readonly ReplicaSet Before = new([TestReplicas.Node(1)], ["a"], "a");
+    private static readonly ReplicaSet After = new([TestReplicas.Node(2)], ["a"], "a", group: Before.Group);
+
+    private readonly List<NodeId> _asked = [];
+
+    public event Action<NodeId, bool>? Changed
+    {
+        add { }
+        remove { }
+    }
+
+    [Fact]
+    public async Task Who_has_come_into_the_group_is_waited_for_and_not_who_has_gone()
+    {
+        var time = new FakeTimeProvider();
+        var requests = new LeaderRequests(this, this, this, static _ => After, time, TestReplicas.Node(2), new TestIds(), new LeaderOptions());
+
+        Assert.True(await new MemberCatchUp(new GroupSurvey(this), requests, this, time).WaitAsync(Before, null, TimeSpan.FromSeconds(2)));
+        Assert.Equal([TestReplicas.Node(2)], _asked.Distinct());
+    }
+
+    bool ILiveness.IsAlive(NodeId node) => true;
+
+    NodeId? ILeaderView.LeaderOf(GroupId group) => TestReplicas.Node(2);
+
+    void IMessenger.Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot)
+    {
+        _asked.Add(target);
+        sink.OnReply(slot, ReplyStatus.Ok, new GroupProgress(1, true, 5, 5).ToBytes());
+    }
+
+    void IMessenger.SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) => throw new NotSupportedException();
+}

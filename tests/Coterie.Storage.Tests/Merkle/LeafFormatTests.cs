@@ -1,0 +1,44 @@
+using Coterie.Model.Rows;
+using Coterie.Storage.Merkle;
+
+namespace Coterie.Storage.Tests.Merkle;
+
+/// <summary>The records of leaves, byte by byte as docs/formats.md has them, and read back from these bytes.</summary>
+public sealed class LeafFormatTests
+{
+    private const string Counts = "000000000000000000000000000000AB 0000000000000003 0000000000000384";
+
+    private static readonly byte[] Start = [0, 0, 0, 7, 1];
+
+    [Theory]
+    [InlineData("01", DigestForm.Encoding, 0)]
+    [InlineData("02", DigestForm.Encoding, 2)]
+    [InlineData("03", DigestForm.Meaning, 0)]
+    [InlineData("04", DigestForm.Meaning, 2)]
+    public void A_clean_leaf(string state, DigestForm form, long tombstones)
+    {
+        var tail = tombstones == 0 ? "" : "0000000000000002";
+        var leaf = Leaf.Decode(Start, Golden($"{state} {Counts} {tail}", Leaf.Clean(Start, form, 0xAB, 3, 900, tombstones)));
+        Assert.Equal(
+            (true, form, (UInt128)0xAB, 3L, 900L, tombstones), (leaf.IsClean, leaf.Form, leaf.Hash, leaf.Count, leaf.OldestPurgeable, leaf.Tombstones));
+    }
+
+    [Fact]
+    public void A_dirty_leaf() => Assert.False(Leaf.Decode(Start, Golden("00", Leaf.Dirty(Start))).IsClean);
+
+    /// <summary>The bytes that were written down, which are those that the leaf puts into its record.</summary>
+    private static byte[] Golden(string bytes, Leaf leaf)
+    {
+        var golden = bytes.Replace(" ", "", StringComparison.Ordinal);
+        var batch = new StorageBatch();
+        leaf.PutRecord(batch);
+        foreach (var item in batch)
+        {
+            Assert.Equal((StorageArea.Trees, Convert.ToHexString(Start)), (item.Area, Convert.ToHexString(item.Key)));
+            Assert.Equal(golden, Convert.ToHexString(item.Value));
+        }
+
+        Assert.Equal(1, batch.Count);
+        return Convert.FromHexString(golden);
+    }
+}

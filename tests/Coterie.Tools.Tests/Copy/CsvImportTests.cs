@@ -1,0 +1,108 @@
+using System.Net;
+using System.Text;
+using Coterie.Clients.Cql;
+using Coterie.Model.Consistency;
+using Coterie.Tools.Copy;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Tests.Copy;
+
+/// <summary>Files into a table <c>t (id int PRIMARY KEY, price double)</c> behind which there is no cluster.</summary>
+public sealed class CsvImportTests : IDisposable
+{
+    private const string Prices = "Prices\n\nid;price\n1;2,5\nx;2,5\n3;\n4;1,5\n5;7\n";
+
+    private static readonly CopyTable Table = new("k", "t", [new("id", ColumnKind.PartitionKey), new("price", ColumnKind.Regular)]);
+
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-copy-tests-");
+    private readonly Writer _writer = new();
+
+    private string RefusedPath => Path.Combine(_directory.FullName, "t.refused.csv");
+
+    public void Dispose() => _directory.Delete(recursive: true);
+
+    [Fact]
+    public async Task A_bad_row_is_put_aside_and_the_others_are_written()
+    {
+        Assert.Equal(new ImportResult(4, 1, RefusedPath, null), await RunAsync(Prices, new ImportOptions()));
+        Assert.Equal([4L, 6, 7, 8], _writer.Rows.Select(static row => row.Line).Order());
+        Assert.Equal("refused;id;price\nline 5: id: it is not a whole number: 'x';x;2,5\n", await File.ReadAllTextAsync(RefusedPath));
+    }
+
+    /// <summary>However they arrive, the last one stands.</summary>
+    [Fact]
+    public async Task Timestamps_rise_from_row_to_row_of_one_key()
+    {
+        await RunAsync("1,2\n1,3\n1,4", new ImportOptions());
+        Assert.Equal([1L, 2, 3], _writer.Rows.Select(static row => row.Line));
+        Assert.Equal([0L, 1, 2], _writer.Timestamps.Select(timestamp => timestamp - _writer.Timestamps[0]));
+    }
+
+    [Fact]
+    public async Task Rows_are_passed_over_and_left_as_they_are_asked_to_be()
+    {
+        await RunAsync(Prices, new ImportOptions { SkippedRows = 2, RowsMax = 1 });
+        Assert.Equal([6L], _writer.Rows.Select(static row => row.Line));
+    }
+
+    [Fact]
+    public async Task It_ends_after_too_many_refusals_if_it_is_asked_to()
+    {
+        var result = await RunAsync("x,1\ny,2\nz,3\n1,2", new ImportOptions { RefusedMax = 1 });
+        Assert.Equal(new ImportResult(0, 2, RefusedPath, "more than 1 rows were refused"), result);
+    }
+
+    [Fact]
+    public async Task What_was_read_is_written_when_the_rest_of_the_file_cannot_be_read()
+    {
+        var text = string.Join('\n', Enumerable.Range(100_000, 50_000).Select(static id => $"{id},1.5"));
+        await Assert.ThrowsAsync<IOException>(() => RunAsync(new BrokenStream(text), new ImportOptions()));
+        Assert.Equal(Enumerable.Range(1, _writer.Rows.Count).Select(static line => (long)line), _writer.Rows.Select(static row => row.Line).Order());
+        Assert.InRange(_writer.Rows.Count, 20_000, 49_999);
+    }
+
+    [Fact]
+    public async Task Nothing_is_written_of_a_file_for_another_table()
+    {
+        await Assert.ThrowsAsync<FormatException>(() => RunAsync("id,colour\n1,red", new ImportOptions()));
+        Assert.Empty(_writer.Rows);
+        Assert.Empty(_directory.GetFiles());
+    }
+
+    [Fact]
+    public async Task A_line_of_spaces_is_skipped() => Assert.Equal(new ImportResult(2, 0, null, null), await RunAsync("1,2\n   \n\t\n3,4", new ImportOptions()));
+
+    [Fact]
+    public async Task Bytes_that_the_encoding_lacks_are_not_replaced() =>
+        await Assert.ThrowsAsync<IOException>(() => RunAsync("1,é", new ImportOptions { Encoding = CsvEncoding.Named("ascii") }));
+
+    private Task<ImportResult> RunAsync(string text, ImportOptions options) => RunAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), options);
+
+    private Task<ImportResult> RunAsync(Stream file, ImportOptions options)
+    {
+        var types = new Dictionary<string, WireType> { ["id"] = CellCodecTests.TypeOf("int"), ["price"] = CellCodecTests.TypeOf("double") };
+        return new CsvImport(new IPEndPoint(IPAddress.None, 0), ConsistencyLevel.One, Table, options)
+            .RunAsync(file, RefusedPath, types, _writer, CancellationToken.None);
+    }
+
+    /// <summary>Fails where the text ends.</summary>
+    private sealed class BrokenStream(string text) : MemoryStream(Encoding.UTF8.GetBytes(text))
+    {
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            Position < Length ? base.ReadAsync(buffer, cancellationToken) : throw new IOException("the disk is gone");
+    }
+
+    private sealed class Writer : IRowWriter
+    {
+        public List<OutgoingRow> Rows { get; } = [];
+
+        public List<long> Timestamps { get; } = [];
+
+        public Task WriteAsync(IReadOnlyList<OutgoingRow> rows, long timestamp)
+        {
+            Rows.AddRange(rows);
+            Timestamps.Add(timestamp);
+            return Task.CompletedTask;
+        }
+    }
+}

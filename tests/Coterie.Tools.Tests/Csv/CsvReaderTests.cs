@@ -1,0 +1,76 @@
+using System.Text;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Tests.Csv;
+
+/// <summary>Records are shown as <c>line:field|field</c>, fields in quotes with a star before them, and what is wrong with a record as <c>line!</c>.</summary>
+public sealed class CsvReaderTests
+{
+    [Theory]
+    [InlineData("a,b\n1,2", "1:a|b 2:1|2")]
+    [InlineData("\uFEFFa,b\r\n1,2\r\n", "1:a|b 2:1|2")]
+    [InlineData("a,b\r1,2\r", "1:a|b 2:1|2")]
+    [InlineData("a,\n,\"\"", "1:a| 2:|*")]
+    [InlineData("a\n\n,,,\n\nb\n\n\n", "1:a 5:b")]
+    [InlineData("\"a\nb\",\"c\"\"d\"\n2", "1:*a\nb|*c\"d 3:2")]
+    [InlineData("5\" pipe,C:\\temp\\", "1:5\" pipe|C:\\temp\\")]
+    [InlineData("1, \"a, b\" , \"c\" \n2, d, \"e\" f", "1:1|*a, b|*c 2:2| d| \"e\" f")]
+    [InlineData("", "")]
+    public void Records_end_at_line_ends_outside_quotes(string text, string records) => Assert.Equal(records, Read(text, CsvDialect.Standard));
+
+    [Theory]
+    [InlineData("a,\"b\n1,2\n3,4", "1! 2:1|2 3:3|4")]
+    [InlineData("\"a\"b,c\n1,2", "1! 2:1|2")]
+    public void Quotes_that_make_no_sense_cost_one_line(string text, string records) => Assert.Equal(records, Read(text, CsvDialect.Standard));
+
+    [Theory]
+    [InlineData("\"a\\\"b\",c\\,d,e\\\\", "1:*a\"b|c,d|e\\")]
+    [InlineData("\"a\\\\\",\"b\"\"c\"", "1:*a\\|*b\"c")]
+    public void A_backslash_escapes_if_it_is_said_to(string text, string records) => Assert.Equal(records, Read(text, CsvDialect.Standard with { Escape = (byte)'\\' }));
+
+    [Fact]
+    public void Records_of_any_length_go_over_the_ends_of_what_is_read_at_once()
+    {
+        var expected = Enumerable.Range(1, 300).Select(static i => (First: new string('x', i * 31), Second: $"\n\"{i}")).ToList();
+        var text = string.Concat(expected.Select(static row => $"{row.First},\"{row.Second.Replace("\"", "\"\"", StringComparison.Ordinal)}\"\r\n"));
+        var reader = new CsvReader(new MemoryStream(Encoding.UTF8.GetBytes(text)), CsvDialect.Standard);
+        Assert.All(expected, row =>
+        {
+            Assert.True(reader.TryRead());
+            Assert.Equal(row.First, Encoding.UTF8.GetString(reader.Field(0, out _)));
+            Assert.Equal(row.Second, Encoding.UTF8.GetString(reader.Field(1, out _)));
+        });
+        Assert.False(reader.TryRead());
+    }
+
+    [Theory]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public async Task Text_in_UTF_16_is_known_by_its_first_letters(string encoding)
+    {
+        var bytes = Encoding.GetEncoding(encoding).GetBytes("é,ü");
+        byte[] marked = [.. Encoding.GetEncoding(encoding).GetPreamble(), .. bytes];
+        byte[] plain = Encoding.GetEncoding(encoding).GetBytes("id,ü");
+        Assert.Equal("1:é|ü", Read(await CsvEncoding.AsUtf8Async(new MemoryStream(marked), encoding: null, CancellationToken.None), CsvDialect.Standard));
+        Assert.Equal("1:id|ü", Read(await CsvEncoding.AsUtf8Async(new MemoryStream(plain), encoding: null, CancellationToken.None), CsvDialect.Standard));
+    }
+
+    [Fact]
+    public async Task What_spreadsheets_call_ANSI_is_read_if_it_is_said_to_be() =>
+        Assert.Equal("1:é|€", Read(await CsvEncoding.AsUtf8Async(new MemoryStream([0xE9, (byte)',', 0x80]), CsvEncoding.Named("cp1252"), CancellationToken.None), CsvDialect.Standard));
+
+    private static string Read(string text, CsvDialect dialect) => Read(new MemoryStream(Encoding.UTF8.GetBytes(text)), dialect);
+
+    private static string Read(Stream stream, CsvDialect dialect)
+    {
+        var records = new List<string>();
+        var reader = new CsvReader(stream, dialect);
+        while (reader.TryRead())
+        {
+            var fields = Enumerable.Range(0, reader.FieldCount).Select(field => Encoding.UTF8.GetString(reader.Field(field, out var isQuoted)) is var text && isQuoted ? "*" + text : text);
+            records.Add(reader.Problem is null ? $"{reader.Line}:{string.Join('|', fields)}" : $"{reader.Line}!");
+        }
+
+        return string.Join(' ', records);
+    }
+}

@@ -1,0 +1,45 @@
+using Coterie.Clients.Cql;
+using Coterie.Tools.Lab;
+using Coterie.Tools.Workloads;
+
+namespace Coterie.Tools.Tests.Workloads;
+
+public sealed class RegistersWorkloadTests
+{
+    private readonly RegistersWorkload _workload = new("k.t");
+
+    [Fact]
+    public void A_write_that_was_done_is_acknowledged() => Assert.Equal(LabOutcome.Acknowledged, Interpret(Answer([1])).Outcome);
+
+    [Fact]
+    public void A_write_that_finds_its_own_value_was_done_by_the_node_that_was_asked_before() =>
+        Assert.Equal(LabOutcome.Acknowledged, Interpret(Answer([0], WireValue.Int(0), WireValue.Bigint(1))).Outcome);
+
+    [Theory]
+    [InlineData(7L)]
+    [InlineData(null)]
+    public void A_write_that_finds_anything_else_was_not_done(long? there)
+    {
+        var answer = Interpret(Answer([0], there is { } value ? WireValue.Bigint(value) : null));
+
+        Assert.Equal((LabOutcome.Failed, "another value was there"), (answer.Outcome, answer.Reason));
+    }
+
+    [Fact]
+    public void A_write_without_an_answer_stays_unknown()
+    {
+        var lost = new LabAnswer(LabOutcome.Unknown, "connection lost");
+
+        Assert.Equal(lost, Interpret(lost));
+    }
+
+    /// <summary>What the answer to the first write says, whose value is 1.</summary>
+    private LabAnswer Interpret(LabAnswer answer)
+    {
+        _workload.Next(0);
+        return _workload.Interpret(0, answer);
+    }
+
+    private static LabAnswer Answer(params byte[]?[] row) =>
+        new(LabOutcome.Acknowledged, null, new CqlResult { Rows = [[.. row.Select(static value => value is null ? (ReadOnlyMemory<byte>?)null : value)]] });
+}
