@@ -1,7 +1,7 @@
 namespace Coterie.Raft;
 
-/// <summary>One question for votes and the answers to it (Raft §5.2): would you vote for me, which binds nobody (thesis §9.6), or do.</summary>
-/// <param name="term">That it would lead in.</param>
+/// <summary>One round of vote requests and their replies (Raft §5.2): either a non-binding pre-vote (thesis §9.6) or an election.</summary>
+/// <param name="term">The term in which the candidate would lead.</param>
 internal sealed class Candidacy(int self, long term, bool isPreVote, RaftLog log, Outbox outbox)
 {
     private readonly VoteTally _tally = new(log.Membership, self);
@@ -10,14 +10,14 @@ internal sealed class Candidacy(int self, long term, bool isPreVote, RaftLog log
 
     public bool IsLost => _tally.IsLost;
 
-    /// <param name="isTransfer">In the name of the leader, who hands over.</param>
+    /// <param name="isTransfer">True if the leader requested this election to transfer its leadership.</param>
     public void Ask(bool isTransfer)
     {
         foreach (var member in log.Membership.Voters)
         {
             if (member != self)
             {
-                // A candidate's term and its own vote are durable before it asks.
+                // A candidate's term and its own vote must be durable before it requests votes.
                 (isPreVote ? outbox.AtOnce : outbox.AfterWrite).Add(outbox.Message(isPreVote ? RaftMessageKind.PreVote : RaftMessageKind.Vote, member) with
                 {
                     Term = term,
@@ -28,7 +28,7 @@ internal sealed class Candidacy(int self, long term, bool isPreVote, RaftLog log
         }
     }
 
-    /// <summary>False: an answer to another question.</summary>
+    /// <summary>Counts a vote reply. Returns false if the reply belongs to another round.</summary>
     public bool TryCount(RaftMessage reply)
     {
         var isAwaited = isPreVote

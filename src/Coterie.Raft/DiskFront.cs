@@ -2,17 +2,17 @@ using Coterie.Model;
 
 namespace Coterie.Raft;
 
-/// <summary>What the disk has, and what is on its way there: one write at a time, each of everything that is new (Raft figure 2, persistent state).</summary>
+/// <summary>Tracks Raft's persistent state on disk (Raft figure 2). One write is in flight at a time, with all changes so far.</summary>
 internal sealed class DiskFront(RaftLog log, HardState state)
 {
     private LogPosition? _writing;
 
-    /// <summary>As it is on the disk, or will be with the write that is under way.</summary>
+    /// <summary>The term and vote on disk, including the write in flight.</summary>
     public HardState State { get; private set; } = state;
 
     public bool IsWriting { get; private set; }
 
-    /// <summary>Null: nothing is new.</summary>
+    /// <summary>Returns the next disk write, or null if nothing has changed.</summary>
     public RaftWrite? TakeWrite(HardState state)
     {
         if (state == State && log.Stable == log.LastIndex)

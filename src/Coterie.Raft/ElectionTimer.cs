@@ -1,12 +1,15 @@
 namespace Coterie.Raft;
 
-/// <summary>How long a member has heard nothing of a leader, and when it will want to be leader itself: each time after another number of ticks, so that few begin at once (Raft §5.2).</summary>
+/// <summary>
+/// The election timeout: counts ticks since the last message from a leader. It is randomized, so that few members campaign at once (Raft
+/// §5.2).
+/// </summary>
 internal sealed class ElectionTimer(RaftOptions options, Random random)
 {
     private int _ticks;
     private int _timeout;
 
-    /// <summary>It is too early to doubt the leader that was heard of last.</summary>
+    /// <summary>True if the minimum election timeout has not yet passed, so the last leader is presumed alive.</summary>
     public bool IsFresh => _ticks < options.ElectionTicks;
 
     public void Restart()
@@ -15,10 +18,10 @@ internal sealed class ElectionTimer(RaftOptions options, Random random)
         _timeout = options.ElectionTicks + random.Next(options.ElectionTicks);
     }
 
-    /// <summary>True: long enough.</summary>
+    /// <summary>Advances the timer. Returns true if the election timeout has passed.</summary>
     public bool Tick() => ++_ticks >= _timeout;
 
-    /// <summary>The leader is believed to be gone: an election within a few ticks.</summary>
+    /// <summary>Shortens the timeout to a few ticks, because the leader is believed to be gone.</summary>
     public void Hurry()
     {
         _ticks = Math.Max(_ticks, options.ElectionTicks);

@@ -3,17 +3,17 @@ namespace Coterie.Raft;
 /// <summary>How the leader sends entries to a follower.</summary>
 internal enum ProgressState : byte
 {
-    /// <summary>Where its log ends is not known: one message at a time.</summary>
+    /// <summary>The end of the follower's log is unknown, so the leader sends one message at a time.</summary>
     Probe,
 
-    /// <summary>Known: the next message goes before the last is answered.</summary>
+    /// <summary>The end of the follower's log is known, so the leader sends messages without waiting for replies.</summary>
     Stream,
 
-    /// <summary>What it lacks is not in the log any more; it fetches the state.</summary>
+    /// <summary>The entries that the follower needs were compacted away, so it fetches a snapshot.</summary>
     Snapshot,
 }
 
-/// <summary>What the leader knows of one follower (Raft figure 2, volatile state on leaders), and how much is on its way there.</summary>
+/// <summary>The leader's state for one follower (Raft figure 2, volatile state on leaders), including messages in flight.</summary>
 internal sealed class FollowerProgress(long next)
 {
     private const int HeartbeatsUntilLost = 3;
@@ -23,19 +23,19 @@ internal sealed class FollowerProgress(long next)
 
     public ProgressState State { get; private set; }
 
-    /// <summary>The follower's log, on its disk, is the leader's up to here.</summary>
+    /// <summary>Raft's matchIndex: the follower's durable log matches the leader's up to this index.</summary>
     public long Match { get; private set; }
 
-    /// <summary>The first entry to send.</summary>
+    /// <summary>Raft's nextIndex: the first entry to send.</summary>
     public long Next { get; private set; } = next;
 
-    /// <summary>Messages with entries that have not been answered.</summary>
+    /// <summary>The number of append messages that have no reply yet.</summary>
     public int InFlight { get; private set; }
 
-    /// <summary>Heard of since the leader last counted who is there.</summary>
+    /// <summary>True if the follower has replied since the leader's last quorum check.</summary>
     public bool IsActive { get; set; }
 
-    /// <summary>It may have forgotten what it promised, and counts for nothing.</summary>
+    /// <summary>True if the follower may have lost its persistent state, so that it counts toward no quorum.</summary>
     public bool IsPassive { get; set; }
 
     public bool CanSend(int inFlightMax) => State switch
@@ -66,7 +66,7 @@ internal sealed class FollowerProgress(long next)
         }
     }
 
-    /// <summary>The entry before those that were sent is not there. False: an old answer.</summary>
+    /// <summary>Handles a rejected AppendEntries by moving nextIndex back and probing again. Returns false if the reply is stale.</summary>
     public bool Refused(long refused, long tryBehind)
     {
         if (State == ProgressState.Snapshot || (refused <= Match && !IsPassive))
@@ -76,7 +76,7 @@ internal sealed class FollowerProgress(long next)
 
         if (IsPassive)
         {
-            // What it once had it may have lost.
+            // A passive follower may have lost entries that it acknowledged.
             Match = 0;
         }
 
@@ -87,11 +87,12 @@ internal sealed class FollowerProgress(long next)
     }
 
     /// <summary>
-    /// It answers heartbeats. If it has taken nothing for several of them although entries were sent, they are lost: a broken connection takes with it what was on its way.
+    /// Handles a heartbeat reply. If sent entries stay unacknowledged for several heartbeats, a broken connection has lost them, so the
+    /// leader probes again.
     /// </summary>
     public void HeardHeartbeat()
     {
-        // Answers that come twice are counted twice: what is on its way says less than what has not been taken.
+        // Duplicate replies make InFlight too low, so also check for unacknowledged entries.
         var isWaiting = State != ProgressState.Snapshot && (InFlight > 0 || Match + 1 < Next);
         _heartbeatsWithoutProgress = isWaiting && Match == _matchAtHeartbeat ? _heartbeatsWithoutProgress + 1 : 0;
         _matchAtHeartbeat = Match;
@@ -102,7 +103,7 @@ internal sealed class FollowerProgress(long next)
         }
     }
 
-    /// <summary>Its disk was lost: what it had before is gone.</summary>
+    /// <summary>Resets the progress of a follower that has lost its disk.</summary>
     public void Forget()
     {
         IsPassive = true;
@@ -117,7 +118,7 @@ internal sealed class FollowerProgress(long next)
         InFlight = 0;
     }
 
-    /// <summary>Find out anew where it stands.</summary>
+    /// <summary>Returns to probing for the end of the follower's log.</summary>
     public void ProbeAgain()
     {
         State = ProgressState.Probe;

@@ -2,18 +2,21 @@ using Coterie.Model;
 
 namespace Coterie.Raft;
 
-/// <summary>What a member does with what a leader sends it (Raft §5.3): it takes entries, hears what is committed, and fetches the state if it is too far behind.</summary>
+/// <summary>
+/// The follower side of replication (Raft §5.3): appends the leader's entries, advances the commit index, and fetches a snapshot if it is
+/// too far behind.
+/// </summary>
 internal sealed class Following(RaftLog log, Outbox outbox)
 {
     private RaftFetch? _fetch;
     private RaftFetch? _fetching;
 
-    // Of this member's log, what is known to be that of the term's leader.
+    // This member's log is known to match the current leader's up to this index.
     private long _matched;
 
     public RaftRules Rules { get; set; } = RaftRules.All;
 
-    /// <summary>In this life or before it lost what leaders may believe that it has.</summary>
+    /// <summary>True if this member lost entries that a leader may believe it has, in this run or an earlier one.</summary>
     public bool HasForgotten { get; set; }
 
     public bool IsFetching => _fetching is not null;
@@ -28,7 +31,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
                 OnAppend(message);
                 break;
             case RaftMessageKind.Heartbeat:
-                // The leader may not have heard yet that what this member once had is gone.
+                // The leader may not know yet that this member has lost entries.
                 var isSure = !HasForgotten || !Rules.HeartbeatsCommitWhatMatchesOnly;
                 log.Commit(Math.Min(message.Commit, isSure ? log.LastIndex : Math.Max(_matched, log.Committed)));
                 ReplyHeard(message);
@@ -40,7 +43,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
         }
     }
 
-    /// <summary>What is to be fetched, once.</summary>
+    /// <summary>Returns the pending snapshot fetch once; null if there is none.</summary>
     public RaftFetch? TakeFetch()
     {
         var fetch = _fetch;
@@ -48,14 +51,14 @@ internal sealed class Following(RaftLog log, Outbox outbox)
         return fetch;
     }
 
-    /// <summary>The state as of the position, or a later one, is durable here.</summary>
+    /// <summary>Called when a snapshot at or after the position is durable on this member.</summary>
     public void Restored(LogPosition position, int? leader)
     {
         Check.That(_fetching is { } fetching && fetching.Position == position, "what was to be fetched was fetched");
         var membership = _fetching!.Value.Membership;
         _fetching = null;
 
-        // Entries that are here already and match are kept: they are not sent twice.
+        // Keep local entries that match, so that they are not sent twice.
         if (log.Has(position) || position.Index <= log.Committed)
         {
             log.Include(position);
@@ -77,7 +80,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
     {
         if (message.Position.Index < log.Committed)
         {
-            // Everything up to there is the leader's already; who sent this does not know it yet.
+            // The log already matches up to the commit index, but the sender does not know that yet.
             ReplyAppended(message.From, new LogPosition(log.Committed, 0));
             return;
         }
@@ -108,7 +111,10 @@ internal sealed class Following(RaftLog log, Outbox outbox)
         }
     }
 
-    /// <summary>The last position up to the index whose term is not later: nothing behind it can match a leader's entry of that term.</summary>
+    /// <summary>
+    /// Returns the last position up to the index whose term is at most the given one. No later entry can match a leader's entry of that
+    /// term.
+    /// </summary>
     private LogPosition LastNotAfter(long index, long term)
     {
         while (index > log.Before.Index && log[index].Term > term)

@@ -1,14 +1,14 @@
 namespace Coterie.Raft;
 
 /// <summary>
-/// What a member must not forget, and says nothing about before it is durable (Raft §5.1, figure 2: persistent state): the latest term it has seen, and
-/// whom it gave its vote in it.
+/// Raft's persistent state (Raft §5.1, figure 2): the latest term that a member has seen, and its vote in that term. It must be durable
+/// before any message reveals it.
 /// </summary>
-/// <param name="Vote">The member's index; <see cref="Nobody"/>.</param>
+/// <param name="Vote">The index of the member voted for, or <see cref="Nobody"/>.</param>
 public readonly record struct HardState(long Term, int Vote)
 {
     public const int Nobody = -1;
 
-    /// <summary>Of a member that has never heard of anyone.</summary>
+    /// <summary>The state of a new member: term 0 and no vote.</summary>
     public static HardState Initial { get; } = new(0, Nobody);
 }

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Coterie.Raft;
 
-/// <summary>What a member does and knows while it leads (Raft §5.3; thesis §6.4, §3.10): who has which entries, which reads wait, to whom it hands over.</summary>
+/// <summary>A leader's state and logic (Raft §5.3; thesis §6.4, §3.10): follower progress, pending reads and leadership transfer.</summary>
 internal sealed class Leadership
 {
     private readonly int _self;
@@ -19,7 +19,7 @@ internal sealed class Leadership
     private int _ticksSinceCount;
     private int _ticksOfTransfer;
 
-    /// <param name="firstIndex">Of the entry that it wrote when it became leader.</param>
+    /// <param name="firstIndex">The index of the empty entry that the leader appends when it is elected.</param>
     public Leadership(int self, long term, RaftLog log, long firstIndex, RaftOptions options, RaftRules rules, Outbox outbox)
     {
         _self = self;
@@ -35,20 +35,23 @@ internal sealed class Leadership
 
     public ReadRounds Reads { get; }
 
-    /// <summary>To whom leadership is being handed; null: to nobody. Meanwhile nothing is appended.</summary>
+    /// <summary>The target of the leadership transfer in progress, or null. No entries are appended during a transfer.</summary>
     public int? TransferTarget { get; private set; }
 
-    /// <summary>It has committed an entry of its own term, so it knows all that is committed (Raft §8).</summary>
+    /// <summary>True once the leader has committed an entry of its own term, and so knows all committed entries (Raft §8).</summary>
     public bool KnowsCommitted => _log.Committed >= _firstIndex || !_rules.ReadsAwaitAnEntryOfTheTerm;
 
-    /// <summary>It has removed itself, and that is committed: its work is done (thesis §4.2.2).</summary>
+    /// <summary>True if the leader's own removal from the group is committed, so it must step down (thesis §4.2.2).</summary>
     public bool IsOver => !_log.Membership.IsVoter(_self) && _log.IsMembershipCommitted && _rules.RemovedLeadersStop;
 
-    /// <summary>Changes may be appended: earlier ones are committed, and so is an entry of this term.</summary>
+    /// <summary>True if a membership change may be appended: earlier changes and an entry of this term are committed.</summary>
     public bool MayChangeMembers =>
         (_log.IsMembershipCommitted || !_rules.ChangesOneByOne) && (_log.Committed >= _firstIndex || !_rules.ChangesAwaitAnEntryOfTheTerm);
 
-    /// <summary>False: a majority has not been heard of for an election's time. Another may lead by now; this one must not go on (thesis §6.2).</summary>
+    /// <summary>
+    /// Returns false if no majority replied within an election timeout. The leader must then step down, since another member may have been
+    /// elected (thesis §6.2).
+    /// </summary>
     public bool Tick()
     {
         if (TransferTarget is not null && ++_ticksOfTransfer >= _options.ElectionTicks)
@@ -82,7 +85,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Sends each follower what it lacks, as far as it may be sent now.</summary>
+    /// <summary>Sends each follower the entries that it is missing, as far as flow control allows.</summary>
     public void SendEntries()
     {
         foreach (var member in _others)
@@ -112,7 +115,7 @@ internal sealed class Leadership
         SendEntries(reply.From);
         if (follower.Match == _log.LastIndex && _log.Committed == _log.LastIndex)
         {
-            // It is later than the majority: when the others were told what is committed, it had not said that it has it.
+            // This follower acknowledged after the majority did, so it missed the new commit index.
             SendHeartbeat(reply.From);
         }
 
@@ -138,7 +141,10 @@ internal sealed class Leadership
         SendEntries(reply.From);
     }
 
-    /// <summary>Commits what a majority has on its disks, if its last entry is of this term: earlier ones follow from it (Raft §5.4.2). True: something was.</summary>
+    /// <summary>
+    /// Commits the highest index that is durable on a majority, if that entry is of this term; earlier entries commit with it (Raft
+    /// §5.4.2). Returns true if the commit index advanced.
+    /// </summary>
     public bool TryCommit()
     {
         var counting = _rules.LearnersCountForNothing ? _log.Membership.Voters : _log.Membership.Everyone;
@@ -164,8 +170,8 @@ internal sealed class Leadership
     }
 
     /// <summary>
-    /// Sends a heartbeat at once to followers that have all entries: otherwise they would learn what is committed only with the next one. Followers that
-    /// still lack entries learn it with those.
+    /// Sends the new commit index at once to followers that have all entries, instead of with the next heartbeat. The other followers
+    /// receive it with their missing entries.
     /// </summary>
     private void TellCommitted()
     {
@@ -178,12 +184,12 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>What a member has on its disk, as far as it counts.</summary>
+    /// <summary>Returns the member's last durable index for commit counting; 0 if the member is passive or unknown.</summary>
     private long CountedOf(int member) => member == _self ? _log.Stable
         : _followers[member] is not { } follower || (follower.IsPassive && _rules.PassiveCountsForNothing) ? 0
         : follower.Match;
 
-    /// <summary>Begins the next round of reads. False: there is none to begin.</summary>
+    /// <summary>Begins the next round of read confirmations. Returns false if no round can begin.</summary>
     public bool TryBeginReads()
     {
         if (!KnowsCommitted || !Reads.TryBegin(_log.Committed))
@@ -216,7 +222,7 @@ internal sealed class Leadership
         TryCompleteTransfer();
     }
 
-    /// <summary>Who is in the group has changed: who is new is sent what it lacks, who has gone is sent nothing more.</summary>
+    /// <summary>Applies a membership change: starts replicating to new members and stops sending to removed ones.</summary>
     public void MembersChanged()
     {
         _others = _log.Membership.Everyone.Remove(_self);
@@ -231,7 +237,10 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Ends the leadership: tells the others what is committed, and has the most advanced one begin an election, so that nobody waits for a silence.</summary>
+    /// <summary>
+    /// Steps down: broadcasts the commit index and asks a caught-up voter to campaign at once, so that the group need not wait for an
+    /// election timeout.
+    /// </summary>
     public void Leave()
     {
         SendHeartbeats();
@@ -241,7 +250,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>The member's disk was lost.</summary>
+    /// <summary>Resets the progress of a member that has lost its disk.</summary>
     public void Forget(int member)
     {
         if (_rules.ForgetsWhatWasLost)
@@ -271,7 +280,7 @@ internal sealed class Leadership
         return _log.Membership.IsMajority(active);
     }
 
-    /// <summary>Null: it is no member any more.</summary>
+    /// <summary>Marks the sender of a reply as active and returns its progress; null if it is not a member.</summary>
     private FollowerProgress? HeardOf(RaftMessage reply)
     {
         if (_followers[reply.From] is not { } follower)
@@ -290,8 +299,8 @@ internal sealed class Leadership
     }
 
     /// <summary>
-    /// The follower's log ends, or differs, at this position. No entry of a later term can match, so the search skips all of them at once (Raft §5.3, last
-    /// paragraphs).
+    /// Finds the last index that can match a follower whose log ends or differs at the hint. No entry of a later term can match, so all of
+    /// them are skipped (Raft §5.3, last paragraphs).
     /// </summary>
     private long LastPossibleMatch(LogPosition hint)
     {
@@ -318,7 +327,7 @@ internal sealed class Leadership
 
             if (!_log.TryTermOf(before, out var term))
             {
-                // What the followers fetch is applied already, so that nobody has to wait for it.
+                // Offer a snapshot at a position that is already applied, so that the follower need not wait for it.
                 var position = _log.Before;
                 follower.AwaitSnapshot(position.Index);
                 _outbox.AtOnce.Add(_outbox.Message(RaftMessageKind.Snapshot, member) with { Position = position, Membership = _log.MembershipAt(position.Index), Commit = _log.Committed });
@@ -341,7 +350,7 @@ internal sealed class Leadership
         var follower = _followers[member]!;
         if (follower.State == ProgressState.Snapshot)
         {
-            // Repeated with each heartbeat, since it may have been lost. A follower that has the state already answers that it does.
+            // Repeat the offer with each heartbeat, in case it was lost. A follower that already has the state says so.
             var position = SnapshotPosition(follower);
             _outbox.AtOnce.Add(_outbox.Message(RaftMessageKind.Snapshot, member) with
             {
@@ -366,7 +375,7 @@ internal sealed class Leadership
             return new LogPosition(index, term);
         }
 
-        // The log was shortened further meanwhile.
+        // The log has been compacted further since the snapshot was offered.
         follower.AwaitSnapshot(_log.Before.Index);
         return _log.Before;
     }

@@ -6,26 +6,26 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Raft;
 
-/// <summary>What a member is to its group.</summary>
+/// <summary>A member's role in its Raft group.</summary>
 public enum MemberRole : byte
 {
-    /// <summary>It is no member: it is sent nothing.</summary>
+    /// <summary>Not a member: the leader sends it nothing.</summary>
     None,
 
-    /// <summary>It is sent everything, and counts for nothing: how one that is new catches up before it counts (Ongaro's thesis §4.2.1).</summary>
+    /// <summary>Receives all entries but counts toward no quorum. A new member catches up in this role (Ongaro's thesis §4.2.1).</summary>
     Learner,
 
-    /// <summary>It votes, and its copies count.</summary>
+    /// <summary>Votes in elections and counts toward the commit quorum.</summary>
     Voter,
 }
 
 /// <summary>
-/// Who is in a group: the cluster configuration of Ongaro's thesis, chapter 4. Never changed; a change is another one, which an entry of the log has as its
-/// payload. Of two that differ by one voter, any two majorities meet in a member (thesis §4.1, figure 4.3).
+/// The members of a Raft group (the cluster configuration of Ongaro's thesis, chapter 4). Immutable: a change is a log entry that carries a
+/// new membership. If two memberships differ by one voter, their majorities overlap (thesis §4.1, figure 4.3).
 /// </summary>
 public sealed class Membership : IEquatable<Membership>
 {
-    /// <summary>Indexes of members are below it.</summary>
+    /// <summary>The exclusive upper bound of member indexes.</summary>
     public const int MembersMax = 64;
 
     private readonly ulong _voterBits;
@@ -38,15 +38,14 @@ public sealed class Membership : IEquatable<Membership>
         _voterBits = BitsOf(voters);
     }
 
-    /// <summary>By their indexes, rising. At least one.</summary>
+    /// <summary>The voters' indexes in ascending order. Never empty.</summary>
     public ImmutableArray<int> Voters { get; }
 
     public ImmutableArray<int> Learners { get; }
 
-    /// <summary>Voters and learners, by their indexes, rising.</summary>
+    /// <summary>The indexes of all voters and learners, in ascending order.</summary>
     public ImmutableArray<int> Everyone { get; }
 
-    /// <summary>So many voters are a majority.</summary>
     public int Majority => ReplicaCounts.Majority(Voters.Length);
 
     /// <summary>A new group, of voters 0 to <paramref name="voters"/> - 1.</summary>
@@ -56,7 +55,7 @@ public sealed class Membership : IEquatable<Membership>
         return new Membership([.. Enumerable.Range(0, voters)], []);
     }
 
-    /// <exception cref="MalformedDataException">Not what <see cref="Encode"/> made.</exception>
+    /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Encode"/>.</exception>
     public static Membership Decode(ReadOnlySpan<byte> bytes)
     {
         // A bit for each voter, a bit for each learner.
@@ -80,11 +79,11 @@ public sealed class Membership : IEquatable<Membership>
 
     public bool IsVoter(int member) => Voters.Contains(member);
 
-    /// <summary>Enough of the voters are among these.</summary>
-    /// <param name="members">A bit for each, by its index.</param>
+    /// <summary>Whether the given members include a majority of the voters.</summary>
+    /// <param name="members">A bit mask of member indexes.</param>
     public bool IsMajority(ulong members) => BitOperations.PopCount(members & _voterBits) >= Majority;
 
-    /// <summary>The same, but for one member.</summary>
+    /// <summary>Returns a copy in which the given member has the given role.</summary>
     public Membership With(int member, MemberRole role)
     {
         Check.That(member is >= 0 and < MembersMax);

@@ -1,17 +1,17 @@
 namespace Coterie.Raft;
 
-/// <summary>Who is in the group as of each place in a log: what holds is the latest in the log, whether it is committed or not (Ongaro's thesis §4.1).</summary>
+/// <summary>The membership at each log index. The latest one in the log is in effect, committed or not (Ongaro's thesis §4.1).</summary>
 internal sealed class MembershipHistory(long before, Membership first)
 {
-    // The first is as of where the log begins.
+    // The first element is the membership at the start of the log.
     private readonly List<(long Index, Membership Membership)> _all = [(before, first)];
 
     public Membership Latest => _all[^1].Membership;
 
-    /// <summary>Of the entry that made it so, or of the one that the log begins behind.</summary>
+    /// <summary>The index of the entry that set the latest membership, or the index just before the start of the log.</summary>
     public long LatestIndex => _all[^1].Index;
 
-    /// <summary>What held before the latest; null: that is not known here any more.</summary>
+    /// <summary>The membership before the latest one; null if the log does not contain it.</summary>
     public Membership? Previous => _all.Count > 1 ? _all[^2].Membership : null;
 
     public Membership At(long index) => _all[LastNotBehind(index)].Membership;
@@ -24,7 +24,7 @@ internal sealed class MembershipHistory(long before, Membership first)
         }
     }
 
-    /// <summary>Entries from the index on have given way.</summary>
+    /// <summary>Drops the memberships of truncated entries, from the index on.</summary>
     public void CutFrom(long index)
     {
         while (_all.Count > 1 && LatestIndex >= index)
@@ -33,7 +33,7 @@ internal sealed class MembershipHistory(long before, Membership first)
         }
     }
 
-    /// <summary>The log begins behind the index.</summary>
+    /// <summary>Drops the history before the index, after the log was compacted up to it.</summary>
     public void DropUpTo(long index)
     {
         var at = LastNotBehind(index);
@@ -41,7 +41,7 @@ internal sealed class MembershipHistory(long before, Membership first)
         _all[0] = (index, _all[0].Membership);
     }
 
-    /// <summary>The log begins anew behind the index, as of which this held.</summary>
+    /// <summary>Resets the history to the given membership, for a log that restarts after the index.</summary>
     public void Restart(long index, Membership membership)
     {
         _all.Clear();

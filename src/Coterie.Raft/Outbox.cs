@@ -1,13 +1,12 @@
 namespace Coterie.Raft;
 
-/// <summary>Messages that wait to be sent: at once, or when what they say is durable.</summary>
+/// <summary>Outgoing messages, to be sent either at once or after the state that they report is durable.</summary>
 internal sealed class Outbox(int self)
 {
     public List<RaftMessage> AtOnce { get; } = [];
 
     public List<RaftMessage> AfterWrite { get; } = [];
 
-    /// <summary>The member's term, which each of its messages tells.</summary>
     public long Term { get; set; }
 
     public bool IsPassive { get; set; }

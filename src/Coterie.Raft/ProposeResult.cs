@@ -1,11 +1,11 @@
 namespace Coterie.Raft;
 
-/// <summary>Whether a command was taken.</summary>
+/// <summary>Whether a proposed command was appended to the log.</summary>
 public enum ProposeResult : byte
 {
     Appended,
     NotLeader,
 
-    /// <summary>Too much is uncommitted, or leadership is being handed over. Not appended.</summary>
+    /// <summary>Not appended: too many bytes are uncommitted, or a leadership transfer is in progress.</summary>
     Busy,
 }

@@ -4,7 +4,7 @@ namespace Coterie.Raft;
 
 internal static class Quorum
 {
-    /// <summary>The highest index that a majority has, of what each has.</summary>
+    /// <summary>Given each member's last index, returns the highest index that a majority has reached.</summary>
     public static long CommonTo(ReadOnlySpan<long> indexes)
     {
         Span<long> sorted = stackalloc long[indexes.Length];

@@ -3,14 +3,14 @@ using Coterie.Model;
 namespace Coterie.Raft;
 
 /// <summary>
-/// One member of a Raft group (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014; extensions by Ongaro's thesis): a pure
-/// core without clock, disk or network, in the shape of etcd's. Messages and ticks go in; <see cref="TryGetReady"/> says what to write, send and apply.
-/// Not safe for several threads.
+/// One member of a Raft group (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014; extensions from Ongaro's
+/// thesis), as a pure state machine without clock, disk or network, like etcd's. Messages and ticks go in; <see cref="TryGetReady"/>
+/// returns what to write, send and apply. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// What makes it safe: a member gives one vote a term, to a log at least as complete as its own, and says so only when that is on its disk; a leader commits
-/// by counting copies of entries of its own term only. Who is in the group is what the latest entry in a member's own log says, committed or not; members change
-/// one at a time, so that a majority before and one after have a member in common (thesis §4.1; joint consensus, its §4.3, is not needed for that).
+/// Safety: a member votes once per term, only for a log at least as up to date as its own, and replies only when the vote is durable. A
+/// leader commits by counting copies of entries of its own term only. A member uses the latest membership in its own log, committed or not.
+/// Members change one at a time, so old and new majorities overlap (thesis §4.1), and joint consensus (§4.3) is not needed.
 /// </remarks>
 public sealed class RaftCore
 {
@@ -26,9 +26,9 @@ public sealed class RaftCore
     private int? _leader;
 
     /// <param name="self">This member's index.</param>
-    /// <param name="state">As it is on the disk.</param>
-    /// <param name="log">As it is on the disk. It also says who is in the group: a member that is not follows the leader until an entry adds it.</param>
-    /// <param name="random">Spreads elections.</param>
+    /// <param name="state">The term and vote read from disk.</param>
+    /// <param name="log">The log from disk, including the membership. A non-member follows the leader until an entry adds it.</param>
+    /// <param name="random">Randomizes election timeouts.</param>
     public RaftCore(int self, HardState state, RaftLog log, RaftOptions options, Random random)
     {
         Check.That(self is >= 0 and < Membership.MembersMax);
@@ -48,17 +48,17 @@ public sealed class RaftCore
 
     public long Term { get; private set; }
 
-    /// <summary>Whom this member voted for in its term; <see cref="HardState.Nobody"/>.</summary>
+    /// <summary>The member that this one voted for in the current term, or <see cref="HardState.Nobody"/>.</summary>
     public int Vote { get; private set; }
 
-    /// <summary>Who leads in this term, as far as this member has heard.</summary>
+    /// <summary>The leader of the current term; null if this member knows of none.</summary>
     public int? Leader => Role == RaftRole.Leader ? _self : _leader;
 
     public RaftLog Log { get; }
 
     /// <summary>
-    /// This member may have forgotten what it promised (its disk was lost): it follows, but neither votes nor counts. Set by its owner, who also ends it,
-    /// see <see cref="EndPassive"/>.
+    /// True if this member lost its disk and may have forgotten its votes and acknowledgements. It follows the leader, but neither votes
+    /// nor counts toward a quorum. The owner sets this, and ends it with <see cref="EndPassive"/>.
     /// </summary>
     public bool IsPassive
     {
@@ -80,10 +80,10 @@ public sealed class RaftCore
         }
     } = RaftRules.All;
 
-    /// <summary>It leads, and knows everything that earlier leaders committed.</summary>
+    /// <summary>True if this member is the leader and knows every entry that earlier leaders committed.</summary>
     public bool KnowsCommitted => _leadership is { KnowsCommitted: true };
 
-    /// <summary>The next tick of the owner's clock.</summary>
+    /// <summary>Advances the election and heartbeat timers by one tick of the owner's clock.</summary>
     public void Tick()
     {
         if (_leadership is { } leadership)
@@ -103,8 +103,8 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// The connection to this member is gone. If it led, an election begins within a few ticks, without waiting for its silence. That does no harm if the leader
-    /// is well: members that still hear it vote for nobody.
+    /// Reports a lost connection to a member. If that is the leader, an election begins within a few ticks instead of a full timeout. A
+    /// healthy leader is unaffected, because members that still receive its messages refuse to vote.
     /// </summary>
     public void Suspect(int member)
     {
@@ -114,7 +114,7 @@ public sealed class RaftCore
         }
     }
 
-    /// <summary>Nobody has led yet, so there is nobody to wait for: an election begins within a few ticks.</summary>
+    /// <summary>Begins an election within a few ticks. For a new group, which has no leader to wait for.</summary>
     public void Hurry()
     {
         if (Leader is null && Role == RaftRole.Follower)
@@ -142,11 +142,11 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// Takes a member in, makes a voter of one that has caught up, or removes one, if this member leads. A change at a time: it holds at once, and the next is taken when
-    /// this one is committed. A leader may remove itself; it leads until that is committed (thesis §4.2.2).
+    /// Adds a learner, promotes a caught-up learner or removes a member, if this member leads. A change takes effect at once; the next must
+    /// wait for its commit. A leader that removes itself leads until that is committed (thesis §4.2.2).
     /// </summary>
-    /// <param name="role">Another than it has. A voter must have been a learner (thesis §4.2.1), and a group keeps a voter.</param>
-    /// <returns><see cref="ProposeResult.Busy"/>, too, if the learner has not caught up.</returns>
+    /// <param name="role">A different role. Only a learner can become a voter (thesis §4.2.1), and one voter must remain.</param>
+    /// <returns><see cref="ProposeResult.Busy"/> also if the learner has not caught up.</returns>
     public ProposeResult ChangeMember(int member, MemberRole role, out LogPosition position)
     {
         position = default;
@@ -167,7 +167,10 @@ public sealed class RaftCore
         return ProposeResult.Appended;
     }
 
-    /// <summary>Asks for a linearizable read. It comes back as confirmed, with the index that it must wait for, or as refused. False: not the leader, or too many wait.</summary>
+    /// <summary>
+    /// Requests a linearizable read, which is later confirmed with its read index or refused. Returns false if this member is not the
+    /// leader or too many reads are pending.
+    /// </summary>
     public bool TryRead(long id)
     {
         if (_leadership is not { } leadership || leadership.Reads.Count >= _options.PendingReadsMax)
@@ -179,10 +182,13 @@ public sealed class RaftCore
         return true;
     }
 
-    /// <summary>This member leads, and the other could take over at once: everything committed is on its disk, and it keeps up with new entries.</summary>
+    /// <summary>
+    /// True if this member leads and the given one could take over at once: it has all committed entries on disk and keeps up with new
+    /// ones.
+    /// </summary>
     public bool IsCaughtUp(int member) => _leadership?.IsCaughtUp(member) ?? false;
 
-    /// <summary>Hands leadership to another member, once it has the whole log. It may come to nothing; then this one goes on.</summary>
+    /// <summary>Transfers leadership to a member once it has the whole log. If that fails, this member keeps leading.</summary>
     public void TransferLeadership(int member)
     {
         if (_leadership is { TransferTarget: null } leadership && member != _self && Log.Membership.IsVoter(member))
@@ -191,7 +197,7 @@ public sealed class RaftCore
         }
     }
 
-    /// <summary>What was given out to be written is durable.</summary>
+    /// <summary>Reports that the last write handed to the owner is durable.</summary>
     public void Written()
     {
         _disk.Written();
@@ -204,10 +210,10 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// The state at this position, or at a later one, is durable here, and the log goes on behind it. The same write has restarted the log on the disk there;
-    /// only if the log had that very entry do the entries behind it stay. No write may be under way, and none may be taken meanwhile.
+    /// Reports that a snapshot at or after the position is durable. The same write must have restarted the log on disk there, keeping later
+    /// entries only if the log had that exact entry. No other write may be in flight or be taken meanwhile.
     /// </summary>
-    /// <param name="position">As <see cref="RaftReady.Fetch"/> said.</param>
+    /// <param name="position">The position given by <see cref="RaftReady.Fetch"/>.</param>
     public void Restored(LogPosition position)
     {
         Check.That(!_disk.IsWriting, "the log on the disk begins anew between two writes");
@@ -215,20 +221,21 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// That member's disk was lost: what it had, and said that it had, counts no more. Its owner calls this before it answers the member's question, see
-    /// <see cref="EndPassive"/>.
+    /// Discards the acknowledgements of a member that has lost its disk. The owner calls this before it replies to that member's request;
+    /// see <see cref="EndPassive"/>.
     /// </summary>
     public void Forget(int member) => _leadership?.Forget(member);
 
-    /// <summary>The state could not be fetched; the leader will offer it again.</summary>
+    /// <summary>Reports that the snapshot could not be fetched. The leader will offer it again.</summary>
     public void FetchFailed() => _following.FetchFailed();
 
     /// <summary>
-    /// This member votes and counts again. Its owner must first have asked all other members: each called <see cref="Forget"/>, then answered with its term.
-    /// In the highest of these terms one of them led and <see cref="KnowsCommitted"/>, and what it had committed is durable here now. No message from before
-    /// the disk was lost may arrive after the answers. A forgotten promise was made in <paramref name="highestTerm"/> or earlier, where this member votes no more.
+    /// Lets this member vote and count again. The owner must first have asked all other members, each of which called <see cref="Forget"/>
+    /// and then replied with its term. One of them led in the highest of those terms with <see cref="KnowsCommitted"/> true, and its
+    /// committed entries are durable here. No message from before the disk loss may arrive after the replies. Any forgotten promise was
+    /// made in <paramref name="highestTerm"/> or earlier, and this member never votes in those terms again.
     /// </summary>
-    /// <remarks>On the disk it stays passive until the next write, which makes the term and the vote durable.</remarks>
+    /// <remarks>On disk the member stays passive until the next write, which makes the term and the vote durable.</remarks>
     public void EndPassive(long highestTerm)
     {
         IsPassive = false;
@@ -239,14 +246,14 @@ public sealed class RaftCore
 
         if (Role == RaftRole.Follower && Vote == HardState.Nobody && Rules.SpendsForgottenVotes)
         {
-            // The vote of this term may have been given before the disk was lost: it counts as used.
+            // This member may have voted in this term before it lost its disk, so treat the vote as used.
             Vote = _self;
         }
     }
 
     public void Step(RaftMessage message)
     {
-        // Messages of non-members are taken too: who is a member may have changed without this one knowing (thesis §4.1).
+        // Accept messages from non-members too: this member may not know the latest membership (thesis §4.1).
         Check.That(message.To == _self && message.From != _self);
         if (message.Term > Term && !TryCatchUpTerm(message))
         {
@@ -283,7 +290,7 @@ public sealed class RaftCore
         }
     }
 
-    /// <summary>What is to be done now. False: nothing.</summary>
+    /// <summary>Fills the output with what the owner must write, send and apply. Returns false if there is nothing to do.</summary>
     public bool TryGetReady(RaftReady output)
     {
         output.Clear();
@@ -321,13 +328,13 @@ public sealed class RaftCore
         from.Clear();
     }
 
-    /// <summary>A later term. False: the message is not for this member to act on.</summary>
+    /// <summary>Handles a message from a later term. Returns false if the message needs no further processing.</summary>
     private bool TryCatchUpTerm(RaftMessage message)
     {
         var isVote = message.Kind is RaftMessageKind.PreVote or RaftMessageKind.Vote;
         if (isVote && !message.IsTransfer && HearsOfLeader())
         {
-            // Who has lost touch with a leader that the others hear must not unseat it (thesis §4.2.3).
+            // A member that has lost contact with a live leader must not depose it (thesis §4.2.3).
             return false;
         }
 
@@ -350,8 +357,8 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// Whether this member may be needed as the leader: it is a voter, or its removal is not committed. A majority may lack the entry that removes it, and then
-    /// nobody else can win (thesis §4.2.2).
+    /// Whether this member may start an election: it is a voter, or its removal is uncommitted. In that case a majority may be missing the
+    /// removal entry, and no other member could win (thesis §4.2.2).
     /// </summary>
     private bool MayCampaign => !IsPassive &&
         (Log.Membership.IsVoter(_self) || (!Log.IsMembershipCommitted && Log.PreviousMembership?.IsVoter(_self) == true) || !Rules.OnlyVotersCampaign);
@@ -376,7 +383,7 @@ public sealed class RaftCore
         switch (message.Kind)
         {
             case RaftMessageKind.Append or RaftMessageKind.Heartbeat or RaftMessageKind.Snapshot:
-                // The sender leads in an earlier term: it was replaced, or a follower of its began a term alone. The answer tells it the term.
+                // The sender leads an earlier term: it was replaced, or a follower raised its term alone. Reply with the current term.
                 Reply(RaftMessageKind.AppendReply, message.From, rejected: true, _outbox.AfterWrite);
                 break;
             case RaftMessageKind.PreVote:
@@ -412,8 +419,8 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// Two members may ask at the same time, as when both lose the connection to their leader. Each would have the other's word, both would campaign, and
-    /// neither would win. So of two with equal logs the one with the lower index goes on, and the other stops asking.
+    /// Breaks the tie between simultaneous pre-candidates, as when two members lose their leader. Otherwise each would grant the other's
+    /// pre-vote and they would split the vote. With equal logs, the member with the lower index continues.
     /// </summary>
     private bool YieldsTo(RaftMessage message) => Role != RaftRole.PreCandidate || message.Position != Log.Last || message.From < _self;
 
@@ -465,7 +472,7 @@ public sealed class RaftCore
         _candidacy = new Candidacy(_self, isPreVote ? Term + 1 : Term, isPreVote, Log, _outbox);
         _candidacy.Ask(isTransfer);
 
-        // Alone in a group: it asks nobody, but its vote counts only once it is durable.
+        // A sole voter wins the pre-vote at once, but its real vote counts only when it is durable.
         if (isPreVote && _candidacy.IsWon)
         {
             Won();
@@ -514,7 +521,8 @@ public sealed class RaftCore
         _following.TermBegins();
         if (Rules.TakesBackUnsaidPromises)
         {
-            // These answers confirm entries that are not written yet. A later leader may replace them first: the answer would confirm a copy that never existed.
+            // Queued replies acknowledge unwritten entries. A later leader may replace those first, and the replies would then acknowledge
+            // copies that never existed.
             _outbox.AfterWrite.Clear();
         }
     }

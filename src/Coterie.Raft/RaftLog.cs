@@ -3,22 +3,21 @@ using Coterie.Model;
 namespace Coterie.Raft;
 
 /// <summary>
-/// The log of one member, in memory: the entries since it was last shortened, how far it is durable, and how far committed. The disk follows it
-/// (<see cref="Unstable"/>).
+/// A member's Raft log in memory: the entries since the last compaction, and the durable and committed indexes. The disk is updated
+/// afterwards, from <see cref="Unstable"/>.
 /// </summary>
 /// <remarks>
-/// Invariants: entries have consecutive indexes from <see cref="Before"/> on, and terms that do not fall; <see cref="Committed"/> never falls, and nothing
-/// committed is ever replaced; who is in the group is what its latest entry about that says.
+/// Invariants: indexes are consecutive from <see cref="Before"/> on, and terms never decrease. <see cref="Committed"/> never decreases, and
+/// committed entries are never replaced. The latest membership entry is in effect.
 /// </remarks>
 public sealed class RaftLog
 {
     private readonly List<RaftEntry> _entries = [];
     private readonly MembershipHistory _memberships;
 
-    /// <param name="before">The position that the log begins behind.</param>
-    /// <param name="membership">Who is in the group as of that position.</param>
-    /// <param name="entries">What was durable, in order.</param>
-    /// <exception cref="MalformedDataException">The entries do not follow one another.</exception>
+    /// <param name="before">The position just before the first entry.</param>
+    /// <param name="entries">The durable entries, in order.</param>
+    /// <exception cref="MalformedDataException">The entries are not consecutive.</exception>
     public RaftLog(LogPosition before, Membership membership, IEnumerable<RaftEntry> entries)
     {
         Before = before;
@@ -40,7 +39,7 @@ public sealed class RaftLog
         Applied = before.Index;
     }
 
-    /// <summary>The entry before the first one here: the last that was dropped.</summary>
+    /// <summary>The position of the last compacted entry, just before the first entry in this log.</summary>
     public LogPosition Before { get; private set; }
 
     public long FirstIndex => Before.Index + 1;
@@ -54,18 +53,17 @@ public sealed class RaftLog
 
     public long Committed { get; private set; }
 
-    /// <summary>Committed entries up to this index have been given out to be applied.</summary>
+    /// <summary>Committed entries up to this index have been handed to the owner to be applied.</summary>
     public long Applied { get; private set; }
 
     internal RaftRules Rules { get; init; } = RaftRules.All;
 
-    /// <summary>Of all entries here.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Of entries that are not committed, about: as if all were of one size.</summary>
+    /// <summary>The size of the uncommitted entries, estimated from the average entry size.</summary>
     public long UncommittedBytes => LastIndex == Committed ? 0 : Bytes * (LastIndex - Committed) / Math.Max(1, LastIndex - Before.Index);
 
-    /// <summary>The term of the entry, if it is here or the one before the first.</summary>
+    /// <summary>Gets an entry's term. Returns false unless the entry is in this log or directly precedes it.</summary>
     public bool TryTermOf(long index, out long term)
     {
         if (index == Before.Index)
@@ -79,23 +77,22 @@ public sealed class RaftLog
         return isHere;
     }
 
-    /// <summary>Who is in the group: the latest that the log says, committed or not.</summary>
+    /// <summary>The latest membership in the log, committed or not.</summary>
     public Membership Membership => _memberships.Latest;
 
-    /// <summary>The latest membership is known to be committed.</summary>
     public bool IsMembershipCommitted => _memberships.LatestIndex <= Committed;
 
-    /// <summary>What held before the latest; null: that is not known here any more, and then the latest is committed.</summary>
+    /// <summary>The membership before the latest one. Null if the log does not contain it; the latest is then committed.</summary>
     public Membership? PreviousMembership => _memberships.Previous;
 
-    /// <summary>Who is in the group as of an entry that is here, or of the one before the first.</summary>
+    /// <summary>Returns the membership at an index that is in this log or directly precedes it.</summary>
     public Membership MembershipAt(long index) => _memberships.At(index);
 
     public bool Has(LogPosition position) => TryTermOf(position.Index, out var term) && term == position.Term;
 
     public RaftEntry this[long index] => _entries[(int)(index - FirstIndex)];
 
-    /// <summary>The leader's own: behind everything.</summary>
+    /// <summary>Appends an entry at the end of the log, as a leader does with its own entries.</summary>
     public void Append(RaftEntry entry)
     {
         Check.That(entry.Index == LastIndex + 1 && entry.Term >= Last.Term);
@@ -105,8 +102,8 @@ public sealed class RaftLog
     }
 
     /// <summary>
-    /// What a leader sent, behind a position that is here: what is here already stays, and the first entry of another term and all behind it give way (Raft
-    /// figure 2, AppendEntries 3 and 4). A message that came late removes nothing.
+    /// Appends a leader's entries after a matching position. Existing entries that match are kept; the first conflict truncates the log
+    /// (Raft figure 2, AppendEntries 3 and 4). So a delayed message removes nothing.
     /// </summary>
     public void Accept(IReadOnlyList<RaftEntry> entries)
     {
@@ -146,10 +143,10 @@ public sealed class RaftLog
         return found;
     }
 
-    /// <summary>Entries that are not on the disk yet. What the disk has at and behind the first of them gives way to them.</summary>
+    /// <summary>Returns the entries that are not on disk yet. They replace everything on disk from their first index on.</summary>
     public List<RaftEntry> Unstable() => From(Stable + 1, LastIndex, int.MaxValue);
 
-    /// <summary>The disk has everything up to this position, unless it was replaced meanwhile.</summary>
+    /// <summary>Marks the log as durable up to the position, unless that entry has been replaced meanwhile.</summary>
     public void SetStable(LogPosition position)
     {
         if (position.Index > Stable && Has(position))
@@ -170,7 +167,7 @@ public sealed class RaftLog
         Applied = index;
     }
 
-    /// <summary>Drops entries up to the index, which have been applied.</summary>
+    /// <summary>Compacts the log: drops entries up to the index, which must be applied and durable.</summary>
     public void DropUpTo(long index)
     {
         Check.That(index <= Applied && index <= Stable);
@@ -187,7 +184,7 @@ public sealed class RaftLog
         Before = before;
     }
 
-    /// <summary>The state as of this position, or a later one, is durable here, and what the log says up to it is that state: no more is to be done with those entries.</summary>
+    /// <summary>Marks entries up to the position as durable, committed and applied, since a durable snapshot includes them.</summary>
     public void Include(LogPosition position)
     {
         Check.That(Has(position) || position.Index <= Committed);
@@ -196,8 +193,7 @@ public sealed class RaftLog
         Applied = Math.Max(Applied, position.Index);
     }
 
-    /// <summary>The state as of this position came from elsewhere: the log begins anew behind it.</summary>
-    /// <param name="membership">As of the position.</param>
+    /// <summary>Discards all entries and restarts the log after the position of a fetched snapshot.</summary>
     public void Restart(LogPosition position, Membership membership)
     {
         Check.That(position.Index > Committed, "a state never goes back");

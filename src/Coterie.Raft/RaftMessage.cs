@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 
 namespace Coterie.Raft;
 
-/// <summary>Part of the wire format: numbers are never reused.</summary>
+/// <summary>The type of a Raft message. Part of the wire format: numbers are never reused.</summary>
 public enum RaftMessageKind : byte
 {
-    /// <summary>Would you vote for me in the next term? Binds nobody (Ongaro's thesis §9.6).</summary>
+    /// <summary>A non-binding request: whether the recipient would vote for the sender in the next term (Ongaro's thesis §9.6).</summary>
     PreVote = 1,
     PreVoteReply = 2,
 
-    /// <summary>RequestVote.</summary>
+    /// <summary>Raft's RequestVote.</summary>
     Vote = 3,
     VoteReply = 4,
 
@@ -17,57 +17,57 @@ public enum RaftMessageKind : byte
     Append = 5,
     AppendReply = 6,
 
-    /// <summary>AppendEntries without entries or a claim about the log. Carries the number of the round of reads that it confirms (thesis §6.4).</summary>
+    /// <summary>AppendEntries without entries or a log position. Carries the read round that it confirms (thesis §6.4).</summary>
     Heartbeat = 7,
     HeartbeatReply = 8,
 
-    /// <summary>What you lack is not in my log any more: fetch the state as of this position.</summary>
+    /// <summary>Tells a follower to fetch a snapshot at the given position, because the entries that it needs were compacted.</summary>
     Snapshot = 9,
 
-    /// <summary>Begin an election now: leadership is handed over (thesis §3.10).</summary>
+    /// <summary>Tells a follower to begin an election at once, for a leadership transfer (thesis §3.10).</summary>
     TimeoutNow = 10,
 }
 
-/// <summary>One message between two members of a group. What a field means depends on the kind; those that a kind does not use are zero.</summary>
+/// <summary>A message between two members of a Raft group. The meaning of a field depends on the kind; unused fields are zero.</summary>
 public sealed record RaftMessage
 {
     public required RaftMessageKind Kind { get; init; }
 
-    /// <summary>Members by their index in the group.</summary>
+    /// <summary>The sender's index in the group.</summary>
     public required int From { get; init; }
 
     public required int To { get; init; }
 
-    /// <summary>The sender's term; of a pre-vote and of a granted one, the term that would be.</summary>
+    /// <summary>The sender's term. In a pre-vote request or a granted pre-vote, the term of the proposed election.</summary>
     public required long Term { get; init; }
 
     /// <summary>
-    /// <see cref="RaftMessageKind.Append"/>: the entry before <see cref="Entries"/>. Votes: the end of the candidate's log.
-    /// <see cref="RaftMessageKind.AppendReply"/>: the last entry that is durable and matches; of a refusal, where to try next.
-    /// <see cref="RaftMessageKind.Snapshot"/>: what the state includes.
+    /// <see cref="RaftMessageKind.Append"/>: the entry before <see cref="Entries"/>. Vote requests: the candidate's last entry.
+    /// <see cref="RaftMessageKind.AppendReply"/>: the last durable matching entry or, if rejected, where to try next.
+    /// <see cref="RaftMessageKind.Snapshot"/>: the last entry that the snapshot includes.
     /// </summary>
     public LogPosition Position { get; init; }
 
-    /// <summary>As far as the leader knows that entries are committed; of a heartbeat, no further than the follower's log is known to match.</summary>
+    /// <summary>The leader's commit index. In a heartbeat, it is capped at the follower's match index.</summary>
     public long Commit { get; init; }
 
-    /// <summary>Replies: no.</summary>
+    /// <summary>In a reply, true if the request was rejected.</summary>
     public bool IsRejected { get; init; }
 
-    /// <summary>A vote that is asked for in the name of the leader, who hands over: its silence is no condition.</summary>
+    /// <summary>True in a vote request for a leadership transfer, which may be granted even though the leader is alive.</summary>
     public bool IsTransfer { get; init; }
 
-    /// <summary>Replies, of a member that may have forgotten what it promised: it counts for nothing.</summary>
+    /// <summary>In a reply, true if the sender may have lost its persistent state, so that the reply counts toward no quorum.</summary>
     public bool IsPassive { get; init; }
 
-    /// <summary><see cref="RaftMessageKind.AppendReply"/>: which entry was refused.</summary>
+    /// <summary>In a rejected <see cref="RaftMessageKind.AppendReply"/>, the index of the entry that did not match.</summary>
     public long Refused { get; init; }
 
-    /// <summary>Heartbeats: the round of reads.</summary>
+    /// <summary>In heartbeats and their replies, the number of the read round.</summary>
     public long Round { get; init; }
 
     public ImmutableArray<RaftEntry> Entries { get; init; } = [];
 
-    /// <summary><see cref="RaftMessageKind.Snapshot"/>, and no other kind: who is in the group as of the state.</summary>
+    /// <summary>The membership at the snapshot's position. Set only for <see cref="RaftMessageKind.Snapshot"/>.</summary>
     public Membership? Membership { get; init; }
 }

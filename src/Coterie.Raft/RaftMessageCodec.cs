@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Raft;
 
-/// <summary>Messages as bytes. Format: docs/formats.md.</summary>
+/// <summary>Serializes Raft messages. Format: docs/formats.md.</summary>
 public static class RaftMessageCodec
 {
     private const byte Rejected = 1;
@@ -28,7 +28,7 @@ public static class RaftMessageCodec
         destination.WriteVariable((uint)message.Entries.Length);
         foreach (var entry in message.Entries)
         {
-            // Indexes follow one another from the position on.
+            // Indexes are not written: they are consecutive after the message's position.
             destination.WriteByte((byte)entry.Kind);
             destination.WriteInt64(entry.Term);
             destination.WriteBlock(entry.Payload.Span);
@@ -40,8 +40,8 @@ public static class RaftMessageCodec
         }
     }
 
-    /// <param name="members">Of the group that the message is for.</param>
-    /// <exception cref="MalformedDataException">Not a message that a member of such a group sends.</exception>
+    /// <param name="members">The exclusive upper bound of member indexes in the message's group.</param>
+    /// <exception cref="MalformedDataException">The bytes are not a valid message for such a group.</exception>
     public static RaftMessage Read(ref ByteReader reader, int members)
     {
         var kind = (RaftMessageKind)reader.ReadByte();

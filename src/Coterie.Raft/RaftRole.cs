@@ -1,11 +1,11 @@
 namespace Coterie.Raft;
 
-/// <summary>What a member is at the moment (Raft figure 4, with the pre-vote of Ongaro's thesis §9.6).</summary>
+/// <summary>A member's current Raft role (Raft figure 4, with the pre-vote of Ongaro's thesis §9.6).</summary>
 public enum RaftRole : byte
 {
     Follower,
 
-    /// <summary>Asks whether it would be elected, before it disturbs anyone with a new term.</summary>
+    /// <summary>The member is running a pre-vote, to see whether it could win before it disrupts the group with a new term.</summary>
     PreCandidate,
     Candidate,
     Leader,

@@ -1,82 +1,86 @@
 namespace Coterie.Raft;
 
 /// <summary>
-/// The rules that make a group safe, each by its name, so that tests can take one away and must see what then breaks. In the product all of them hold:
-/// nothing outside of the tests can set one.
+/// Raft's safety rules as named switches, so that tests can disable one and check that the failure is detected. In production all are on:
+/// only tests can set them.
 /// </summary>
 internal sealed record RaftRules
 {
     public static RaftRules All { get; } = new();
 
-    /// <summary>A member gives one vote a term (Raft §5.2).</summary>
+    /// <summary>A member votes at most once per term (Raft §5.2).</summary>
     public bool VotesOnceATerm { get; init; } = true;
 
-    /// <summary>A vote goes to a log at least as up to date as the voter's (Raft §5.4.1).</summary>
+    /// <summary>A member votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1).</summary>
     public bool VotesForCompleteLogsOnly { get; init; } = true;
 
-    /// <summary>Copies are counted for entries of the leader's own term only (Raft §5.4.2, figure 8).</summary>
+    /// <summary>A leader commits by counting copies of entries of its own term only (Raft §5.4.2, figure 8).</summary>
     public bool CountsCopiesOfItsOwnTermOnly { get; init; } = true;
 
-    /// <summary>Entries that are here already and match stay when an older message comes late (Raft figure 2, AppendEntries 3).</summary>
+    /// <summary>A delayed message does not remove existing entries that match (Raft figure 2, AppendEntries 3).</summary>
     public bool KeepsWhatMatches { get; init; } = true;
 
-    /// <summary>An entry of another term gives way to the leader's, and all behind it (Raft figure 2, AppendEntries 3).</summary>
+    /// <summary>A conflicting entry and all later ones are replaced by the leader's (Raft figure 2, AppendEntries 3).</summary>
     public bool ReplacesWhatConflicts { get; init; } = true;
 
-    /// <summary>Entries are taken only behind one that matches (Raft figure 2, AppendEntries 2).</summary>
+    /// <summary>A follower appends entries only after an entry that matches the leader's (Raft figure 2, AppendEntries 2).</summary>
     public bool AcceptsBehindWhatMatchesOnly { get; init; } = true;
 
     /// <summary>A heartbeat commits no more than the follower is known to have (etcd's raft).</summary>
     public bool HeartbeatsCommitWhatMatchesOnly { get; init; } = true;
 
-    /// <summary>Answers that wait for a write are dropped when the term changes: the entries that they confirm may have been replaced before they were written.</summary>
+    /// <summary>
+    /// Replies that wait for a write are dropped when the term changes: the entries that they acknowledge may be replaced before they are
+    /// written.
+    /// </summary>
     public bool TakesBackUnsaidPromises { get; init; } = true;
 
-    /// <summary>A leader that hears of no majority stops (thesis §6.2).</summary>
+    /// <summary>A leader steps down if no majority replies to it (thesis §6.2).</summary>
     public bool StepsDownWithoutMajority { get; init; } = true;
 
     /// <summary>A read waits until a majority has confirmed the leader (thesis §6.4, step 3).</summary>
     public bool ReadsAskMajority { get; init; } = true;
 
-    /// <summary>Answers to an earlier heartbeat say nothing about a later read (thesis §6.4).</summary>
+    /// <summary>Replies to an earlier heartbeat do not confirm a later read (thesis §6.4).</summary>
     public bool ReadsCountTheirRoundOnly { get; init; } = true;
 
     /// <summary>A new leader answers no read before it has committed an entry of its own (thesis §6.4, step 1).</summary>
     public bool ReadsAwaitAnEntryOfTheTerm { get; init; } = true;
 
-    /// <summary>Before it disturbs anyone with a new term, a member asks whether it would be elected (thesis §9.6).</summary>
+    /// <summary>A member runs a pre-vote before it disrupts the group with a new term (thesis §9.6).</summary>
     public bool AsksBeforeCampaigning { get; init; } = true;
 
-    /// <summary>A member that may have forgotten its promises neither votes nor counts.</summary>
+    /// <summary>A member that may have lost its persistent state neither votes nor counts toward a quorum.</summary>
     public bool PassiveCountsForNothing { get; init; } = true;
 
-    /// <summary>What a member had before it lost its disk counts no more.</summary>
+    /// <summary>The leader discards the acknowledgements of a member that has lost its disk.</summary>
     public bool ForgetsWhatWasLost { get; init; } = true;
 
-    /// <summary>A member that counts again does not vote in the term in which it may have voted before.</summary>
+    /// <summary>A member that rejoins after a disk loss does not vote in a term in which it may already have voted.</summary>
     public bool SpendsForgottenVotes { get; init; } = true;
 
-    /// <summary>The next change of the members waits until the one before is committed (thesis §4.1).</summary>
+    /// <summary>A membership change waits until the previous one is committed (thesis §4.1).</summary>
     public bool ChangesOneByOne { get; init; } = true;
 
     /// <summary>
-    /// A new leader changes no members before it has committed an entry of its own term: until then another may have a change of an earlier term, by one voter from
-    /// the same members, and their majorities need not meet (Ongaro, "bug in single-server membership changes", raft-dev, July 2015).
+    /// A new leader changes the membership only after it has committed an entry of its own term. Until then another member may hold a
+    /// different uncommitted change, whose majorities need not overlap with this one's (Ongaro, "bug in single-server membership changes",
+    /// raft-dev, July 2015).
     /// </summary>
     public bool ChangesAwaitAnEntryOfTheTerm { get; init; } = true;
 
-    /// <summary>Learners neither vote nor count (thesis §4.2.1).</summary>
+    /// <summary>Learners neither vote nor count toward a quorum (thesis §4.2.1).</summary>
     public bool LearnersCountForNothing { get; init; } = true;
 
-    /// <summary>A leader that has removed itself stops when that is committed (thesis §4.2.2).</summary>
+    /// <summary>A leader that has removed itself steps down when the removal is committed (thesis §4.2.2).</summary>
     public bool RemovedLeadersStop { get; init; } = true;
 
-    /// <summary>Members go back to what held before when the entry that changed it gives way (thesis §4.1).</summary>
+    /// <summary>When a membership entry is truncated, the previous membership takes effect again (thesis §4.1).</summary>
     public bool ForgetsReplacedMemberships { get; init; } = true;
 
-    /// <summary>A state that is fetched says who is in the group as of it (thesis §5.1).</summary>
+    /// <summary>A fetched snapshot carries the membership at its position (thesis §5.1).</summary>
     public bool StatesBringTheMembership { get; init; } = true;
 
-    /// <summary>Who is no voter, and knows it for certain, does not ask for votes (thesis §4.2.2).</summary>
+    /// <summary>A member that knows for certain that it is not a voter does not campaign (thesis §4.2.2).</summary>
     public bool OnlyVotersCampaign { get; init; } = true;
 }

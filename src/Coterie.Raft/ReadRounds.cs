@@ -4,9 +4,9 @@ namespace Coterie.Raft;
 public readonly record struct ConfirmedRead(long Id, long Index);
 
 /// <summary>
-/// Linearizable reads without a write (Ongaro's thesis §6.4): a read waits until a majority has answered a heartbeat that was sent after it came. Then
-/// nobody else can have been leader when it came, and what was committed then is all that it must see. Reads that come while a round is under way
-/// share the next one.
+/// Linearizable reads by read index (Ongaro's thesis §6.4). A read waits until a majority has answered a heartbeat sent after the read
+/// arrived. Then no other member can have been leader at its arrival, so it need only see the entries committed by then. Reads that arrive
+/// during a round share the next round.
 /// </summary>
 internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
 {
@@ -15,7 +15,7 @@ internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
     private long _index;
     private ulong _answered;
 
-    /// <summary>The number of the last round; 0: there was none.</summary>
+    /// <summary>The number of the last round; 0 before the first.</summary>
     public long Round { get; private set; }
 
     public int Count => _waiting.Count + _asked.Count;
@@ -24,8 +24,8 @@ internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
 
     public void Add(long id) => _waiting.Add(id);
 
-    /// <summary>Begins the next round if reads wait and none is under way. True: heartbeats with its number are to be sent.</summary>
-    /// <param name="committed">What the reads of this round must see.</param>
+    /// <summary>Begins a round if reads wait and none is running. If it returns true, the caller must send heartbeats.</summary>
+    /// <param name="committed">The commit index that this round's reads must see.</param>
     public bool TryBegin(long committed)
     {
         if (IsUnderWay || _waiting.Count == 0)
@@ -40,7 +40,7 @@ internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
         return true;
     }
 
-    /// <summary>Members that answered a heartbeat of an earlier round say nothing about this one.</summary>
+    /// <summary>Records a member's heartbeat reply. Replies from earlier rounds are ignored.</summary>
     public void Answered(int member, long round)
     {
         if (round == Round || !rules.ReadsCountTheirRoundOnly)
@@ -62,6 +62,6 @@ internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
         }
     }
 
-    /// <summary>Leadership is lost: none of them will be confirmed.</summary>
+    /// <summary>Returns the ids of all unconfirmed reads, to be refused when leadership is lost.</summary>
     public IEnumerable<long> All() => _asked.Concat(_waiting);
 }

@@ -1,6 +1,6 @@
 namespace Coterie.Raft;
 
-/// <summary>The answers to one request for votes. Each voter counts once, who is none does not count; the candidate votes for itself.</summary>
+/// <summary>Counts the votes of one election round. Only voters count, each once; the candidate votes for itself.</summary>
 internal sealed class VoteTally
 {
     private readonly Membership _membership;
@@ -14,7 +14,7 @@ internal sealed class VoteTally
 
     public bool IsWon => _votes.Values.Count(static isGranted => isGranted) >= _membership.Majority;
 
-    /// <summary>So many have refused that no majority is left.</summary>
+    /// <summary>True if so many voters have refused that no majority is possible.</summary>
     public bool IsLost => _votes.Values.Count(static isGranted => !isGranted) > _membership.Voters.Length - _membership.Majority;
 
     public void Count(int member, bool isGranted)
