@@ -3,38 +3,41 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>The last time that this node lost writes, and which of its tables that concerns. Guarded by the lock of <see cref="HorizonIndex"/>.</summary>
+/// <summary>This node's last data loss, and the tables that it affects. Guarded by the lock of <see cref="HorizonIndex"/>.</summary>
 internal sealed class DataLossState(NodeId self, HorizonStore store)
 {
     private Loss _loss = store.Loss();
 
-    /// <summary>The incarnation of this node since; 0: it never lost any.</summary>
+    /// <summary>The incarnation that this node took at its last data loss; 0 if it has had none.</summary>
     public long Last => _loss.Incarnation;
 
-    /// <summary>Something is lost, and a table that is new to this node may be an old one of the cluster.</summary>
+    /// <summary>True if data was lost and a table that is new to this node may have existed before the loss.</summary>
     public bool MayConcernNewTables => _loss is { Incarnation: > 0, Below: 0 };
 
-    /// <summary>Tables made from here on have lost nothing. If this is not durable the next start draws the line later, which only costs exchanges.</summary>
-    /// <param name="nextStorageId">Of the first of them.</param>
+    /// <summary>
+    /// Exempts tables from this storage id on from the loss. If this write is lost, the next startup picks a later id, which only costs
+    /// exchanges.
+    /// </summary>
+    /// <param name="nextStorageId">The storage id of the first exempt table.</param>
     public void SpareFrom(uint nextStorageId)
     {
         _loss = _loss with { Below = nextStorageId };
         _ = HorizonStore.ObserveAsync(store.SetLossAsync(_loss));
     }
 
-    /// <summary>Of a group of this node for which nothing is stored.</summary>
+    /// <summary>Returns the initial state of one of this node's replica groups that has no stored state.</summary>
     public GroupState FirstStateOf(StorageId table, ReplicaGroup group)
     {
         var state = GroupState.Fresh(group.Nodes);
         return _loss.Incarnation > 0 && (_loss.Below == 0 || table.Value < _loss.Below) ? state.WithLoss(self, _loss.Incarnation) : state;
     }
 
-    /// <summary>Of a group that this node has come to, and of which it has nothing yet.</summary>
-    /// <param name="incarnation">Later than any that it had there before.</param>
+    /// <summary>Returns the initial state of a replica group that this node has joined and has no data for yet.</summary>
+    /// <param name="incarnation">Higher than any incarnation that this node had in the group before.</param>
     public GroupState StateOfNew(ReplicaGroup group, long incarnation) => GroupState.Fresh(group.Nodes).WithLoss(self, Math.Max(incarnation, _loss.Incarnation + 1));
 
-    /// <summary>Writes of all tables are lost. The tasks end when all of it is durable.</summary>
-    /// <param name="incarnation">Made later than any before, if it is not.</param>
+    /// <summary>Records a loss of writes in all tables. The returned tasks complete when the record is durable.</summary>
+    /// <param name="incarnation">The new incarnation. It is raised above all earlier ones if necessary.</param>
     public List<Task> Record(long incarnation)
     {
         incarnation = Math.Max(incarnation, LastIncarnation() + 1);

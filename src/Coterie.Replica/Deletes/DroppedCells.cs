@@ -6,10 +6,13 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>Deletes what one row has in columns that were dropped.</summary>
+/// <summary>Deletes a row's cells in dropped columns.</summary>
 internal static class DroppedCells
 {
-    /// <summary>Writes a row of tombstones, each as old as what it deletes, over which it wins. False: there is nothing to delete.</summary>
+    /// <summary>
+    /// Writes a row of tombstones, each with the timestamp of its cell (a tombstone wins the tie). Returns false if there is nothing to
+    /// delete.
+    /// </summary>
     public static bool TryDelete(TableSchema table, ReadOnlySpan<byte> row, FormationTime now, IBufferWriter<byte> destination)
     {
         var found = new List<(ColumnId Column, bool IsCollection, WriteTimestamp Timestamp)>();

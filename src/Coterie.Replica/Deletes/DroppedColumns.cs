@@ -14,27 +14,28 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// Frees the space of columns that were dropped: puts tombstones over their cells, which are then swept like all others. Each replica does so with the rows that it has. A column's id is never given again, so
-/// nothing that anybody can read is touched.
+/// Frees the space of dropped columns by writing tombstones over their cells, which are then swept as usual. Each replica does this for its
+/// own rows. Column ids are never reused, so no readable data is affected.
 /// </summary>
 /// <remarks>
-/// Twice: soon after the drop, and once more a day later, for what has come meanwhile by hints, or from a client that did not know. Not in leader-based tables, whose rows change by their log alone.
+/// It runs soon after the drop, and again a day later for cells that came from hints or from clients unaware of the drop. It skips
+/// leader-based tables, whose rows change only through their log.
 /// </remarks>
 public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer, LiveTables tables, TimeProvider time, ILogger<DroppedColumns> logger) : BackgroundLoop
 {
     private const int RowsPerStep = 1_024;
 
-    /// <summary>By then every node knows of the drop.</summary>
+    /// <summary>The delay after a drop, by which time every node knows of it.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Again = TimeSpan.FromDays(1);
 
-    /// <summary>Between steps: other reads come first.</summary>
+    /// <summary>The pause between steps, which gives other reads priority.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Of each table (by its storage id) the greatest id that is done with, 2, and when the second pass is due, 8: milliseconds, 0 if it was done.</summary>
+    /// <summary>Per storage id: the highest cleaned column id (2 bytes) and the second pass's due time (8 bytes, ms; 0 if done).</summary>
     private readonly LocalArea _done = new(engine, writer, "dropped/");
 
-    /// <summary>One look at all tables.</summary>
+    /// <summary>Checks all tables once, and runs the passes that are due.</summary>
     internal async Task StepAsync()
     {
         var now = time.GetUtcNow();
@@ -68,13 +69,13 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
             }
             catch (Exception exception) when (exception is not OperationCanceledException)
             {
-                // Whatever the disk does: what is left takes space and nothing else, and is tried again.
+                // Whatever the disk error, the remaining cells only take space, and the pass is retried.
                 ReplicaLog.DroppedColumnsLeft(logger, exception);
             }
         }
     }
 
-    /// <returns>Rows that had something to delete. Null: it could not be done now.</returns>
+    /// <returns>The number of rows with cells to delete; null if the pass could not be completed.</returns>
     private async Task<long?> DeleteAsync(TableSchema table)
     {
         var deleted = 0L;
@@ -142,7 +143,7 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
         return record;
     }
 
-    /// <param name="Next">Where to go on; null: at the end.</param>
+    /// <param name="Next">The key to continue from; null at the end of the table.</param>
     private sealed record Step(List<(byte[] Key, byte[] Row)> Rows, FormationTime Formed, byte[]? Next);
 
     private sealed class RowsWrite(Step step) : AwaitedWrite

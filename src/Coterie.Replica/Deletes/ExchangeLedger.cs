@@ -7,8 +7,8 @@ using Coterie.Model.Time;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// What this node's exchanges with its peers prove: each begins and ends here, on both sides, and what a peer knows is learnt. A change is durable before its caller
-/// goes on.
+/// Records the start and end of each anti-entropy exchange, on both sides, and the cuts and horizons learned from peers. A change is
+/// durable before its caller continues.
 /// </summary>
 public sealed class ExchangeLedger
 {
@@ -30,20 +30,22 @@ public sealed class ExchangeLedger
     }
 
     /// <summary>
-    /// Every write that this node acknowledged before it started has been answered, or has timed out, at its coordinator. Only an exchange that begins after that
-    /// can make the node complete; but for what is new to it, where it has acknowledged nothing.
+    /// True once every write that this node acknowledged before it started has completed or timed out at its coordinator. Only an exchange
+    /// begun after that can make the node complete, except in ranges new to it, where it acknowledged nothing.
     /// </summary>
     public bool WriteTimeoutElapsed => _time.GetElapsedTime(_started) >= _writesWaitedFor;
 
-    /// <summary>When the oldest decree was formed that this replica has accepted for the table without knowing its end (<see cref="Replica.Paxos.Doubts"/>); null: there is none.</summary>
+    /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Agreement.Doubts"/>), or null.</summary>
     public Func<StorageId, FormationTime?> OldestDoubt { get; set; } = static _ => null;
 
     /// <summary>
-    /// An exchange with the peer begins, at a time by the driver's clock: sets the floor, learns what the peer knows. When the task ends all of it is
-    /// durable, and so is everything that this node held before. Returns what this node knows, for the peer to learn.
+    /// Begins an exchange at a time taken from the driving node's clock: raises the floor and merges the peer's cuts and horizon. On
+    /// completion these and all earlier writes are durable. Returns this node's group state, to be sent to the peer.
     /// </summary>
-    /// <exception cref="IOException">It could not be made durable; nothing may be compared.</exception>
-    /// <exception cref="MalformedDataException">Not a table or a group of this node, or cuts of another group.</exception>
+    /// <exception cref="IOException">The state could not be made durable, so no data may be compared.</exception>
+    /// <exception cref="MalformedDataException">
+    /// This node does not have the table or group, or the cuts belong to another group.
+    /// </exception>
     public async Task<GroupState> BeginAsync(StorageId table, ReplicaGroup group, NodeId peer, FormationTime begun, PairCuts? theirCuts, FormationTime theirHorizon)
     {
         var (entry, deletes) = _index.Member(table, group);
@@ -75,8 +77,8 @@ public sealed class ExchangeLedger
     }
 
     /// <summary>
-    /// The exchange that began last with the peer brings back what it can, and must not end: this node has lost writes and began it before <see cref="WriteTimeoutElapsed"/>, or what is in doubt here is older
-    /// than the floor should be (<see cref="OldestDoubt"/>).
+    /// Whether the latest exchange with the peer may repair data but must not be recorded as complete: this node lost writes and began it
+    /// before <see cref="WriteTimeoutElapsed"/>, or a pending proposal holds the floor back (<see cref="OldestDoubt"/>).
     /// </summary>
     public bool IsTooSoon(StorageId table, ReplicaGroup group, NodeId peer)
     {
@@ -88,15 +90,15 @@ public sealed class ExchangeLedger
     }
 
     /// <summary>
-    /// The exchange with the peer that began at this time has ended, with all that it sent durable on both: the pair's cut rises. False: the
-    /// exchange counts for nothing. Either this node has begun another since, or one of the group has lost writes since, or this node has lost writes and the
-    /// exchange began before <see cref="WriteTimeoutElapsed"/>: a cut of this incarnation would say that this node has all that the peer had.
+    /// Ends the exchange begun at the given time, whose data is durable on both nodes, and raises the pair's cut. Returns false if it does
+    /// not count: this node has since begun another, a group member has since lost writes, or this node lost writes and began it before
+    /// <see cref="WriteTimeoutElapsed"/> (the cut would wrongly claim that this incarnation has all of the peer's data).
     /// </summary>
     /// <remarks>
-    /// Where a write is acknowledged before it is synced, <see cref="BarrierAsync"/> must have ended on both nodes, after the last row was sent and
-    /// before this is called on either: a cut that one of them knows counts.
+    /// If writes are acknowledged before they are synced, <see cref="BarrierAsync"/> must complete on both nodes after the last row is sent
+    /// and before either calls this, because a cut counts as soon as one node knows it.
     /// </remarks>
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The new cut could not be made durable.</exception>
     public async Task<bool> EndAsync(StorageId table, ReplicaGroup group, NodeId peer, FormationTime begun)
     {
         var (entry, deletes) = _index.Member(table, group);
@@ -131,7 +133,7 @@ public sealed class ExchangeLedger
         return true;
     }
 
-    /// <summary>Another replica of this token has this horizon. To know of it early does no harm, so nobody waits until it is durable.</summary>
+    /// <summary>Adopts another replica's horizon for the token. Using it early is harmless, so the write is not awaited.</summary>
     public void Learn(StorageId table, Token token, FormationTime horizon)
     {
         if (_index.Of(table, token) is not { IsMember: true } entry)
@@ -150,11 +152,14 @@ public sealed class ExchangeLedger
         }
     }
 
-    /// <summary>When it ends, everything that this node has acknowledged before is durable, whatever the sync mode.</summary>
+    /// <summary>Completes when every write that this node has acknowledged so far is durable, in any sync mode.</summary>
     public Task BarrierAsync() => _store.BarrierAsync();
 
-    /// <summary>The operator gives up what only this peer had: nobody waits for an exchange with it any more. Returns the table of each group that had waited.</summary>
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <summary>
+    /// Gives up, on the operator's order, the data that only this peer had: no group waits for an exchange with it. Returns the table of
+    /// each group that was waiting.
+    /// </summary>
+    /// <exception cref="IOException">The change could not be made durable.</exception>
     public async Task<IReadOnlyList<StorageId>> AcceptLossAsync(NodeId gone)
     {
         var durable = new List<Task>();
@@ -184,7 +189,7 @@ public sealed class ExchangeLedger
             throw new MalformedDataException($"cuts of {theirCuts.Members} replicas; the group has {state.Nodes.Length}");
         }
 
-        // The peer knows a later incarnation of this node than the node itself does: it has met an earlier store of this node, which is lost.
+        // The peer knows a later incarnation of this node than this node does, so it saw an earlier store that has been lost.
         var self = state.IndexOf(_self);
         var known = theirCuts.Incarnations()[self];
         var deletes = state.Deletes;

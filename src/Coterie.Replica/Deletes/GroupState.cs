@@ -9,10 +9,10 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>What a node has durable of the deletes of one table in one group. Immutable; its encoding is part of the disk format.</summary>
-/// <param name="Nodes">The group: its replicas in order of their ids. Cuts are by their places here.</param>
-/// <param name="Floor">Mutations formed before it are refused. The table's floor is the highest of its groups'.</param>
-/// <param name="Exchanged">With whom an exchange has ended since this node lost writes, or since the ranges last took a step on their way to others; else of no meaning.</param>
+/// <summary>A node's durable tombstone-purging state for one table and replica group. Immutable; part of the disk format.</summary>
+/// <param name="Nodes">The group's replicas, ordered by id. Cuts are indexed by position in this array.</param>
+/// <param name="Floor">Mutations created before this time are refused. A table's floor is the highest of its groups'.</param>
+/// <param name="Exchanged">The peers exchanged with since this node lost writes or a range move last advanced. Otherwise unused.</param>
 public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Deletes, FormationTime Floor, ImmutableArray<NodeId> Exchanged) : IWritable
 {
     private const byte Format = 1;
@@ -20,8 +20,8 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
     public static GroupState Fresh(ImmutableArray<NodeId> nodes) => new(nodes, GroupDeletes.Of(nodes.Length), default, []);
 
     /// <summary>
-    /// Other nodes keep the ranges, or the same in another role, and this one has kept them all along: what was swept was swept, and what is refused stays refused. Cuts begin anew, since they are of pairs that have
-    /// compared these ranges.
+    /// Carries this state over to a new group for ranges that this node has held throughout. The horizon, the swept mark and the floor
+    /// stay. Cuts are reset, because they belong to pairs of replicas that compared these ranges.
     /// </summary>
     public GroupState In(ReplicaGroup group)
     {
@@ -33,16 +33,17 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
 
     public int IndexOf(NodeId node) => Nodes.IndexOf(node);
 
-    /// <summary>Those with whom it must still exchange before it may answer reads. Empty while it is complete.</summary>
+    /// <summary>The peers that this node must still exchange with before it may serve reads. Empty if it is complete.</summary>
     public ImmutableArray<NodeId> Missing(ReplicaGroup group, NodeId self) => Deletes.IsIncomplete ? group.Missing(self, Exchanged) : [];
 
     /// <summary>
-    /// Whether the ranges may go on moving, as far as this node is concerned: if it is to keep them, it has everything, and has compared with the others since they last took a step.
+    /// Whether this node lets a range move continue: if it receives the ranges, it is complete and has exchanged with the other replicas
+    /// since the move's last step.
     /// </summary>
     public bool IsReady(ReplicaGroup group, NodeId self) =>
         !group.Receiving.Contains(self) || (!Deletes.IsIncomplete && group.Missing(self, Exchanged, hasLost: false).IsEmpty);
 
-    /// <summary>The node has exchanged with the other, or need not any more. With the last of them it is complete.</summary>
+    /// <summary>Records that an exchange with a peer has ended or is waived. The last one makes this node complete.</summary>
     public GroupState WithExchanged(ReplicaGroup group, NodeId self, NodeId other)
     {
         if (!Deletes.IsIncomplete && !group.IsMoving)
@@ -54,7 +55,7 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         return state.Deletes.IsIncomplete && state.Missing(group, self).IsEmpty ? state with { Deletes = Deletes.Completed(), Exchanged = group.IsMoving ? state.Exchanged : [] } : state;
     }
 
-    /// <summary>The node has lost writes. Alone in its group there is nobody to learn from: what is lost is lost.</summary>
+    /// <summary>Records that this node has lost writes. A sole replica stays complete: it has no peer to recover from.</summary>
     public GroupState WithLoss(NodeId self, long incarnation)
     {
         var lost = this with { Deletes = Deletes.Lost(IndexOf(self), incarnation), Exchanged = [] };
@@ -62,8 +63,8 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
     }
 
     /// <summary>
-    /// As far as this node knows, the other replicas together have every acknowledged write, even without this node: there are others, and each of them that has
-    /// lost writes has exchanged with all replicas since.
+    /// Whether, as far as this node knows, the other replicas together have every acknowledged write: there is at least one, and each that
+    /// has lost writes has since exchanged with all replicas.
     /// </summary>
     public bool OthersHaveAll(NodeId self)
     {
@@ -84,7 +85,7 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         DeletesCodec.Write(Deletes.Cuts, Deletes.Horizon, destination);
     }
 
-    /// <exception cref="MalformedDataException">Not such a state.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid group state.</exception>
     public static GroupState Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);

@@ -3,7 +3,7 @@ using Coterie.Model.Messages;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>Takes over horizons that other replicas have. Done before it is answered, so that a read that follows on the same connection knows of it.</summary>
+/// <summary>Adopts a horizon from another replica before replying, so that the next read on the same connection sees it.</summary>
 public sealed class HorizonHandler(ExchangeLedger exchanges) : IRequestHandler
 {
     public void Handle(in Request request)

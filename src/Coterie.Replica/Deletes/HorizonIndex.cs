@@ -13,11 +13,12 @@ using Coterie.Model.Time;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// Floors, horizons and what is incomplete, by table and token, as every read and write asks for them: without a lock and without allocating. Follows the metadata.
+/// Looks up floors, horizons and completeness by table and token for every read and write, without locking or allocating. It follows
+/// changes of the cluster metadata.
 /// </summary>
 /// <remarks>
-/// Whatever changes here, or in <see cref="HorizonStore.States"/> and <see cref="DataLossState"/>, changes under <see cref="Gate"/>. The request path takes it once after
-/// each change of the metadata.
+/// All changes here, in <see cref="HorizonStore.States"/> and in <see cref="DataLossState"/> are made under <see cref="Gate"/>. The request
+/// path takes that lock once after each metadata change.
 /// </remarks>
 public sealed class HorizonIndex
 {
@@ -43,23 +44,23 @@ public sealed class HorizonIndex
 
     internal TrackedLock Gate { get; } = new();
 
-    /// <summary>False: others keep the partition, or this node is not ready to take anything of it.</summary>
+    /// <summary>Returns false if this node is not a replica of the partition, or is not yet ready to accept its data.</summary>
     public bool Keeps(StorageId table, Token token) => Of(table, token) is not { } entry || (entry.IsMember && entry.IsOpen);
 
-    /// <summary>Whether the partition is on its way to other replicas.</summary>
+    /// <summary>Whether the partition is moving to other replicas.</summary>
     public bool IsMoving(StorageId table, Token token) => Of(table, token)?.Group.IsMoving == true;
 
-    /// <summary>The groups of which this node must have everything before ranges go on moving, and how many of them have not come as far as the last step of the change of the ring.</summary>
+    /// <summary>Counts the groups that this node is receiving in a range move, and those not yet ready for the next step.</summary>
     public (int All, int Unready) Receiving()
     {
         var receiving = Members().FindAll(entry => !entry.Group.IsHeldBack && entry.Group.Receiving.Contains(_self));
         return (receiving.Count, receiving.Count(entry => !entry.IsOpen || !entry.State.IsReady(entry.Group, _self)));
     }
 
-    /// <summary>Deletions of this partition's table that were formed before it may be swept, and are left out of what is answered and compared.</summary>
+    /// <summary>The partition's horizon. Tombstones created before it may be swept, and are left out of replies and comparisons.</summary>
     public FormationTime HorizonOf(StorageId table, Token token) => Of(table, token)?.State.Deletes.Horizon ?? default;
 
-    /// <summary>The same for all tokens above <paramref name="after"/> and up to <paramref name="end"/>: the least of their groups'.</summary>
+    /// <summary>The lowest horizon of the tokens above <paramref name="after"/> and up to <paramref name="end"/>.</summary>
     public FormationTime HorizonOf(StorageId table, Token after, Token end)
     {
         var least = Of(table, end)?.State.Deletes.Horizon ?? default;
@@ -74,27 +75,27 @@ public sealed class HorizonIndex
         return least;
     }
 
-    /// <summary>The mutation is too old to be applied, by the table's floor or by this node's clock.</summary>
+    /// <summary>Whether the mutation is too old to be applied, by the table's floor or by this node's clock.</summary>
     public bool RefusesMutation(StorageId table, FormationTime formed) =>
         Of(table) is { } deletes
         && (formed.CompareTo(deletes.Floor) < 0 || deletes.Rules.IsTooOld(formed, _time.GetUtcNow().ToUnixTimeMilliseconds()));
 
-    /// <summary>By the table's floor alone, whatever this node's clock says.</summary>
+    /// <summary>Whether the mutation was created before the table's floor. This node's clock is not consulted.</summary>
     public bool IsBelowFloor(StorageId table, FormationTime formed) => Of(table) is { } deletes && formed.CompareTo(deletes.Floor) < 0;
 
-    /// <summary>A row read under this horizon, by a read repair, may hold what was swept here or lost.</summary>
+    /// <summary>Whether to refuse a read repair made under this horizon, since its row may hold data swept or lost here.</summary>
     public bool RefusesReadRepair(StorageId table, Token token, FormationTime horizon) =>
         Of(table, token)?.State.Deletes.RefusesReadRepair(horizon) ?? false;
 
-    /// <summary>The same of a row that an exchange sends, which knew this node under an incarnation.</summary>
+    /// <summary>Whether to refuse a row from an exchange that ran under this horizon and this incarnation of the node.</summary>
     public bool RefusesRepair(StorageId table, Token token, FormationTime horizon, long incarnation) =>
         Of(table, token) is { } entry
         && (!entry.IsMember || !entry.IsOpen || entry.State.Deletes.RefusesRepair(horizon) || entry.State.Deletes.Cuts.Incarnations()[entry.State.IndexOf(_self)] != incarnation);
 
-    /// <summary>Whether this node may answer reads of the partition: not if others keep it, nor if it has lost writes of it that it has not yet had back from all others.</summary>
+    /// <summary>Whether this node may serve reads of the partition: it must be a replica, with no lost writes left to recover.</summary>
     public ReplyStatus AnswersReads(StorageId table, Token token) => Of(table, token) is { } entry ? AnswersReads(entry) : ReplyStatus.Ok;
 
-    /// <summary>The same of all ranges that meet the tokens above <paramref name="after"/> and up to <paramref name="end"/>.</summary>
+    /// <summary>Whether this node may serve reads of all tokens above <paramref name="after"/> up to <paramref name="end"/>.</summary>
     public ReplyStatus AnswersReads(StorageId table, Token after, Token end)
     {
         foreach (var entry in Of(table)?.Entries ?? [])
@@ -108,22 +109,22 @@ public sealed class HorizonIndex
         return ReplyStatus.Ok;
     }
 
-    /// <summary>Changes whenever this node has lost writes of the table, and never comes back to what it was; 0: it has lost none.</summary>
+    /// <summary>This node's incarnation for the token: it changes with each loss of writes and never repeats. 0 if none.</summary>
     public long IncarnationOf(StorageId table, Token token) => Of(table, token) is { IsMember: true, State: var state } ? state.Deletes.Cuts.Incarnations()[state.IndexOf(_self)] : 0;
 
     public GroupState? StateOf(StorageId table, ReplicaGroup group) => Find(table, group)?.State;
 
-    /// <summary>The groups of the table that this node keeps, each with its state.</summary>
+    /// <summary>The table's replica groups that include this node, each with its state.</summary>
     public IReadOnlyList<(ReplicaGroup Group, GroupState State)> StatesOf(StorageId table) =>
         [.. (Of(table)?.Entries ?? []).Where(entry => entry.IsMember && entry.IsOpen).Select(entry => (entry.Group, entry.State))];
 
-    /// <summary>Whether, as far as this node has heard, it could lose its store now and have everything back from the others.</summary>
+    /// <summary>Whether, as far as this node knows, it could lose its store and recover everything from the other replicas.</summary>
     public bool OthersHaveAll => Members().TrueForAll(entry => entry.State.OthersHaveAll(_self));
 
-    /// <summary>Tables and groups for which this node answers no read.</summary>
+    /// <summary>The number of (table, replica group) pairs for which this node is incomplete and serves no reads.</summary>
     public int Incomplete => Members().Count(entry => entry.State.Deletes.IsIncomplete);
 
-    /// <summary>For each table the group of this node with the least horizon, and the pair of replicas whose exchange holds it back.</summary>
+    /// <summary>For each table, this node's lowest horizon and the pair of replicas whose exchange holds it back.</summary>
     public IReadOnlyList<HorizonLag> Lagging() =>
     [
         .. Members().GroupBy(entry => entry.Table.Value).OrderBy(group => group.Key).Select(group =>
@@ -134,7 +135,7 @@ public sealed class HorizonIndex
         }),
     ];
 
-    /// <summary>The same at this moment, for who goes through them without the lock.</summary>
+    /// <summary>Returns a copy of all group entries, for callers that iterate without the lock.</summary>
     internal List<GroupEntry> All()
     {
         using (Gate.Enter())
@@ -143,8 +144,8 @@ public sealed class HorizonIndex
         }
     }
 
-    /// <summary>What this node had in the group's ranges before it came to keep them is gone: it takes writes from now on, and is to be filled.</summary>
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <summary>Opens a newly joined group for writes and filling, once this node's old data in its ranges is deleted.</summary>
+    /// <exception cref="IOException">The state could not be made durable.</exception>
     internal async Task OpenAsync(GroupEntry entry)
     {
         Task durable;
@@ -157,13 +158,13 @@ public sealed class HorizonIndex
         entry.IsOpen = true;
     }
 
-    /// <summary>All groups of all tables, as of the current metadata. Under the lock.</summary>
+    /// <summary>All groups of all tables in the current metadata. The caller must hold the lock.</summary>
     internal IEnumerable<GroupEntry> Entries() => RefreshSnapshot().Tables.Values.SelectMany(static table => table.Entries);
 
-    /// <summary>Under the lock.</summary>
+    /// <summary>Whether the table exists in the current metadata and is leaderless. The caller must hold the lock.</summary>
     internal bool IsLive(StorageId table) => RefreshSnapshot().Tables.ContainsKey(table.Value);
 
-    /// <param name="partition">Its key, as keys of its data begin.</param>
+    /// <param name="partition">The partition's data key prefix.</param>
     internal IReadOnlyList<NodeId> ReplicasOf(ReadOnlySpan<byte> partition) => GroupOf(partition)?.Nodes ?? [];
 
     /// <inheritdoc cref="ReplicasOf"/>
@@ -173,23 +174,23 @@ public sealed class HorizonIndex
         return Of(table, token)?.Group;
     }
 
-    /// <summary>Null before formation.</summary>
+    /// <summary>Returns the token's group entry; null for an unknown table, or before the cluster is bootstrapped.</summary>
     internal GroupEntry? Of(StorageId table, Token token) => Of(table)?.Of(token);
 
-    /// <exception cref="MalformedDataException">Not a table or a group of this node.</exception>
+    /// <exception cref="MalformedDataException">This node does not have the table or the group.</exception>
     internal (GroupEntry Entry, TableDeletes Table) Member(StorageId table, ReplicaGroup group) =>
         Find(table, group) is { IsMember: true, IsOpen: true } entry
             ? (entry, Of(table)!)
             : throw new MalformedDataException($"table {table} has no such group on this node");
 
-    /// <summary>From the call on, everybody here goes by this state. The task ends when it is durable. Under the lock.</summary>
+    /// <summary>Makes the state visible at once; the task completes when it is durable. The caller must hold the lock.</summary>
     internal Task Publish(GroupEntry entry, GroupState state)
     {
         entry.State = state;
         return _store.PutAsync(HorizonStore.KeyOf(entry.Table, entry.Group), state);
     }
 
-    /// <summary>Begins anew from what is stored. Under the lock.</summary>
+    /// <summary>Makes the next lookup rebuild the index from the stored states. The caller must hold the lock.</summary>
     internal void Reload() => _snapshot = new Snapshot(ClusterMetadata.Empty, []);
 
     private GroupEntry? Find(StorageId table, ReplicaGroup group) =>
@@ -209,7 +210,7 @@ public sealed class HorizonIndex
         return snapshot.Tables.GetValueOrDefault(table.Value);
     }
 
-    /// <summary>The snapshot of the current metadata. Under the lock.</summary>
+    /// <summary>Returns the snapshot for the current metadata. The caller must hold the lock.</summary>
     private Snapshot RefreshSnapshot()
     {
         var metadata = _metadata.Current;
@@ -230,7 +231,7 @@ public sealed class HorizonIndex
         {
             if (keyspace.IsLeaderBased)
             {
-                // Their replicas are never compared: a log says what each has, and brings back what one has lost.
+                // Leader-based replicas are never compared: the Raft log tracks what each has and restores what it loses.
                 continue;
             }
 
@@ -258,7 +259,10 @@ public sealed class HorizonIndex
         return entries;
     }
 
-    /// <summary>If nothing is stored no exchange has been heard of, or the store that had it is lost, or this node is new here.</summary>
+    /// <summary>
+    /// Builds the entry of a group that includes this node. Without a stored state, no exchange is known, the store was lost, or this node
+    /// is new to the group.
+    /// </summary>
     private GroupEntry OwnEntry(StorageId table, ReplicaGroup group, IReadOnlyList<ReplicaGroup> groups)
     {
         if (_store.States.TryGetValue(HorizonStore.KeyOf(table, group), out var state))
@@ -270,7 +274,7 @@ public sealed class HorizonIndex
         var joined = tenure.Joined.TryGetValue(_self, out var joining);
         foreach (var past in tenure.Before)
         {
-            // What it had stored before it left and came again says nothing of now.
+            // State that this node stored before it left and rejoined is obsolete.
             if ((!joined || past.Began >= joining.Epoch) && _store.States.TryGetValue(HorizonStore.KeyOf(table, past.Name), out state))
             {
                 return new GroupEntry(table, group, state.In(group), isMember: true);
@@ -282,13 +286,13 @@ public sealed class HorizonIndex
             return new GroupEntry(table, group, _losses.StateOfNew(group, _time.GetUtcNow().ToUnixTimeMilliseconds()), isMember: true, isOpen: false);
         }
 
-        // Away for so long that what it knew cannot be found by its name any more: it has missed at least as much.
+        // After so long an absence, this node's state is stored under a group name that is forgotten. Treat that as lost writes.
         var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table && HasStateOfUnknownGroup(table, groups);
         var first = _losses.FirstStateOf(table, group);
         return new GroupEntry(table, group, isForgotten ? first.WithLoss(_self, _time.GetUtcNow().ToUnixTimeMilliseconds()) : first, isMember: true);
     }
 
-    /// <summary>A table that has had no exchange yet has no state at all, and so has lost none.</summary>
+    /// <summary>Whether a state is stored under an unknown group name. A table without exchanges has no state to lose.</summary>
     private bool HasStateOfUnknownGroup(StorageId table, IReadOnlyList<ReplicaGroup> groups)
     {
         var known = groups.SelectMany(static group => group.Tenure.Before.Select(static past => past.Name).Append(group.Name)).Select(name => HorizonStore.KeyOf(table, name));
@@ -307,8 +311,8 @@ public sealed class HorizonIndex
     }
 
     /// <summary>
-    /// The node has exchanged with all others for all tables of this metadata. The others know the same tables, since both sides of an exchange have the same
-    /// epoch. Before that, a table that is new to this node may be an old one of the cluster.
+    /// Whether this node is complete for all tables of the snapshot. Its peers then know the same tables, since both sides of an exchange
+    /// have the same epoch. Until then, a table that is new to this node may have existed before its data loss.
     /// </summary>
     private static bool IsWhole(Snapshot snapshot) =>
         snapshot.Tables.Values.Any(static table => table.Entries.Any(static entry => entry.IsMember && entry.Group.Nodes.Length > 1))
@@ -330,5 +334,5 @@ public sealed class HorizonIndex
     private sealed record Snapshot(ClusterMetadata Metadata, Dictionary<uint, TableDeletes> Tables);
 }
 
-/// <summary>How far a table's tombstones can be swept, and the pair of replicas that must exchange for it to be further.</summary>
+/// <summary>A table's horizon, and the pair of replicas that must exchange for it to advance.</summary>
 public readonly record struct HorizonLag(StorageId Table, FormationTime Horizon, NodeId Left, NodeId Right);

@@ -10,32 +10,32 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>Where states of deletes lie: under the table's storage id and a name that says who the group's replicas are.</summary>
+/// <summary>Stores each <see cref="GroupState"/> under the table's storage id and the replica group's name.</summary>
 internal sealed class HorizonStore(IStorageEngine engine, IStorageWriter writer)
 {
     private readonly LocalArea _area = new(engine, writer, "deletes/");
     private readonly LocalArea _node = new(engine, writer, "losses/");
     private readonly Dictionary<string, GroupState> _states = new(StringComparer.Ordinal);
 
-    /// <summary>All that is stored or on its way to be, once it is loaded. Guarded by the lock of <see cref="HorizonIndex"/>.</summary>
+    /// <summary>All states, including those still being written. Guarded by the lock of <see cref="HorizonIndex"/>.</summary>
     public IReadOnlyDictionary<string, GroupState> States => _states;
 
-    /// <exception cref="MalformedDataException">What is stored is not a state.</exception>
+    /// <exception cref="MalformedDataException">A stored state is corrupt.</exception>
     public void Load() => _area.Scan((key, value) => _states[key] = GroupState.Read(value));
 
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The state could not be made durable.</exception>
     public Task PutAsync(string key, GroupState state)
     {
         _states[key] = state;
         return _area.PutAsync(key, state.ToBytes());
     }
 
-    /// <summary>Whoever calls it deletes the state next, without the lock.</summary>
+    /// <summary>Removes a state from memory. The caller must then delete it from disk, outside the lock.</summary>
     public void Forget(string key) => _states.Remove(key);
 
     public Task DeleteAsync(string key) => _area.DeleteAsync(key);
 
-    /// <summary>For what nobody waits for.</summary>
+    /// <summary>Observes a write that no caller awaits, and ignores its I/O error.</summary>
     public static async Task ObserveAsync(Task durable)
     {
         try
@@ -44,15 +44,15 @@ internal sealed class HorizonStore(IStorageEngine engine, IStorageWriter writer)
         }
         catch (IOException)
         {
-            // The store says so itself, to whoever writes next.
+            // The store reports the failure again on the next write.
         }
     }
 
-    /// <summary>All that was written before, by whatever way, is durable after it, whatever the sync mode.</summary>
+    /// <summary>Completes when all earlier writes of any kind are durable, in any sync mode.</summary>
     public Task BarrierAsync() => _node.PutAsync("barrier", ReadOnlyMemory<byte>.Empty);
 
-    /// <summary>The last loss of this node; none if it never lost anything.</summary>
-    /// <exception cref="MalformedDataException">What is stored is not a loss.</exception>
+    /// <summary>Reads this node's last loss of writes; the default value if there was none.</summary>
+    /// <exception cref="MalformedDataException">The stored record is corrupt.</exception>
     public Loss Loss()
     {
         var value = _node.Get("last");
@@ -61,7 +61,7 @@ internal sealed class HorizonStore(IStorageEngine engine, IStorageWriter writer)
             : throw new MalformedDataException($"loss of {value.Length} bytes");
     }
 
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The record could not be made durable.</exception>
     public Task SetLossAsync(Loss loss)
     {
         var value = new byte[12];
@@ -72,7 +72,7 @@ internal sealed class HorizonStore(IStorageEngine engine, IStorageWriter writer)
 
     public static string KeyOf(StorageId table, ReplicaGroup group) => KeyOf(table, group.Name);
 
-    /// <param name="group">The name of a group, present or past.</param>
+    /// <param name="group">The name of a current or past replica group.</param>
     public static string KeyOf(StorageId table, UInt128 group) => string.Create(CultureInfo.InvariantCulture, $"{table.Value:x8}/{group:x32}");
 
     public static StorageId? TableOf(string key) =>
@@ -80,6 +80,6 @@ internal sealed class HorizonStore(IStorageEngine engine, IStorageWriter writer)
 }
 
 /// <summary>A loss of writes by this node.</summary>
-/// <param name="Incarnation">Of the node since; 0: nothing was lost.</param>
-/// <param name="Below">Tables with a storage id below it were there, and have lost something. 0: not known yet, because the metadata was lost too.</param>
+/// <param name="Incarnation">The incarnation that the node took after the loss; 0 if nothing was lost.</param>
+/// <param name="Below">Tables with a lower storage id are affected. 0 if not known yet, because the metadata was lost too.</param>
 internal readonly record struct Loss(long Incarnation, uint Below);

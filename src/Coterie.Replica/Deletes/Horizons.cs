@@ -9,13 +9,13 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// What makes deletes safe on this node: floors, cuts, horizons, and which groups it is incomplete for. Asked by every read and write (<see cref="Index"/>);
-/// changed by exchanges (<see cref="Exchanges"/>), by sweeps and by losses, each change durable before its caller goes on.
-/// See docs/decisions/0003-safe-deletes.md.
+/// The state that makes purging tombstones safe on this node: floors, cuts, horizons, and the groups for which it is incomplete. Every read
+/// and write consults it (<see cref="Index"/>). Exchanges (<see cref="Exchanges"/>), sweeps and losses change it, durably before the caller
+/// continues. See docs/decisions/0003-safe-deletes.md.
 /// </summary>
 /// <remarks>
-/// Invariant: what is published here is durable or on its way to be in the order in which it was published; floors and horizons only
-/// rise, so to know of one too early does no harm, and who must not rely on one too early awaits the task.
+/// Invariant: published states become durable in the order of publication. Floors and horizons only rise, so seeing one early is harmless.
+/// A caller that needs it to be durable awaits the task.
 /// </remarks>
 public sealed class Horizons
 {
@@ -23,7 +23,7 @@ public sealed class Horizons
     private readonly HorizonStore _store;
     private readonly DataLossState _losses;
 
-    /// <exception cref="MalformedDataException">What is stored is damaged.</exception>
+    /// <exception cref="MalformedDataException">A stored state is corrupt.</exception>
     public Horizons(
         NodeId self, IStorageEngine engine, IStorageWriter writer, IMetadataView metadata, ReplicaMaps maps, TimeProvider time, HorizonsOptions options)
     {
@@ -39,10 +39,10 @@ public sealed class Horizons
 
     public ExchangeLedger Exchanges { get; }
 
-    /// <summary>The incarnation of this node since it last lost writes, and with them whatever else it had not kept elsewhere; 0: it never has.</summary>
+    /// <summary>The incarnation that this node took when it last lost writes (and any other local-only state); 0 if never.</summary>
     public long LastLoss => _losses.Last;
 
-    /// <summary>About to sweep: from the call on, repairs read under an older horizon are refused. Returns the horizon when that is durable.</summary>
+    /// <summary>Starts refusing repairs that were read under an older horizon. Returns the horizon once that is durable.</summary>
     public async Task<FormationTime> BeginSweepAsync(StorageId table, ReplicaGroup group)
     {
         var (entry, _) = Index.Member(table, group);
@@ -61,8 +61,8 @@ public sealed class Horizons
     }
 
     /// <summary>
-    /// This node has lost writes of all its tables. Called at the start, before it takes any request; the incarnation is made later than any before, if the
-    /// clock does not. Durable when it ends, so a crash on the way does not forget it.
+    /// Records that this node has lost writes in all tables. Called at startup, before any request is served. The incarnation is raised
+    /// above all earlier ones if the clock is behind. The record is durable on completion, so it survives a crash.
     /// </summary>
     public async Task RecordDataLossAsync(long incarnation)
     {
@@ -73,20 +73,20 @@ public sealed class Horizons
             Index.Reload();
         }
 
-        // One by one: the node's scheduler is kept, where waiting for all at once would leave it.
+        // Await one by one: waiting for all at once would leave the node's scheduler.
         foreach (var one in durable)
         {
             await one;
         }
     }
 
-    /// <summary>The same where there is no store left to load: to be called on the new one, before the node takes up its identity again.</summary>
-    /// <exception cref="IOException">It could not be made durable: the identity must not be taken.</exception>
+    /// <summary>Records the loss of the whole store. Call it on the new store, before the node resumes its identity.</summary>
+    /// <exception cref="IOException">The record could not be made durable, so the node must not resume its identity.</exception>
     public static Task RecordStoreLossAsync(IStorageEngine engine, IStorageWriter writer, long incarnation) =>
         new HorizonStore(engine, writer).SetLossAsync(new Loss(incarnation, 0));
 
-    /// <summary>Stores what is known of ranges that have moved under the names of their present groups, and removes what was stored under those of past ones.</summary>
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <summary>Stores the states of moved ranges under their current group names, and deletes those under past names.</summary>
+    /// <exception cref="IOException">A change could not be made durable.</exception>
     public async Task SettleAsync()
     {
         var durable = new List<Task>();
@@ -97,8 +97,10 @@ public sealed class Horizons
             durable.AddRange(present.Where(pair => pair.Value is { IsMember: true, IsOpen: true, Group.Tenure.Name: var tenure } && tenure != 0 && !_store.States.ContainsKey(pair.Key))
                 .Select(pair => Index.Publish(pair.Value, pair.Value.State)).ToList());
 
-            // If all that had ranges are gone, there is nobody to exchange with, and so nothing else that would complete a new replica.
-            durable.AddRange(present.Values.Where(entry => entry is { IsMember: true, IsOpen: true, Group.IsMoving: true, State.Deletes.IsIncomplete: true } && entry.State.Missing(entry.Group, _self).IsEmpty)
+            // If all previous replicas are gone, there is no peer to exchange with, so nothing else would complete a new replica.
+            durable.AddRange(present.Values.Where(entry =>
+                entry is { IsMember: true, IsOpen: true, Group.IsMoving: true, State.Deletes.IsIncomplete: true }
+                && entry.State.Missing(entry.Group, _self).IsEmpty)
                 .Select(entry => Index.Publish(entry, entry.State with { Deletes = entry.State.Deletes.Completed() })).ToList());
             past = [.. _store.States.Keys.Where(key => !present.ContainsKey(key) && HorizonStore.TableOf(key) is { } table && Index.IsLive(table))];
             past.ForEach(_store.Forget);
@@ -115,7 +117,7 @@ public sealed class Horizons
         }
     }
 
-    /// <summary>Removes what is stored of tables that are no more.</summary>
+    /// <summary>Deletes the stored states of tables that do not exist any more.</summary>
     public async Task ForgetDeadTablesAsync()
     {
         List<string> dead;
@@ -134,12 +136,12 @@ public sealed class Horizons
 
 public sealed record HorizonsOptions
 {
-    /// <summary>How far the clocks of two nodes that talk to each other may differ: what handshakes allow.</summary>
+    /// <summary>The maximum clock difference between two connected nodes, as enforced by handshakes.</summary>
     public TimeSpan ClockSkewMax { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The longest that a coordinator waits for a write. An exchange that begins sooner than this after a start makes nobody complete: what this node
-    /// acknowledged before it lost it may still become a quorum with what a peer acknowledges after it has been compared with.
+    /// The longest that a coordinator waits for a write. An exchange that begins sooner than this after startup cannot make the node
+    /// complete: a write that it acknowledged and then lost may still reach a quorum at a peer after that peer was compared.
     /// </summary>
     public TimeSpan WritesWaitedFor { get; init; } = TimeSpan.FromSeconds(30);
 }

@@ -5,37 +5,38 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>A leaf as a pass has read it.</summary>
-/// <param name="View">As it was before.</param>
-/// <param name="Part">Its keys, or those that were asked for.</param>
-/// <param name="IsWhole">These are all.</param>
-/// <param name="IsVisible">What was last written to it was visible.</param>
-/// <param name="Reading">Null: it is too large for a pass.</param>
-/// <param name="Remainder">Of a leaf that is clean.</param>
+/// <summary>The result of reading one Merkle tree leaf in a sweep pass.</summary>
+/// <param name="View">The leaf's state before the read.</param>
+/// <param name="Part">The part of the leaf's key range that was requested.</param>
+/// <param name="IsWhole">True if that part is the whole leaf.</param>
+/// <param name="IsVisible">True if the last write to the leaf was visible to the read.</param>
+/// <param name="Reading">The entries to sweep; null if the leaf is too large for a pass.</param>
+/// <param name="Remainder">The leaf's hash after the sweep; null unless the leaf is clean.</param>
 internal sealed record PassedLeaf(LeafView View, KeyRange Part, bool IsWhole, bool IsVisible, SweepReading? Reading, LeafRemainder? Remainder);
 
 /// <summary>
-/// Reads leaves one after the other with one cursor, since most of what a sweep reads stays, and works out for each what goes. Runs where it may wait for the disk.
+/// Reads consecutive Merkle tree leaves and finds what to sweep from each. It uses one cursor, since most rows stay. It may block on the
+/// disk.
 /// </summary>
 internal sealed class LeafPass(IStorageEngine engine, TreeLeaves leaves, PurgeLimit limit)
 {
-    /// <summary>A pass ends with the leaf that reaches one of these. One that does so by itself is too large.</summary>
+    /// <summary>A pass ends with the leaf that reaches a limit. A leaf that reaches one by itself is too large for a pass.</summary>
     private const int RowsMax = 16_384;
     private const int BytesMax = 1024 * 1024;
 
     private readonly PartitionDeletions _deletions = new(engine, limit);
 
-    /// <summary>The last entry that was judged is the one right before the cursor's.</summary>
+    /// <summary>True if the last entry examined directly precedes the cursor's entry.</summary>
     private bool _follows;
 
-    /// <param name="range">Nothing outside is looked at.</param>
-    /// <param name="views">Some leaves that meet it, in order.</param>
-    /// <returns>The first of them, at least one.</returns>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
-    /// <exception cref="Model.MalformedDataException">What was written is not what it should be.</exception>
+    /// <param name="range">Only keys in this range are read.</param>
+    /// <param name="views">Leaves that overlap the range, in order.</param>
+    /// <returns>The results for the leading leaves that fit in one pass; at least one.</returns>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
+    /// <exception cref="Model.MalformedDataException">A stored entry is malformed.</exception>
     public List<PassedLeaf> Read(KeyRange range, IReadOnlyList<LeafView> views)
     {
-        // Before anything is read: what was last written to a leaf must be visible to the read that counts.
+        // Do this before reading: the last write to a leaf must be visible to the read that dates the leaf.
         var areVisible = views.Select(view => leaves.TryBeginDating(view.Leaf)).ToArray();
         var all = range.Within(views[0].Start, views[^1].End);
         using var cursor = engine.ScanOnce(StorageArea.Data, all.Lower, all.Upper);
@@ -63,7 +64,7 @@ internal sealed class LeafPass(IStorageEngine engine, TreeLeaves leaves, PurgeLi
         return passed;
     }
 
-    /// <summary>To the first entry from the key on; false: there is none.</summary>
+    /// <summary>Moves to the first entry at or after the key. Returns false if there is none.</summary>
     private bool MoveTo(IStorageCursor cursor, byte[] key)
     {
         if (cursor.Key.SequenceCompareTo(key) >= 0)
@@ -76,7 +77,7 @@ internal sealed class LeafPass(IStorageEngine engine, TreeLeaves leaves, PurgeLi
         return cursor.MoveNext();
     }
 
-    /// <summary>Up to the key, or as much as one pass takes; false: there is nothing more.</summary>
+    /// <summary>Reads up to the key or the limits of a pass. Returns false if the cursor is exhausted.</summary>
     private bool Read(IStorageCursor cursor, byte[] upper, SweepReading reading)
     {
         var isAtEntry = true;

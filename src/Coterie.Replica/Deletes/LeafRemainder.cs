@@ -5,24 +5,24 @@ using Coterie.Storage.Merkle;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// What a sweep leaves of a leaf that is clean: its hash is the sum of its rows', so that those that stay need not be read again. Worked out as rows are read, and valid
-/// only if nobody has written to the leaf since.
+/// Computes a clean Merkle tree leaf's hash after a sweep. The hash is the sum of the row hashes, so the remaining rows need not be read
+/// again. The result is valid only if the leaf has not been written to since the read.
 /// </summary>
-/// <param name="leaf">Clean when it was looked at, before anything was read.</param>
+/// <param name="leaf">A leaf that was clean before the read began.</param>
 internal sealed class LeafRemainder(Leaf leaf)
 {
     private readonly DigestForm _form = leaf.Form;
     private UInt128 _hash;
     private long _count;
     
-    /// <summary>Rows that have no tombstone and no expiry any more.</summary>
+    /// <summary>The number of swept rows that are left without tombstones or expiring cells.</summary>
     private int _settled;
 
-    /// <summary>Of everything that the leaf is left with, if all of it was read, the least formation or expiry that could be swept one day. Null: not all was read.</summary>
+    /// <summary>The earliest purgeable creation or expiry time left in the leaf; null if not all of the leaf was read.</summary>
     public long? OldestLeft { get; set; }
 
-    /// <param name="left">Empty: nothing.</param>
-    /// <exception cref="Model.MalformedDataException">A row is not decodable.</exception>
+    /// <param name="left">The row after the sweep; empty if it is removed.</param>
+    /// <exception cref="Model.MalformedDataException">A row cannot be decoded.</exception>
     public void Replace(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, ReadOnlySpan<byte> left)
     {
         if (EntryHash.TryOf(_form, key, row, out var before))
@@ -39,7 +39,7 @@ internal sealed class LeafRemainder(Leaf leaf)
         }
     }
 
-    /// <summary>On the writer loop. Null: the leaf has to be read again, if only to be joined with the one before it because nothing is left in it.</summary>
+    /// <summary>Returns the swept leaf, on the writer loop. Null if it must be read again, or is empty and must be merged.</summary>
     public Leaf? ToLeaf() => leaf.IsClean && leaf.Count + _count > 0
         ? Leaf.Clean(leaf.Start, _form, leaf.Hash + _hash, leaf.Count + _count, OldestLeft ?? leaf.OldestPurgeable, Math.Max(0, leaf.Tombstones - _settled))
         : null;

@@ -9,8 +9,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// Sweeps a range leaf by leaf, many in one pass. Leaves that hold nothing old enough, as far as is known, are not read; of those that are it is found out how old what is
-/// left is. While what one pass has found is written, the next reads.
+/// Sweeps a key range, many Merkle tree leaves per pass. It skips leaves known to hold nothing old enough, and records the oldest purgeable
+/// time left in the others. Each pass reads while the previous pass's changes are written.
 /// </summary>
 public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters counters)
 {
@@ -18,7 +18,7 @@ public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters c
 
     internal SweepRule RuleOf(StorageId table, ReplicaGroup group) => sweeper.RuleOf(table, group);
 
-    /// <summary>False: not all that the rule allows is swept; again later.</summary>
+    /// <summary>Sweeps the range as far as the rule allows. Returns false if work remains and must be retried later.</summary>
     public async Task<bool> SweepAsync(SweepRule rule, KeyRange range, CancellationToken cancellationToken)
     {
         var isDone = true;
@@ -35,7 +35,7 @@ public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters c
                     break;
                 }
 
-                // What the sweep began with is what others were refused for; the rule may allow more by now.
+                // Keep the limit that the sweep began with, since repairs are refused by it. The rule may allow more by now.
                 var limit = rule.HasBegun ? await rule.BeginAsync() : known;
                 var passed = sweeper.TryPass(limit, range, views) is { } passing ? await passing : null;
                 isDone &= passed is not null;
@@ -47,14 +47,14 @@ public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters c
         }
         finally
         {
-            // Ends when the last has ended, also where one has failed.
+            // Wait for the last write, even after a failure.
             isDone &= await settling;
         }
 
         return isDone;
     }
 
-    /// <summary>Sweeps what the pass has found.</summary>
+    /// <summary>Sweeps the entries that a pass has found.</summary>
     private async Task<bool> SettleAsync(SweepRule rule, PurgeLimit limit, List<PassedLeaf> passed, CancellationToken cancellationToken)
     {
         SweepScope? scope = null;
@@ -63,7 +63,7 @@ public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters c
             scope = new SweepScope(rule, await rule.BeginAsync());
         }
 
-        // Another limit than that of the pass: the sweep had begun with it before, and must not go further.
+        // If the sweep began with a different limit than the pass used, read again: it must not go beyond its own limit.
         var isAsRead = scope is null || scope.Limit == limit;
         var writes = passed.ConvertAll(leaf => isAsRead && leaf.Reading is { Entries.Count: > 0 } ? sweeper.TryWrite(leaf, scope!) : null);
         var isDone = true;
@@ -77,7 +77,7 @@ public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters c
             counters.EntriesSwept.Add(result.Swept);
             isDone &= result.IsDone;
 
-            // A leaf at the end of the group's range belongs to another group too, and cannot be dated by looking at a part of it.
+            // A leaf at the edge of the range also belongs to another group, so a partial read cannot tell its oldest purgeable time.
             if (result.IsDone && leaf is { IsWhole: true, IsVisible: true })
             {
                 leaves.EndDating(leaf.View.Leaf, result.OldestLeft);

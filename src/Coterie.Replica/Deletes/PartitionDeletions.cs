@@ -6,12 +6,12 @@ using Coterie.Storage;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// The deletions of the partition of a key: what shadows its rows, wherever in it they lie. For whoever reads rows by themselves, a leaf or a list of
-/// keys: what a deletion shadows must leave a replica no more than what has been swept. Kept from one row to the next of the same partition.
+/// Loads the partition deletion and range tombstones that shadow a key, for code that reads rows in isolation (a leaf or a list of keys).
+/// Shadowed data, like swept data, must not leave the replica. They are cached across rows of one partition.
 /// </summary>
 internal sealed class PartitionDeletions(IStorageEngine engine, PurgeLimit limit)
 {
-    /// <summary>Range tombstones of one partition that one sweep takes on. The rest waits for the next.</summary>
+    /// <summary>The most range tombstones of one partition that a sweep handles. The rest wait for the next sweep.</summary>
     public const int RangesMax = 10_000;
 
     private readonly ArrayBufferWriter<byte> _prefix = new();
@@ -21,17 +21,15 @@ internal sealed class PartitionDeletions(IStorageEngine engine, PurgeLimit limit
 
     public int PrefixLength => _prefix.WrittenCount;
 
-    /// <summary>All bytes of a key up to its entry key. Of the partition last moved to.</summary>
+    /// <summary>The current partition's data key prefix: all bytes before the entry key.</summary>
     public ReadOnlySpan<byte> Prefix => _prefix.WrittenSpan;
 
-    /// <summary>Moves to the partition of this key; where it stands there already nothing is read.</summary>
-    /// <param name="dataKey">Of any entry.</param>
-    /// <param name="isFirst">It is the first entry of its partition. The header comes before all others: if this is none, there is none, and no deletion.</param>
-    /// <param name="purgeableOnly">
-    /// Of the range tombstones show only those that the horizon allows to be swept, and at most <see cref="RangesMax"/>: for a sweep. Otherwise all.
-    /// </param>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
-    /// <exception cref="Model.MalformedDataException">What was written is not what it should be.</exception>
+    /// <summary>Moves to the key's partition and loads its deletions, unless it is already the current partition.</summary>
+    /// <param name="dataKey">The data key of any entry in the partition.</param>
+    /// <param name="isFirst">True for the partition's first entry. A header sorts first, so any other kind means no deletions.</param>
+    /// <param name="purgeableOnly">True for a sweep: loads only purgeable range tombstones, at most <see cref="RangesMax"/>.</param>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
+    /// <exception cref="Model.MalformedDataException">A stored entry is malformed.</exception>
     public void MoveTo(ReadOnlySpan<byte> dataKey, bool purgeableOnly, bool isFirst = false)
     {
         if (PrefixLength > 0 && dataKey.StartsWith(Prefix))
@@ -49,7 +47,7 @@ internal sealed class PartitionDeletions(IStorageEngine engine, PurgeLimit limit
         }
     }
 
-    /// <summary>Forgets where it stands: what was read may have changed.</summary>
+    /// <summary>Forgets the current partition, because its deletions may have changed.</summary>
     public void Reset() => _prefix.ResetWrittenCount();
 
     public byte[] KeyOf(ReadOnlySpan<byte> entryKey) => [.. Prefix, .. entryKey];

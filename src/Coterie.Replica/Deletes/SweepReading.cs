@@ -6,13 +6,12 @@ using Coterie.Model.Rows;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// Judges entries as they are read, in the order of their keys: which rows a limit allows to be removed or made smaller, and of which partitions a deletion goes. Rows that
-/// stay cost no memory.
+/// Examines entries in key order, and collects the rows that a purge limit removes or shrinks and the partitions that have a purgeable
+/// deletion. Unchanged rows use no memory.
 /// </summary>
-/// <param name="deletions">Where the last entry stood, if this goes on where another reading ended.</param>
-/// <param name="limit">How far the sweep may go.</param>
-/// <param name="isOfPartition">The deletions are those of one partition, and are being swept already.</param>
-/// <param name="remainder">Told of what goes.</param>
+/// <param name="deletions">The current partition's deletions, which may carry over from the previous reading.</param>
+/// <param name="isOfPartition">True if this reading is part of sweeping one whole partition and its deletions.</param>
+/// <param name="remainder">Notified of each row that changes.</param>
 internal sealed class SweepReading(PartitionDeletions deletions, PurgeLimit limit, bool isOfPartition, LeafRemainder? remainder)
 {
     private readonly ArrayBufferWriter<byte> _left = new();
@@ -21,21 +20,20 @@ internal sealed class SweepReading(PartitionDeletions deletions, PurgeLimit limi
 
     public IReadOnlyList<SweptEntry> Entries => _entries;
 
-    /// <summary>Their prefixes: these have a deletion that can be swept, once no row is left that it shadows.</summary>
+    /// <summary>The key prefixes of partitions with a deletion that can be swept once the rows that it shadows are gone.</summary>
     public IReadOnlyList<byte[]> Partitions => _partitions;
 
-    /// <summary>What is to be written.</summary>
     public int Bytes { get; private set; }
 
     public long Read { get; private set; }
 
-    /// <summary>Of all that stays, the least formation or expiry that could be swept one day (milliseconds).</summary>
+    /// <summary>The earliest purgeable creation or expiry time among the remaining data, in milliseconds.</summary>
     public long OldestLeft { get; private set; } = long.MaxValue;
 
-    /// <param name="key">Its data key.</param>
-    /// <param name="row">What is stored.</param>
-    /// <param name="follows">The entry right before it in the store was shown as well: a partition that begins here has been seen from its beginning.</param>
-    /// <exception cref="Model.MalformedDataException">What was written is not what it should be.</exception>
+    /// <param name="key">The entry's data key.</param>
+    /// <param name="row">The stored row.</param>
+    /// <param name="follows">True if the preceding entry was added too, so a partition that begins here is seen from its start.</param>
+    /// <exception cref="Model.MalformedDataException">The stored entry is malformed.</exception>
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, bool follows)
     {
         Read++;
@@ -66,7 +64,7 @@ internal sealed class SweepReading(PartitionDeletions deletions, PurgeLimit limi
             _partitions.Add(deletions.Prefix.ToArray());
         }
 
-        // Those that go are older than what stays, and go with the partition's sweep or make it undone.
+        // Skip purgeable deletions: they are older than the remaining data, and the partition's sweep removes them or reports failure.
         OldestLeft = RowPurge.IsPurgeable(new RowReader(row).RowDeletion, limit) ? OldestLeft : Math.Min(OldestLeft, RowPurge.OldestPurgeable(row));
     }
 }

@@ -6,20 +6,20 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>Why what a sweep takes will not come back. One for each sweep.</summary>
+/// <summary>Sets how far one sweep may purge, and guarantees that the purged data cannot come back.</summary>
 public abstract class SweepRule
 {
     private readonly TrackedLock _gate = new();
     private Task<PurgeLimit>? _begun;
 
-    /// <summary>How far it may go, as far as is known before it begins; null: nowhere.</summary>
+    /// <summary>The purge limit as known before the sweep begins; null if nothing may be purged.</summary>
     public abstract PurgeLimit? Limit { get; }
 
-    /// <summary>Something was found to sweep, and may be: the rest need not be looked through first.</summary>
+    /// <summary>True once <see cref="BeginAsync"/> has succeeded, so later ranges need no preliminary scan.</summary>
     public bool HasBegun => Volatile.Read(ref _begun) is { IsCompletedSuccessfully: true };
 
-    /// <summary>There is something to sweep. How far it may go, when what makes that safe is durable: for all who ask, since leaves are swept side by side.</summary>
-    /// <exception cref="IOException">It could not be made durable: nothing may be swept.</exception>
+    /// <summary>Returns the purge limit once the state that makes it safe is durable. Concurrent leaf sweeps share the result.</summary>
+    /// <exception cref="IOException">That state could not be made durable, so nothing may be swept.</exception>
     public Task<PurgeLimit> BeginAsync()
     {
         using (_gate.Enter())
@@ -31,16 +31,16 @@ public abstract class SweepRule
     /// <inheritdoc cref="BeginAsync"/>
     protected abstract Task<PurgeLimit> SecureAsync();
 
-    /// <summary>It is still so. Asked on the writer loop too, just before something is swept: must be short, and safe from any thread.</summary>
+    /// <summary>Whether the rule is still valid. Also checked on the writer loop before each write: must be fast and thread-safe.</summary>
     public virtual bool Holds => true;
 }
 
-/// <summary>The horizon of a leaderless group: what was formed before it no replica takes any more (docs/decisions/0003-safe-deletes.md).</summary>
+/// <summary>Sweeps a leaderless group to its horizon: no replica accepts older mutations (docs/decisions/0003-safe-deletes.md).</summary>
 internal sealed class HorizonRule(Horizons horizons, StorageId table, ReplicaGroup group) : SweepRule
 {
     public override PurgeLimit? Limit => horizons.Index.StateOf(table, group)?.Deletes.Horizon is { Milliseconds: > 0 } horizon ? PurgeLimit.FromFormationTime(horizon) : null;
 
-    /// <summary>From here on the writer loop refuses repairs from before the horizon; what it took before is in the store, ahead of what is swept.</summary>
+    /// <summary>Makes the writer loop refuse repairs from before the horizon. Those already accepted are stored before the sweep.</summary>
     protected override async Task<PurgeLimit> SecureAsync()
     {
         FormationTime horizon = await horizons.BeginSweepAsync(table, group);

@@ -7,47 +7,45 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>What becomes of one entry: what is left of it, or nothing.</summary>
-/// <param name="Left">Null: it is removed.</param>
+/// <summary>An entry that a sweep shrinks or removes.</summary>
+/// <param name="Left">The remaining value; null if the entry is removed.</param>
 internal readonly record struct SweptEntry(byte[] Key, byte[]? Left)
 {
-    /// <summary>Of a row: the deletion of its partition or of a range that it lies under.</summary>
+    /// <summary>For a row, the partition or range deletion that covers it.</summary>
     public Deletion Over { get; init; }
 
-    /// <summary>Of a header or a range tombstone.</summary>
+    /// <summary>Set only for a partition header or a range tombstone.</summary>
     public LastEntry? Last { get; init; }
 }
 
-/// <summary>A header or a range tombstone, which goes after all rows that it shadows.</summary>
-/// <param name="Seen">As it was read. Another one has not had its rows swept.</param>
+/// <summary>A partition header or range tombstone, which is swept after all the rows that it shadows.</summary>
+/// <param name="Seen">The value as read. If it has changed since, the rows that it shadows have not been swept.</param>
 /// <param name="LeftAmongWrites">
-/// What is left of it where others write: a header keeps saying that there are range tombstones, because there may be a new one. Null: it is removed.
+/// The value to leave if there were concurrent writes: a header keeps its range tombstone flag, since one may be new. Null to remove it.
 /// </param>
 internal sealed record LastEntry(byte[] Seen, byte[]? LeftAmongWrites);
 
-/// <summary>One sweep: why it may sweep, and how far.</summary>
+/// <summary>The rule and the purge limit of one sweep.</summary>
 internal sealed record SweepScope(SweepRule Rule, PurgeLimit Limit);
 
 /// <summary>
-/// Puts what a sweep has left of some entries in their place. Entries are merged blindly, and what is put over one that has just been merged would swallow it: so
-/// where their leaves were written to since they were read, each is looked at again, on the writer loop, where nobody writes between.
+/// Replaces entries with their swept values. Writes are blind merges, which a put could overwrite. So if the entries' leaves were written
+/// to since the read, each entry is checked again on the writer loop, where no write can intervene.
 /// </summary>
-/// <remarks>
-/// Tried and rejected: to read and try again until the leaves rest. A small table that is written with every sync is one leaf that never does.
-/// </remarks>
+/// <remarks>Retrying until the leaves are idle fails: a small table written in every batch is one leaf that is never idle.</remarks>
 internal sealed class SweepWrite(
     IStorageEngine engine, TreeLeaves leaves, LeafBasis basis, bool isVisible, SweepScope scope, IReadOnlyList<SweptEntry> entries, LeafRemainder? remainder = null)
     : OptimisticWrite(leaves, basis)
 {
-    /// <summary>Entries that the writer loop, which all writes wait for, looks at again; the rest is for the next try.</summary>
+    /// <summary>The most entries to check again on the writer loop, which blocks all writes. The rest wait for the next try.</summary>
     private const int LookedAtMax = 64;
 
-    /// <summary>What it reads of them, whatever their number: the entry that reaches this is the last.</summary>
+    /// <summary>The byte limit for checking entries again. The entry that reaches it is the last.</summary>
     private const int LookedAtBytesMax = 1024 * 1024;
 
     public override int Bytes { get; } = entries.Sum(static entry => entry.Key.Length + (entry.Left?.Length ?? 0));
 
-    /// <summary>Entries of which nothing is left that was to be swept. Valid once it is durable.</summary>
+    /// <summary>The number of entries that are fully swept. Valid once the write is durable.</summary>
     public int Settled { get; private set; }
 
     protected override void AppendUnchanged(StorageBatch batch)
@@ -79,7 +77,7 @@ internal sealed class SweepWrite(
             return;
         }
 
-        // Whatever was committed before is visible here; what this batch holds so far comes on top.
+        // Earlier batches are visible in the store. The current batch's changes are applied on top.
         var now = new byte[]?[Math.Min(entries.Count, LookedAtMax)];
         var isKnown = new bool[now.Length];
         var looked = 0;
@@ -105,7 +103,7 @@ internal sealed class SweepWrite(
         }
     }
 
-    /// <summary>False: the disk would have to be waited for, or has damaged bytes, which whoever reads them the usual way meets too.</summary>
+    /// <summary>Reads a row from the cache. Returns false if it is not cached, or is corrupt (which ordinary reads also detect).</summary>
     private bool TryGet(byte[] key, out byte[]? row)
     {
         var value = new ArrayBufferWriter<byte>();
@@ -227,7 +225,7 @@ internal sealed class SweepWrite(
         }
     }
 
-    /// <summary>The first of so many entries whose key is not before this one.</summary>
+    /// <summary>The index of the first of the leading entries whose key is at or after the given key.</summary>
     private int LowerBound(ReadOnlySpan<byte> key, int count)
     {
         int low = 0, high = count;

@@ -10,45 +10,43 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>How the sweep of a range ended.</summary>
-/// <param name="Swept">Entries that were removed or made smaller.</param>
-/// <param name="Read">Entries looked at.</param>
-/// <param name="IsDone">Nothing is left in it that the limit allows to be swept. False: it was written to meanwhile, or there was no room; again later.</param>
-/// <param name="OldestLeft">No formation or expiry of anything that is left, and could be swept one day, is less (milliseconds).</param>
+/// <summary>The result of sweeping a key range.</summary>
+/// <param name="IsDone">True if nothing purgeable is left. False after concurrent writes or a full queue: retry later.</param>
+/// <param name="OldestLeft">A lower bound on the purgeable creation and expiry times of the remaining data, in milliseconds.</param>
 public readonly record struct SweepResult(long Swept, long Read, bool IsDone, long OldestLeft)
 {
     public static SweepResult Nothing => new(0, 0, IsDone: true, long.MaxValue);
 }
 
 /// <summary>
-/// Sweeps what a rule allows out of a range of keys, so many entries at a time: reads them on the I/O pool, works out what is left, and puts it in
-/// place through the writer, which looks again where somebody has written since. See docs/decisions/0003-safe-deletes.md.
+/// Removes purgeable tombstones and the data that they shadow from a key range, in steps. Each step reads on the I/O pool, and writes
+/// through the writer, which rechecks entries that changed meanwhile. See docs/decisions/0003-safe-deletes.md.
 /// </summary>
 /// <remarks>
-/// The deletion of a partition or of a range of rows goes after everything that it shadows, which may lie far outside the range that was asked for: then
-/// the whole partition is swept. Memory is that of one step, whatever the size of the partition.
+/// A partition or range deletion is removed only after everything that it shadows. That may lie far outside the requested range, so the
+/// whole partition is swept. Memory use is that of one step, whatever the partition's size.
 /// </remarks>
 public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLeaves leaves, Horizons horizons)
 {
     private const int EntriesPerStep = 512;
     private const int BytesPerStep = 1024 * 1024;
 
-    /// <summary>Times that one step is tried: each ends what the writer loop has time for where others write.</summary>
+    /// <summary>The most attempts per step. Under concurrent writes, each sweeps only as much as the writer loop rechecks.</summary>
     private const int TriesMax = 8;
 
-    /// <summary>Sweeps the keys from <paramref name="lower"/> up to, not including, <paramref name="upper"/>, to the horizon of the group that they belong to.</summary>
+    /// <summary>Sweeps from <paramref name="lower"/> to <paramref name="upper"/> (exclusive), up to the group's horizon.</summary>
     /// <exception cref="IOException">The horizon could not be made durable: nothing was swept.</exception>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
-    /// <exception cref="Model.MalformedDataException">What was written is not what it should be, or the group is none of this node's.</exception>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
+    /// <exception cref="Model.MalformedDataException">A stored entry is malformed, or this node is not in the group.</exception>
     public Task<SweepResult> SweepAsync(StorageId table, ReplicaGroup group, byte[] lower, byte[] upper, CancellationToken cancellationToken) =>
         SweepAsync(RuleOf(table, group), lower, upper, cancellationToken);
 
     internal SweepRule RuleOf(StorageId table, ReplicaGroup group) => new HorizonRule(horizons, table, group);
 
-    /// <summary>The same as far as a rule says.</summary>
-    /// <exception cref="IOException">What the rule depends on could not be made durable: nothing was swept.</exception>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
-    /// <exception cref="Model.MalformedDataException">What was written is not what it should be.</exception>
+    /// <summary>Sweeps a key range up to the rule's purge limit.</summary>
+    /// <exception cref="IOException">The rule's state could not be made durable, so nothing was swept.</exception>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
+    /// <exception cref="Model.MalformedDataException">A stored entry is malformed.</exception>
     public async Task<SweepResult> SweepAsync(SweepRule rule, byte[] lower, byte[] upper, CancellationToken cancellationToken)
     {
         if (rule.Limit is not { } known)
@@ -58,7 +56,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
 
         if (!rule.HasBegun && await IsCleanAsync(known, lower, upper, cancellationToken) is { } clean)
         {
-            // Nothing goes, so nothing need be refused for it.
+            // There is nothing to sweep, so no repair has to be refused.
             return clean;
         }
 
@@ -86,11 +84,11 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
         return total;
     }
 
-    /// <summary>Looks at some leaves of the range at once. Null: there is no room.</summary>
+    /// <summary>Reads several leaves of the range in one pass. Returns null if the I/O pool is full.</summary>
     internal Task<List<PassedLeaf>>? TryPass(PurgeLimit limit, KeyRange range, IReadOnlyList<LeafView> views) =>
         StorageWork<List<PassedLeaf>>.TryRun(engine, () => new LeafPass(engine, leaves, limit).Read(range, views));
 
-    /// <summary>Puts what is left of a leaf's rows in their place. Null: there is no room.</summary>
+    /// <summary>Queues the write of a leaf's swept rows. Returns null if the writer's queue is full.</summary>
     internal SweepWrite? TryWrite(PassedLeaf leaf, SweepScope scope)
     {
         var basis = new LeafBasis([(leaf.View.Leaf, leaf.View.LastBatch)]);
@@ -98,7 +96,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
         return writer.TryEnqueue(write) ? write : null;
     }
 
-    /// <summary>Sweeps the partitions of which a deletion was met, when the rows that were read with them are settled.</summary>
+    /// <summary>Sweeps the partitions in which the reading found a purgeable deletion, after its rows have been swept.</summary>
     internal async Task<SweepResult> SweepPartitionsAsync(SweepReading reading, SweepScope? scope, CancellationToken cancellationToken)
     {
         var total = new SweepResult(reading.Entries.Count, reading.Read, IsDone: true, reading.OldestLeft);
@@ -110,7 +108,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
         return total;
     }
 
-    /// <summary>Looks only. Null: there is something to sweep.</summary>
+    /// <summary>Scans the range without writing. Returns null if there is something to sweep.</summary>
     private async Task<SweepResult?> IsCleanAsync(PurgeLimit limit, byte[] lower, byte[] upper, CancellationToken cancellationToken)
     {
         var total = SweepResult.Nothing;
@@ -137,7 +135,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
         return total;
     }
 
-    /// <summary>All rows of the partition, then its deletions.</summary>
+    /// <summary>Sweeps all rows of the partition, then its deletions.</summary>
     private async Task<SweepResult> SweepPartitionAsync(byte[] prefix, SweepScope scope, CancellationToken cancellationToken)
     {
         var shown = new PartitionDeletions(engine, scope.Limit);
@@ -161,7 +159,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
         byte[]? next = null;
         for (var tries = 1; ; tries++)
         {
-            // Where the first try ends the others end too, although entries have gone and there would be room for more.
+            // Retries end at the same key as the first attempt, even though removed entries would leave room for more.
             var end = next ?? upper;
             if (StorageWork<Work>.TryRun(engine, () => Prepare(lower, end, scope, last, shown)) is not { } preparing)
             {
@@ -194,7 +192,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
         }
     }
 
-    /// <summary>Reads once to see whether there is anything to sweep and where the step ends, unless that is known, and again with a basis for what is to be written.</summary>
+    /// <summary>Reads once to find any work and the end of the step, then again with a basis for the optimistic write.</summary>
     private Work Prepare(byte[] lower, byte[] upper, SweepScope scope, bool last, PartitionDeletions? shown)
     {
         var first = Read(lower, upper, scope, last, shown);
@@ -209,7 +207,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
 
     private Work Judge(byte[] lower, byte[] upper, SweepScope scope, bool last, PartitionDeletions? shown)
     {
-        // What these leaves were last written with must be visible to the read that counts, so they are looked at before it.
+        // Capture the leaves' state before the read, since their last writes must be visible to it.
         var basis = leaves.Survey.BasisOf(lower, upper);
         var committed = leaves.CommittedBatch;
         var remainder = basis.Leaves is [{ Leaf.IsClean: true } only] ? new LeafRemainder(only.Leaf) : null;
@@ -223,9 +221,9 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
     private static SweepResult Sum(SweepResult left, SweepResult right) =>
         new(left.Swept + right.Swept, left.Read + right.Read, left.IsDone && right.IsDone, Math.Min(left.OldestLeft, right.OldestLeft));
 
-    /// <summary>Rows from <paramref name="lower"/> on, and the partitions of which a deletion can be swept, if they are not being swept already.</summary>
-    /// <param name="entriesMax">So much to sweep is enough.</param>
-    /// <param name="remainder">Told of what goes.</param>
+    /// <summary>Reads one step's rows, and collects the partitions with a purgeable deletion that are not being swept yet.</summary>
+    /// <param name="entriesMax">Stop after finding this many things to sweep.</param>
+    /// <param name="remainder">Notified of each row that changes.</param>
     private Step ReadStep(byte[] lower, byte[] upper, PurgeLimit limit, PartitionDeletions? shown, int entriesMax = int.MaxValue, LeafRemainder? remainder = null)
     {
         var reading = new SweepReading(shown ?? new PartitionDeletions(engine, limit), limit, isOfPartition: shown is not null, remainder);
@@ -239,7 +237,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
             }
             else
             {
-                // The scan has seen all of a partition that it has not begun with.
+                // The scan sees every partition from its start, except possibly the first.
                 reading.Add(cursor.Key, cursor.Value, follows: reading.Read > 0);
             }
         }
@@ -247,7 +245,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
         return new Step(reading.Entries, reading.Partitions, next, new SweepResult(0, reading.Read, IsDone: true, reading.OldestLeft));
     }
 
-    /// <summary>The header and the range tombstones as they are now, after all rows of the partition.</summary>
+    /// <summary>Reads the partition's current header and range tombstones, after all its rows have been swept.</summary>
     private Step ReadLast(byte[] prefix, byte[] upper, PartitionDeletions shown, LeafRemainder? remainder)
     {
         var entries = new List<SweptEntry>();
@@ -276,7 +274,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
         var left = header is null ? null : HeaderLeft(shown, header, anyLeft);
         if (header is not null && !header.AsSpan().SequenceEqual(left))
         {
-            // In front: entries are in the order of their keys.
+            // The header goes first, since entries are in key order.
             entries.Insert(0, new SweptEntry([.. prefix, .. EntryKey.Header], left) { Last = new LastEntry(header, HeaderLeft(shown, header, anyRangeLeft: true)) });
         }
 
@@ -301,7 +299,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLe
 
     private readonly record struct Work(Step Step, LeafBasis Basis, bool IsVisible, LeafRemainder? Remainder);
 
-    /// <param name="Next">Where to go on; null: at the end.</param>
+    /// <param name="Next">The key to continue from; null at the end of the range.</param>
     private sealed record Step(IReadOnlyList<SweptEntry> Entries, IReadOnlyList<byte[]> Partitions, byte[]? Next, SweepResult Result)
     {
         public static Step Undone(byte[]? next, int swept) => new([], [], next, SweepResult.Nothing with { Swept = swept, IsDone = false });

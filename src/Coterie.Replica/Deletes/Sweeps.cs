@@ -8,15 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// Sweeps leaderless groups to their horizons, each once for each horizon: when an exchange begins, since horizons rise by exchanges only, and since there is
-/// nothing to compare before it is done.
+/// Sweeps each leaderless replica group once per horizon. A sweep starts when an exchange begins, because only exchanges raise horizons,
+/// and the replicas cannot be compared until it is done.
 /// </summary>
-/// <remarks>
-/// Once a group has been swept to a horizon it stays so: nothing that it allows to be swept is taken any more, from nobody.
-/// </remarks>
+/// <remarks>A group stays swept to a horizon: the node accepts no data that is purgeable under it, from any source.</remarks>
 public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> logger) : IAsyncDisposable
 {
-    /// <summary>How long an exchange waits for a sweep to end; then it begins again later, and the sweep goes on.</summary>
+    /// <summary>How long an exchange waits for a sweep. After that the exchange is retried later, while the sweep continues.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
 
     private readonly TrackedLock _lock = new();
@@ -25,18 +23,17 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     private readonly CancellationTokenSource _stopping = new();
     private long _heldUntil = long.MinValue;
 
-    /// <summary>Whether <see cref="Hold"/> still has its effect.</summary>
     public bool IsHeld => time.GetTimestamp() < Volatile.Read(ref _heldUntil);
 
     /// <summary>
-    /// No sweep begins for so long, so that exchanges have to wait. While all replicas hold theirs, copies of their stores fit together, though they are not of one moment: what one
-    /// has swept was on the others before.
+    /// Keeps sweeps from starting for the given time, which also delays exchanges. While all replicas do so, copies of their stores are
+    /// consistent even if taken at different times: any tombstone that one has swept had already reached the others.
     /// </summary>
     public void Hold(TimeSpan patience) => Volatile.Write(ref _heldUntil, time.GetTimestamp() + time.UnitsOf(patience));
 
     public void Release() => Volatile.Write(ref _heldUntil, long.MinValue);
 
-    /// <summary>Whether the group is swept to the horizon, which it has; if it is not, that is done first, as far as it can be done soon.</summary>
+    /// <summary>Whether the group is swept to the given horizon. If not, starts the sweep and waits a limited time for it.</summary>
     public async Task<bool> IsSweptAsync(StorageId table, ReplicaGroup group, FormationTime horizon)
     {
         var key = HorizonStore.KeyOf(table, group);
@@ -61,7 +58,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
 
         try
         {
-            // One to an earlier horizon has not looked at what became old enough since: then this is for the next exchange to find.
+            // A sweep to an earlier horizon does not cover this one. The next exchange will start another.
             return await running.Ends.WaitAsync(WaitMax, time) && running.Horizon.CompareTo(horizon) >= 0;
         }
         catch (TimeoutException)
@@ -85,7 +82,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
 
     private async Task<bool> RunAsync(string key, StorageId table, ReplicaGroup group, FormationTime horizon)
     {
-        // Not under the lock of who asks.
+        // Leave the caller's lock.
         await Task.Yield();
         var isDone = false;
         try
@@ -103,7 +100,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
         }
         catch (Exception exception)
         {
-            // Whatever the disk does: this sweep has failed, and the next one is tried.
+            // Whatever the disk error, only this sweep fails. The next one is still tried.
             ReplicaLog.SweepFailed(logger, table, exception);
             isDone = false;
         }

@@ -5,7 +5,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>One group of one table, as the request path asks for it: one field, read without a lock. Changed under the lock of its owner.</summary>
+/// <summary>The state of one table's replica group. Requests read it without a lock; it changes under its owner's lock.</summary>
 internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState state, bool isMember, bool isOpen = true)
 {
     private volatile GroupState _state = state;
@@ -15,10 +15,13 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
 
     public ReplicaGroup Group { get; } = group;
 
-    /// <summary>This node is one of the group's replicas.</summary>
+    /// <summary>True if this node is one of the group's replicas.</summary>
     public bool IsMember { get; } = isMember;
 
-    /// <summary>False: this node is new here, and may have rows from an earlier time in which it kept the ranges. It takes nothing before these are gone (<see cref="Ranges.RangeKeeper"/>).</summary>
+    /// <summary>
+    /// False if this node is new to the group and may still have rows from an earlier tenure. It accepts no data until those are deleted
+    /// (<see cref="Ranges.RangeKeeper"/>).
+    /// </summary>
     public bool IsOpen
     {
         get => _isOpen;
@@ -31,14 +34,13 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
         set => _state = value;
     }
 
-    /// <summary>Exchanges begun and not ended, by peer.</summary>
     public Dictionary<NodeId, BegunExchange> Begun { get; } = [];
 }
 
-/// <summary>An exchange as it began: which incarnations it is of, whether it can make this node complete, and whether the floor was held back.</summary>
+/// <summary>A running exchange: its incarnations, whether it can make this node complete, and whether the floor was held back.</summary>
 internal sealed record BegunExchange(FormationTime At, PairCuts Cuts, bool Counts, bool IsHeld);
 
-/// <summary>All groups of one table by token, for the request path. Immutable but for what its entries hold.</summary>
+/// <summary>One table's replica groups, indexed by token for the request path. Immutable except for the entries' states.</summary>
 internal sealed class TableDeletes
 {
     private readonly long[] _ends;
@@ -61,7 +63,7 @@ internal sealed class TableDeletes
 
     public FormationTime Floor => new(Volatile.Read(ref _floor));
 
-    /// <summary>Null before formation.</summary>
+    /// <summary>Returns the entry of the token's replica group; null before the cluster is bootstrapped.</summary>
     public GroupEntry? Of(Token token)
     {
         if (_groups.Length == 1)
@@ -74,6 +76,5 @@ internal sealed class TableDeletes
         return index < _groups.Length ? _groups[index] : null;
     }
 
-    /// <summary>After a group's floor has risen.</summary>
     public void RaiseFloor() => Volatile.Write(ref _floor, Entries.Count == 0 ? 0 : Entries.Max(entry => entry.State.Floor.Milliseconds));
 }

@@ -13,12 +13,12 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Hints;
 
 /// <summary>
-/// Keeps logged batches, this node's own and those of others, until they are forgotten; and tells this node's coordinator which of them are so old
-/// that whoever began them must have been interrupted. A batch is answered when it is durable.
+/// The batch log: stores logged batches of this and other nodes until they are deleted, and replies once a batch is durable. It also gives
+/// this node's coordinator the batches so old that their coordinator must have been interrupted.
 /// </summary>
 /// <remarks>
-/// Age is counted from when the record came, or from the start of the node, on its own clock: no two clocks are compared. Invariant: what is in the
-/// table of ages is on disk or on its way there.
+/// Age is measured on this node's clock, from the record's arrival or the node's start, so no two clocks are compared. Invariant: every
+/// batch in the table of ages is on disk or being written.
 /// </remarks>
 public sealed class BatchHandler : IRequestHandler
 {
@@ -31,7 +31,7 @@ public sealed class BatchHandler : IRequestHandler
     private readonly TrackedLock _lock = new();
     private readonly BoundedPool<HintWrite> _pool;
 
-    // In the order of arrival, so that who is due stands in front.
+    // In order of arrival, so that the batches that are due come first.
     private readonly OrderedDictionary<Guid, (long Since, int Bytes)> _held = [];
     private long _bytes;
 
@@ -48,7 +48,6 @@ public sealed class BatchHandler : IRequestHandler
         LoadHeld();
     }
 
-    /// <summary>Batches kept now.</summary>
     public int Held
     {
         get
@@ -85,7 +84,7 @@ public sealed class BatchHandler : IRequestHandler
         }
     }
 
-    /// <summary>What cannot be read is left where it is: it is lost for the replay, and no reason not to start.</summary>
+    /// <summary>Loads the stored batches. Unreadable ones stay on disk: they cannot be replayed, but do not prevent startup.</summary>
     private void LoadHeld()
     {
         try
@@ -130,7 +129,7 @@ public sealed class BatchHandler : IRequestHandler
         });
     }
 
-    /// <summary>A batch that waited for the disk for so long that it was looked for, and not found, is there now.</summary>
+    /// <summary>Tracks a batch again once it is durable, in case a replay missed and dropped it while the write was slow.</summary>
     private void HoldAgain(Guid id, int bytes)
     {
         using (_lock.Enter())
@@ -142,7 +141,7 @@ public sealed class BatchHandler : IRequestHandler
         }
     }
 
-    /// <summary>Also one that is not here: it may have been forgotten before, or its storing has failed.</summary>
+    /// <summary>Deletes a batch. An unknown one is no error: it may have been deleted already, or never stored.</summary>
     private void Forget(in Request request)
     {
         if (request.Body.Length != 16)
@@ -160,7 +159,7 @@ public sealed class BatchHandler : IRequestHandler
         });
     }
 
-    /// <summary>Answers the records that are so many milliseconds old, at most so many; each as a hint chunk has them, numbered from 0.</summary>
+    /// <summary>Replies with a limited number of batches of at least the requested age, as a hint chunk numbered from 0.</summary>
     private void Read(in Request request)
     {
         if (request.From != _self)
@@ -196,7 +195,7 @@ public sealed class BatchHandler : IRequestHandler
                 due.Add(id);
             }
 
-            // Behind the others: one that cannot be replayed yet must not stand before those that can.
+            // Move them to the back, so that a batch that cannot be replayed yet does not block others.
             foreach (var id in due)
             {
                 _held.Remove(id, out var entry);
@@ -249,7 +248,7 @@ public sealed class BatchHandler : IRequestHandler
         HintKey.Batch(key, id);
         var write = _pool.Rent();
 
-        // A batch that is kept is a promise to do all of it, and nobody compares what is kept; that it was forgotten may be forgotten.
+        // Sync a stored batch: it promises that the whole batch is applied, and no repair covers it. A deletion may safely be lost.
         write.Begin(operation, key, value, reply, then, isSynced: operation == BatchOperation.Put);
         if (!_writer.TryEnqueue(write))
         {

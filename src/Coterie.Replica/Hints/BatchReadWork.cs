@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Hints;
 
-/// <summary>Reads batches where the disk may be waited for. One that is not there, or cannot be read, is told and logged.</summary>
+/// <summary>Reads logged batches on the I/O pool. Missing or unreadable ones are reported to the owner; read errors are logged.</summary>
 internal sealed class BatchReadWork(IStorageEngine engine, List<Guid> ids, ReplyTo reply, Action<Guid> missing, ILogger logger) : IStorageWork
 {
     public void Run()
@@ -24,7 +24,7 @@ internal sealed class BatchReadWork(IStorageEngine engine, List<Guid> ids, Reply
             {
                 if (bytes >= Limits.BatchRecordBytesMax)
                 {
-                    // The rest stands behind the others by now, and comes when it is due again.
+                    // The rest have already moved to the back of the queue, and are read when they are due again.
                     break;
                 }
 
@@ -43,7 +43,7 @@ internal sealed class BatchReadWork(IStorageEngine engine, List<Guid> ids, Reply
         }
         catch (Exception exception)
         {
-            // The edge of the I/O pool, which no exception may pass.
+            // No exception may escape into the I/O pool.
             ReplicaLog.HintsUnreadable(logger, exception);
             reply.Send(ReplyStatus.Failed, []);
             return;

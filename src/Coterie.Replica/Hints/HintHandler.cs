@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Hints;
 
 /// <summary>
-/// Keeps hints for this node's own coordinator, which decides which and how many: a store and nothing more. A hint is answered when it is durable.
-/// Other nodes are refused: whose hints these are, and what may be forgotten of them, only this node knows.
+/// Stores hints for this node's coordinator, which decides which ones to keep and how many. It replies once a hint is durable. Requests
+/// from other nodes are refused, since only this node knows whom the hints are for and which may be deleted.
 /// </summary>
 public sealed class HintHandler : IRequestHandler
 {
@@ -78,7 +78,7 @@ public sealed class HintHandler : IRequestHandler
         Span<byte> upper = stackalloc byte[HintKey.HintBytes + 1];
         HintKey.Hint(lower, forget.Target, 0);
         HintKey.Hint(upper, forget.Target, forget.UpTo);
-        // One byte more than the last key: the first key behind it.
+        // Appending a zero byte to the last key gives the exclusive upper bound.
         upper[^1] = 0;
         Write(BatchOperation.DeleteRange, lower, upper, request.Reply);
     }

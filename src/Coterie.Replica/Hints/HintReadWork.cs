@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Hints;
 
-/// <summary>Reads hints where the disk may be waited for. For what happens seldom, so it is not pooled.</summary>
+/// <summary>Reads hints on the I/O pool. This is rare, so the object is not pooled.</summary>
 internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked, ReplyTo reply, ILogger logger) : IStorageWork
 {
     public void Run()
@@ -22,7 +22,7 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
         }
         catch (Exception exception)
         {
-            // The edge of the I/O pool, which no exception may pass.
+            // No exception may escape into the I/O pool.
             ReplicaLog.HintsUnreadable(logger, exception);
             reply.Send(ReplyStatus.Failed, []);
             return;
@@ -60,7 +60,7 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
         }
     }
 
-    /// <summary>Counts everything, once at the start of the node. What cannot be read is not counted: the replay meets it and says so.</summary>
+    /// <summary>Counts all hints per target, once at startup. Unreadable ones are not counted; the replay reports them.</summary>
     private List<HintsOfTarget> Summary()
     {
         var all = new List<HintsOfTarget>();
@@ -73,7 +73,7 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
         return all;
     }
 
-    /// <summary>Counts until the end or until the disk cannot be read on; then the next target is where to go on.</summary>
+    /// <summary>Counts hints from a key on. Returns null at the end or, after corrupt data, the key of the next target.</summary>
     private byte[]? CountFrom(byte[] lower, byte[] upper, List<HintsOfTarget> all)
     {
         var current = default(HintsOfTarget);

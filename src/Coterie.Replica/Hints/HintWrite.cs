@@ -5,7 +5,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Hints;
 
-/// <summary>One change of the area of hints between the request for it and its answer. In use by one request at a time.</summary>
+/// <summary>A pooled write to the hints area, from request to reply. Used by one request at a time.</summary>
 internal sealed class HintWrite(Action<HintWrite> giveBack) : IPendingWrite
 {
     private readonly PooledBuffer _key = new();
@@ -17,9 +17,9 @@ internal sealed class HintWrite(Action<HintWrite> giveBack) : IPendingWrite
 
     public int Bytes => _key.Length + _value.Length;
 
-    /// <param name="value">Of a put; the end of a range that is deleted; of no use for the deletion of one key.</param>
-    /// <param name="then">Told, before the answer, whether it is durable.</param>
-    /// <param name="isSynced">Whether it is to be synced before the answer in every mode.</param>
+    /// <param name="value">The value of a put, or the end of a deleted range. Unused when one key is deleted.</param>
+    /// <param name="then">Called before the reply, with whether the write is durable.</param>
+    /// <param name="isSynced">True to sync before the reply in every sync mode.</param>
     public void Begin(
         BatchOperation operation, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReplyTo reply, Action<bool>? then = null, bool isSynced = false)
     {
@@ -54,12 +54,12 @@ internal sealed class HintWrite(Action<HintWrite> giveBack) : IPendingWrite
 
     public void Completed(WriteResult result) => End(result == WriteResult.Durable ? ReplyStatus.Ok : ReplyStatus.Failed);
 
-    /// <summary>The writer did not take it.</summary>
+    /// <summary>Replies Overloaded, because the writer did not accept the write.</summary>
     public void Refused() => End(ReplyStatus.Overloaded);
 
     private void End(ReplyStatus status)
     {
-        // Taken out first: once given back, the object may already belong to another request.
+        // Copy the fields first: once returned to the pool, the object may belong to another request.
         var (reply, then) = (_reply, _then);
         _key.Clear();
         _value.Clear();

@@ -2,7 +2,7 @@ using System.IO.Hashing;
 
 namespace Coterie.Replica.Indexes;
 
-/// <summary>The entries that were written since it began: somebody works out which have become stale, and these may have come back meanwhile. On the writer loop alone.</summary>
+/// <summary>Records the index entries written during a sweep step, since a stale entry may become live again. Writer loop only.</summary>
 internal sealed class EntryWatch
 {
     private const int EntriesMax = 100_000;
@@ -17,6 +17,6 @@ internal sealed class EntryWatch
         }
     }
 
-    /// <summary>Also where it can no longer tell.</summary>
+    /// <summary>Whether the entry may have been written. Always true once the set has overflowed.</summary>
     public bool MayContain(ReadOnlySpan<byte> entry) => _written.Count > EntriesMax || _written.Contains(XxHash3.HashToUInt64(entry));
 }

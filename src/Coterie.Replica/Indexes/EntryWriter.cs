@@ -10,10 +10,10 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Indexes;
 
-/// <summary>Works out which entries the indexes of a table have of one row, or of what is written to it. One at a time.</summary>
+/// <summary>Computes the secondary index entries for a row or a write to it. Not thread-safe.</summary>
 internal sealed class EntryWriter
 {
-    /// <summary>A time at which nothing has expired: clocks differ, and who asks has one of his own.</summary>
+    /// <summary>A time at which no cell has expired. Used because clocks differ, and each reader applies its own.</summary>
     public const long Always = 0;
 
     private readonly PooledBuffer _entry = new();
@@ -21,8 +21,8 @@ internal sealed class EntryWriter
     private readonly byte[] _length = new byte[sizeof(int)];
     private (TableSchema Table, KeyParts Parts)? _keys;
 
-    /// <param name="key">Of the row in the table's data.</param>
-    /// <param name="nowSeconds">What has expired by then is not in any entry.</param>
+    /// <param name="key">The row's data key.</param>
+    /// <param name="nowSeconds">Cells that have expired by this time get no entry.</param>
     public void Write(TableIndexes indexes, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, long nowSeconds, StorageBatch destination)
     {
         _partitionKey.Truncate(0);
@@ -83,11 +83,11 @@ internal sealed class EntryWriter
         }
     }
 
-    /// <param name="key">Of a map's entry, or the element of a set.</param>
+    /// <param name="key">The map entry's key, or the set element.</param>
     private void AddElement(IndexedColumn index, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> place, StorageBatch destination) =>
         Add(index, key, index.Target == IndexTarget.Keys || index.Column.Type is SetType ? key : value, place, destination);
 
-    /// <summary>Columns of the key: also of a row that is deleted, which must be known where another replica still has it, and those that a partition without rows has.</summary>
+    /// <summary>Adds entries for key columns, even of empty partitions and deleted rows, which another replica may still have.</summary>
     private void AddKeys(TableIndexes indexes, ReadOnlySpan<byte> entryKey, EntryKind kind, ReadOnlySpan<byte> place, StorageBatch destination)
     {
         if (_keys is not var (table, keys) || !ReferenceEquals(table, indexes.Table))
@@ -117,7 +117,7 @@ internal sealed class EntryWriter
         }
         catch (MalformedDataException)
         {
-            // What is not of its column's type equals nothing that anybody can look for. The row is written all the same, and who reads it is told.
+            // A value that is invalid for its type can match no query. The row is still written, and reading it reports the error.
             return;
         }
 

@@ -6,16 +6,16 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Indexes;
 
 /// <summary>
-/// Makes the entries of an index of the rows that were there before it. What is written meanwhile has its entries already: one that is made here of a row that has just changed finds a row that is not wanted, and is
-/// soon swept.
+/// Builds a secondary index from the rows that existed before it. Concurrent writes add their own entries. An entry built from a row that
+/// has just changed is stale: reads filter it out, and it is soon swept.
 /// </summary>
 internal sealed class IndexBuild(IStorageEngine engine, IStorageWriter writer)
 {
     private const int RowsPerStep = 1_024;
     private const int BytesPerStep = 4 * 1024 * 1024;
 
-    /// <summary>One step, from this key of the table's data on.</summary>
-    /// <returns>Where it goes on; empty: it is whole. Null: it could not be done now.</returns>
+    /// <summary>Indexes one batch of rows, starting at the given data key.</summary>
+    /// <returns>The key to continue from (empty when the build is complete) and the row count; null if the step failed.</returns>
     public async Task<(byte[] Next, int Rows)?> StepAsync(TableIndexes index, byte[] from)
     {
         if (StorageWork<Step>.TryRun(engine, () => Read(index, from)) is not { } reading)

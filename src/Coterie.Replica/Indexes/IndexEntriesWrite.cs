@@ -4,18 +4,17 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Indexes;
 
-/// <summary>Adds entries to indexes, or removes them. Without any it is done when all that was written before it is visible.</summary>
+/// <summary>Adds or removes index entries. An empty write is a barrier: it completes when all earlier writes are visible.</summary>
 internal sealed class IndexEntriesWrite : AwaitedWrite
 {
-    /// <summary>To be put, with their values.</summary>
     public StorageBatch? Added { get; init; }
 
-    /// <summary>To be removed, if the watch has not seen them come back.</summary>
+    /// <summary>The entries to remove, unless the watch has seen them written again.</summary>
     public IReadOnlyList<byte[]> Stale { get; init; } = [];
 
     public EntryWatch? Watch { get; init; }
 
-    /// <summary>Of an index that is no more.</summary>
+    /// <summary>The id of a dropped index, all of whose entries are to be removed.</summary>
     public uint? Dropped { get; init; }
 
     public override int Bytes => (Added?.Bytes ?? 0) + Stale.Sum(static entry => entry.Length);
@@ -24,7 +23,7 @@ internal sealed class IndexEntriesWrite : AwaitedWrite
 
     public override void AppendTo(StorageBatch batch)
     {
-        // What the same batch writes to rows is followed after all of this, and so comes on top.
+        // Entries for rows in the same batch are added after these operations, so they override the deletions.
         foreach (var entry in Stale)
         {
             if (Watch?.MayContain(entry) == false)

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Indexes;
 
-/// <summary>Keeps a node's indexes: builds new ones beside everything else, sweeps those that were written to, and removes what is left of those that are no more.</summary>
+/// <summary>Maintains a node's secondary indexes: builds new ones, sweeps stale entries, and removes dropped indexes.</summary>
 public sealed class IndexKeeper : BackgroundLoop
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
@@ -26,7 +26,7 @@ public sealed class IndexKeeper : BackgroundLoop
     private readonly Dictionary<uint, long> _writtenSince = [];
     private readonly Dictionary<uint, long> _entries = [];
 
-    /// <summary>How far each is built, as <see cref="IndexRecords"/> have it. Replaced, never changed.</summary>
+    /// <summary>Each index's build progress, as stored in <see cref="IndexRecords"/>. Copied on write.</summary>
     private volatile Dictionary<uint, byte[]> _records;
     private volatile HashSet<uint> _suspects = [];
     private object? _known;
@@ -40,13 +40,13 @@ public sealed class IndexKeeper : BackgroundLoop
         _records = IndexRecords.Read(engine);
     }
 
-    /// <summary>All rows that are here have their entries. Until then nobody looks into it.</summary>
+    /// <summary>Whether the index covers all local rows. Reads do not use it until then.</summary>
     public bool IsWhole(StorageId index) => _records.TryGetValue(index.Value, out var next) && next.Length == 0;
 
-    /// <summary>It is kept here, and not whole yet.</summary>
+    /// <summary>Whether the index is maintained on this node and not fully built yet.</summary>
     public bool IsBuilding(StorageId index) => !IsWhole(index) && _tables.Indexes.Values.Any(table => table.Only(index) is not null);
 
-    /// <summary>A read has met many entries that were no good.</summary>
+    /// <summary>Schedules a sweep of the index, because a read met many stale entries.</summary>
     internal void Suspect(StorageId index)
     {
         if (!_suspects.Contains(index.Value))
@@ -79,7 +79,7 @@ public sealed class IndexKeeper : BackgroundLoop
             }
             catch (Exception exception) when (exception is not OperationCanceledException)
             {
-                // Whatever the disk does: it is tried again, and reads look at all rows where an index is not whole.
+                // Whatever the disk error, retry later. Reads scan all rows while an index is incomplete.
                 ReplicaLog.IndexNotKept(_logger, exception);
             }
         }
@@ -134,7 +134,7 @@ public sealed class IndexKeeper : BackgroundLoop
         }
     }
 
-    /// <summary>Whatever was written before the index was heard of here is visible to the build, and whatever is written from now on has its entries.</summary>
+    /// <summary>A write barrier: the build then sees all earlier writes, and all later writes add their own index entries.</summary>
     private async Task<bool> IsFollowedAsync()
     {
         var before = new IndexEntriesWrite();
@@ -187,7 +187,7 @@ public sealed class IndexKeeper : BackgroundLoop
             return;
         }
 
-        // First what there is and then what is live: one that is made between the two has entries already.
+        // List the stored indexes before the live ones, so that an index created in between is not taken for a dropped one.
         var found = IndexRecords.WithEntries(_engine);
         var live = _tables.Indexes;
         var ids = live.Values.SelectMany(static table => table.Columns).Select(static column => column.Id.Value).ToHashSet();

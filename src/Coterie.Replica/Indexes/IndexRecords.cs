@@ -5,8 +5,8 @@ using Coterie.Storage;
 namespace Coterie.Replica.Indexes;
 
 /// <summary>
-/// How far each index is built here. Kept among the entries, under a storage id that no index has, so that what takes those away takes these too: the key is that id (0) and the index's, the value the key in the
-/// table's data from which it goes on; empty: it is whole.
+/// Stores each index's build progress. The records share the entries' storage area, under the unused storage id 0, so that clearing the
+/// area clears them too. The key is 0 and the index's id; the value is the data key to continue from, or empty when built.
 /// </summary>
 internal static class IndexRecords
 {
@@ -17,7 +17,7 @@ internal static class IndexRecords
         return key;
     }
 
-    /// <summary>By index.</summary>
+    /// <summary>Reads the build progress of all indexes, by index id.</summary>
     public static Dictionary<uint, byte[]> Read(IStorageEngine engine)
     {
         var records = new Dictionary<uint, byte[]>();
@@ -36,7 +36,7 @@ internal static class IndexRecords
         return records;
     }
 
-    /// <summary>The indexes that have entries here, whether there is a record of them or not.</summary>
+    /// <summary>The ids of the indexes that have entries on this node, with or without a progress record.</summary>
     public static List<uint> WithEntries(IStorageEngine engine)
     {
         var found = new List<uint>();

@@ -10,26 +10,26 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Indexes;
 
 /// <summary>
-/// Removes entries that stand for what their rows had before. Most indexes have few of them, and they come in crowds, since entries of one value are next to each other: so it looks at some, and at the others where
-/// it has found one.
+/// Removes stale index entries, which point to values that their rows do not have any more. They are usually few and clustered, since the
+/// entries of one value are adjacent. So it samples each block of entries, and checks the whole block if a sample is stale.
 /// </summary>
 /// <remarks>
-/// An entry may come back between the look at its row and its removal, and without it the row would never be found again. So writes are watched from before the look on, and the writer loop, behind which nobody
-/// writes, leaves alone what was written since.
+/// An entry may be written again between the check of its row and its removal, and the row could then never be found. So writes are watched
+/// from before the check, and the writer loop, which orders all writes, keeps any entry written since.
 /// </remarks>
 internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, IndexWrites writes, TimeProvider time)
 {
     private const int EntriesPerStep = 4_096;
     private const int EntriesPerCrowd = 64;
 
-    /// <summary>One of so many is looked at first.</summary>
+    /// <summary>One in this many entries is sampled.</summary>
     private const int Sample = 32;
 
-    /// <summary>What has expired may still be read by one whose clock is behind.</summary>
+    /// <summary>A margin on expiry, since a reader whose clock is behind may still see expired cells.</summary>
     private const long SlowClockSeconds = 60;
 
-    /// <summary>One step, from this entry on.</summary>
-    /// <returns>Where it goes on; null: at the end, or it could not be done now.</returns>
+    /// <summary>Sweeps one batch of entries, starting at the given one.</summary>
+    /// <returns>The entry to continue from (null at the end or on failure), and the number of entries read.</returns>
     public async Task<(byte[]? Next, int Entries)> StepAsync(TableIndexes index, byte[] from)
     {
         var watch = writes.Watch();
@@ -109,7 +109,7 @@ internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, I
             }
         }
 
-        /// <summary>Whether the row, as it is now, has no such entry.</summary>
+        /// <summary>Whether the row's current contents do not produce this entry.</summary>
         private bool IsStale(byte[] entry, int placeLength)
         {
             _key.Truncate(0);

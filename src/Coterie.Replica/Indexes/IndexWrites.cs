@@ -8,8 +8,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Indexes;
 
 /// <summary>
-/// Puts into every batch that writes rows the entries of their indexes, made of what is written alone: nothing is read for them. What the row had before keeps its entry, which finds a row that is not
-/// wanted any more, until the <see cref="IndexSweep"/> comes by.
+/// Adds index entries to every batch that writes rows, computed from the write alone, without a read. The entry for a row's old value
+/// stays, stale, until <see cref="IndexSweep"/> removes it.
 /// </summary>
 public sealed class IndexWrites(IStorageEngine engine, LiveTables tables) : IBatchFollower
 {
@@ -40,15 +40,15 @@ public sealed class IndexWrites(IStorageEngine engine, LiveTables tables) : IBat
         }
     }
 
-    /// <summary>From the next batch on what is written is noted; what was written before is visible when a write that comes after this is done.</summary>
+    /// <summary>Starts recording entries from the next batch on. Earlier writes are visible once a later write completes.</summary>
     internal EntryWatch Watch() => _watch = new EntryWatch();
 
     internal void EndWatch() => _watch = null;
 
-    /// <summary>Entries that were written since they were asked for last.</summary>
+    /// <summary>Returns the number of entries written since the last call, and resets it.</summary>
     internal long TakeWritten(StorageId index) => _written.TryGetValue(index.Value, out var count) ? Interlocked.Exchange(ref count.Value, 0) : 0;
 
-    /// <param name="first">Of the batch's operations the first that is an entry.</param>
+    /// <param name="first">The position of the first index entry among the batch's operations.</param>
     private void Note(StorageBatch batch, int first)
     {
         var watch = _watch;

@@ -10,14 +10,15 @@ using Coterie.Model.Types;
 namespace Coterie.Replica.Indexes;
 
 /// <summary>
-/// One index of a table. The key of an entry is the index's storage id (4 bytes, big endian), the value as it stands in keys, and the key of its row without the table; its value is the length of the last part
-/// (4 bytes, big endian). So the rows that have a value are next to each other, in the order of the table.
+/// One secondary index of a table. An entry's key is the index's storage id (4 bytes, big endian), the indexed value in key encoding, and
+/// the row's key without the table. Its value is the length of that last part (4 bytes, big endian). So the rows with one value are
+/// adjacent, in table order.
 /// </summary>
 internal sealed class IndexedColumn
 {
     public const int IdBytes = sizeof(uint);
 
-    /// <summary>Of longer values only so many bytes are in the key: who finds one looks at the row anyway.</summary>
+    /// <summary>Longer values are truncated in the key. That is safe, because every match is checked against the row.</summary>
     private const int ValueBytesMax = 1_024;
 
     private readonly ColumnSchema? _key;
@@ -45,13 +46,13 @@ internal sealed class IndexedColumn
 
     public IndexTarget Target { get; }
 
-    /// <summary>Whether it is about elements, and not about the whole value.</summary>
+    /// <summary>Whether the index covers a collection's elements rather than its whole value.</summary>
     public bool IsOfElements => Column.Type is CollectionType && Target != IndexTarget.Full;
 
-    /// <summary>Its values have an order of bytes. Static cells are of no row.</summary>
+    /// <summary>Whether entries are stored: the values must have a byte order, and the column must not be static.</summary>
     public bool IsKept => Column.Kind != ColumnKind.Static && _value!.Type.AllowedInKey && _key?.Type.AllowedInKey != false;
 
-    /// <summary>Whether the rows that pass the test are among those that it finds.</summary>
+    /// <summary>Whether the index finds every row that passes the filter.</summary>
     public bool Answers(RowTest test) => test.Kind == Column.Kind
         && test.Column == (Column.IsKey ? Column.Position : Column.Id.Value)
         && test.Part switch
@@ -62,15 +63,17 @@ internal sealed class IndexedColumn
             _ => !IsOfElements,
         };
 
-    /// <exception cref="MalformedDataException">One of them is not of its type. The end of a range need not be: what begins with a text ends before something that is none.</exception>
+    /// <exception cref="MalformedDataException">
+    /// The key or value is invalid for its type. Range ends need not be valid: a text prefix's upper bound is not text.
+    /// </exception>
     public void Validate(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         _key?.Type.Validate(key);
         _value!.Type.Validate(value);
     }
 
-    /// <summary>Writes what the keys of all entries of a value begin with.</summary>
-    /// <param name="key">Of the entry of a map; else empty.</param>
+    /// <summary>Writes the key prefix that all entries for a value share.</summary>
+    /// <param name="key">The map entry's key; otherwise empty.</param>
     public void WriteValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, PooledBuffer destination)
     {
         destination.Truncate(0);
@@ -87,7 +90,7 @@ internal sealed class IndexedColumn
 
     private static ColumnSchema As(CqlType type) => new("", ColumnKind.Clustering, type.AsFrozen(), 0, false, default);
 
-    /// <summary>Equal values have equal bytes, however they are spelled.</summary>
+    /// <summary>Writes a value in normal form, so that equal values (such as 1.0 and 1.00) have equal bytes.</summary>
     private static void Write(ColumnSchema column, ReadOnlySpan<byte> value, PooledBuffer destination)
     {
         EntryKey.WriteClustering(column, column.Type.HasNormalForm && !value.IsEmpty ? column.Type.Normalize(value) : value, destination);

@@ -4,10 +4,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Replica.Indexes;
 
-/// <summary>The indexes of one table of which replicas keep entries. Others are answered by looking at all rows.</summary>
+/// <summary>A table's indexes for which replicas store entries. Queries on its other indexes scan all rows.</summary>
 internal sealed record TableIndexes(TableSchema Table, ImmutableArray<IndexedColumn> Columns)
 {
-    /// <summary>Null: it has none.</summary>
+    /// <summary>Returns the table's stored indexes; null if it has none.</summary>
     public static TableIndexes? Of(TableSchema table)
     {
         if (table.Indexes.IsEmpty)
@@ -19,6 +19,6 @@ internal sealed record TableIndexes(TableSchema Table, ImmutableArray<IndexedCol
         return kept.IsEmpty ? null : new TableIndexes(table, kept);
     }
 
-    /// <summary>The same with one of them alone; null: it is not among them.</summary>
+    /// <summary>Returns a copy with only the given index; null if it is not among these.</summary>
     public TableIndexes? Only(StorageId index) => Columns.Any(column => column.Id == index) ? this with { Columns = [.. Columns.Where(column => column.Id == index)] } : null;
 }

@@ -6,16 +6,17 @@ using Coterie.Replica.Deletes;
 namespace Coterie.Replica.Local;
 
 /// <summary>
-/// Under which identity this node counts. A sum is only gone on from where the store has all that was acknowledged of it, so there is another identity for each store, by a seed that is chosen with
-/// it, and for each time that this store has lost writes, by the incarnation that begins then. What was counted under others stays, and counts.
+/// The identity under which this node sums counter increments. A sum may continue only if the store has all of its acknowledged increments,
+/// so the identity changes with each new store (a random seed) and each loss of writes (the incarnation). Sums under earlier identities
+/// remain part of the total.
 /// </summary>
 public sealed class CountingIdentity(LocalState state, HorizonIndex losses)
 {
     private Guid _seed;
 
-    /// <summary>Before anything is counted.</summary>
+    /// <summary>Loads or creates the seed. Must complete before any counter is updated.</summary>
     /// <exception cref="IOException">The seed could not be made durable.</exception>
-    /// <exception cref="Model.MalformedDataException">What is stored is no seed.</exception>
+    /// <exception cref="Model.MalformedDataException">The stored seed is corrupt.</exception>
     public async Task LoadAsync(IdSource ids)
     {
         if (state.CountingSeed() is { } known)
@@ -29,7 +30,7 @@ public sealed class CountingIdentity(LocalState state, HorizonIndex losses)
         _seed = chosen;
     }
 
-    /// <summary>For the counters of a partition.</summary>
+    /// <summary>Returns the identity to use for a partition's counters.</summary>
     public CountingId Of(StorageId table, Token token)
     {
         Span<byte> source = stackalloc byte[16 + sizeof(long)];

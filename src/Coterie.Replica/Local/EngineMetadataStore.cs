@@ -5,7 +5,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Local;
 
-/// <summary>Keeps promises, accepted values and the metadata log in the storage engine, through the one writer and its one fsync.</summary>
+/// <summary>Stores the metadata log and its Paxos promises and accepted values in the storage engine, through the shared writer.</summary>
 public sealed class EngineMetadataStore(IStorageEngine engine, IStorageWriter writer, Func<FormatLevel, FormatLevel?, Task> raiseFormat) : IMetadataStore
 {
     private readonly LocalArea _area = new(engine, writer, "metadata/");

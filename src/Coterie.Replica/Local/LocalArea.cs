@@ -17,7 +17,7 @@ internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, st
     /// <summary>All values under the prefix, with their keys, in order.</summary>
     public void Scan(Visit visit)
     {
-        // Keys are text: nothing in it is above this byte.
+        // Keys are UTF-8, which never contains the byte 0xFF.
         using var cursor = engine.Scan(StorageArea.Local, Key(""), [.. Key(""), 0xFF], reverse: false);
         while (cursor.MoveNext())
         {
@@ -25,18 +25,18 @@ internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, st
         }
     }
 
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The write could not be made durable.</exception>
     public Task PutAsync(string key, ReadOnlyMemory<byte> value) => WriteAsync(Key(key), value.ToArray(), []);
 
-    /// <summary>Both are done or neither.</summary>
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <summary>Puts a value and deletes other keys, atomically.</summary>
+    /// <exception cref="IOException">The write could not be made durable.</exception>
     public Task ReplaceAsync(string key, ReadOnlyMemory<byte> value, IReadOnlyList<string> deleted) =>
         WriteAsync(Key(key), value.ToArray(), [.. deleted.Select(Key)]);
 
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The write could not be made durable.</exception>
     public Task DeleteAsync(string key) => WriteAsync([], [], [Key(key)]);
 
-    /// <param name="key">Empty: nothing is put.</param>
+    /// <param name="key">The key to put; empty to only delete.</param>
     private async Task WriteAsync(byte[] key, byte[] value, byte[][] deleted)
     {
         var write = new Change(key, value, deleted);

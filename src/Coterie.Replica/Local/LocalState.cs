@@ -6,13 +6,13 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Local;
 
-/// <summary>What a node remembers of itself: its identity and the ceiling of its hybrid clock. Each write completes when it is durable.</summary>
+/// <summary>A node's own persistent state: its identity and its hybrid clock's ceiling. Each write completes when durable.</summary>
 public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 {
     private readonly LocalArea _area = new(engine, writer, "node/");
 
     /// <summary>The identity chosen at the first start; null before it.</summary>
-    /// <exception cref="MalformedDataException">What is stored is not an identity.</exception>
+    /// <exception cref="MalformedDataException">The stored id is corrupt.</exception>
     public NodeId? NodeId()
     {
         var value = _area.Get("id");
@@ -21,11 +21,11 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
             : throw new MalformedDataException($"node id of {value.Length} bytes");
     }
 
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The id could not be made durable.</exception>
     public Task SetNodeIdAsync(NodeId id) => _area.PutAsync("id", id.Value.ToByteArray(bigEndian: true));
 
-    /// <summary>What was chosen for this store to count under (<see cref="CountingIdentity"/>); null before it.</summary>
-    /// <exception cref="MalformedDataException">What is stored is no such thing.</exception>
+    /// <summary>This store's seed for <see cref="CountingIdentity"/>; null until one is chosen.</summary>
+    /// <exception cref="MalformedDataException">The stored seed is corrupt.</exception>
     public Guid? CountingSeed()
     {
         var value = _area.Get("counting");
@@ -34,14 +34,14 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
             : throw new MalformedDataException($"seed of counting identities of {value.Length} bytes");
     }
 
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The seed could not be made durable.</exception>
     public Task SetCountingSeedAsync(Guid seed) => _area.PutAsync("counting", seed.ToByteArray(bigEndian: true));
 
     /// <summary>The last durable ceiling of the hybrid clock, in microseconds; 0 before the first.</summary>
-    /// <exception cref="MalformedDataException">What is stored is not a ceiling.</exception>
+    /// <exception cref="MalformedDataException">The stored ceiling is corrupt.</exception>
     public long ClockCeiling() => Ceiling("clock-ceiling", "clock ceiling") ?? 0;
 
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The ceiling could not be made durable.</exception>
     public Task SetClockCeilingAsync(long ceiling)
     {
         var value = new byte[8];
@@ -49,11 +49,11 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
         return _area.PutAsync("clock-ceiling", value);
     }
 
-    /// <summary>Above all stamps of nodes' clocks that were acknowledged here, in microseconds; null: there were none, or they are forgotten.</summary>
-    /// <exception cref="MalformedDataException">What is stored is not a ceiling.</exception>
+    /// <summary>An upper bound, in microseconds, on the node-assigned timestamps acknowledged here; null if none is stored.</summary>
+    /// <exception cref="MalformedDataException">The stored ceiling is corrupt.</exception>
     public long? StampCeiling() => Ceiling("stamp-ceiling", "stamp ceiling");
 
-    /// <summary>Becomes durable with the rest of the batch.</summary>
+    /// <summary>Adds the timestamp ceiling to a batch, with which it becomes durable.</summary>
     public static void PutStampCeiling(StorageBatch batch, long ceiling)
     {
         Span<byte> value = stackalloc byte[8];

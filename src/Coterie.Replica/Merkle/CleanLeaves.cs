@@ -3,8 +3,8 @@ using Coterie.Storage.Merkle;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Chooses which clean leaf to read again next, going slowly round all of them. Nothing else reads a leaf again that nobody writes to: damage that the blocks'
-/// checksums miss, or a wrong hash, would stay for ever.
+/// Picks the next clean Merkle tree leaves to verify, cycling slowly through all of them. Nothing else rereads an unmodified leaf, so a
+/// wrong hash, or damage that block checksums miss, would otherwise stay forever.
 /// </summary>
 internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimeProvider time)
 {
@@ -36,7 +36,7 @@ internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimePr
             return false;
         }
 
-        // The first begins an hour after the start: there is enough to do until then.
+        // Delay the first pass by one interval (an hour by default): a starting node has enough to do.
         var isFirst = _passBegan == 0;
         _passBegan = time.GetTimestamp();
         if (!isFirst)

@@ -3,22 +3,22 @@ using Coterie.Model.Threading;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Keeps the reading that a replica does for other replicas, when they compare with it or copy from it, to a quarter of one thread while it serves clients.
-/// When no client asks, that reading goes as fast as it can.
+/// Throttles reads for other replicas' repair and streaming to a quarter of one thread while this replica serves clients. Without client
+/// requests they run at full speed.
 /// </summary>
 /// <remarks>
-/// Work that overlapped with a client's request earns a rest three times as long, and its answer waits until the rest is over. Each peer asks again only when it has
-/// its answer, so all peers share the quarter. On a busy machine work takes longer, and the rests grow with it.
+/// Work that overlapped a client's request is followed by a pause three times as long, which delays its reply. A peer sends its next
+/// request only after the reply, so all peers share the quarter. On a busy machine the work takes longer, and so do the pauses.
 /// </remarks>
 /// <param name="served">The number of reads and writes that this replica has served.</param>
 public sealed class ClientsFirst(TimeProvider time, Func<long> served)
 {
     private const int RestPerWork = 3;
 
-    /// <summary>Timers cannot wait for less. Shorter rests add up.</summary>
+    /// <summary>The shortest delay that timers support. Shorter pauses accumulate.</summary>
     private static readonly TimeSpan RestMin = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>Far below the peers' timeouts. It also limits the answers that wait in memory to what is read in this time.</summary>
+    /// <summary>The longest pause, far below the peers' timeouts. It also bounds the replies that wait in memory.</summary>
     private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(1);
 
     private readonly long _started = time.GetTimestamp();
@@ -29,7 +29,7 @@ public sealed class ClientsFirst(TimeProvider time, Func<long> served)
 
     public Work Begin() => new(Now, served());
 
-    /// <summary>How long the answer must wait.</summary>
+    /// <summary>Ends a piece of work, and returns how long to delay its reply.</summary>
     public TimeSpan End(Work work)
     {
         if (served() == work.Served)

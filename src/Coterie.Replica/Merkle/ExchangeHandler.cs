@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>Begins and ends exchanges at this replica: what both sides must agree on and have durable, so that deletions can be swept.</summary>
+/// <summary>Begins and ends anti-entropy exchanges on this replica, and persists the state that makes sweeping tombstones safe.</summary>
 public sealed class ExchangeHandler(
     Horizons horizons, Sweeps sweeps, LiveTables tables, TreeCounters counters, ILogger<ExchangeHandler> logger) : IRequestHandler
 {
@@ -67,7 +67,7 @@ public sealed class ExchangeHandler(
         }
         catch (Exception exception)
         {
-            // Nobody awaits this: whatever it was, whoever asked is told that it failed.
+            // This task is not awaited, so reply with a failure whatever the cause.
             ReplicaLog.TreeNotAnswered(logger, verb, exception);
         }
 
@@ -82,6 +82,6 @@ public sealed class ExchangeHandler(
         return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon).ToBytes();
     }
 
-    /// <summary>Null: its ranges have gone to others, or have taken a step on their way, or this node has not made room for them yet.</summary>
+    /// <summary>Finds the exchange's replica group; null if its ranges moved, a move advanced, or they are not open here yet.</summary>
     private ReplicaGroup? GroupOf(ExchangeRequest exchange) => horizons.Index.StatesOf(exchange.Table).FirstOrDefault(state => state.Group.Name == exchange.Group).Group;
 }

@@ -5,8 +5,8 @@ using Coterie.Storage.Merkle;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// After the cluster's format level has risen: which clean leaves to read again next, because their hashes stand for something else than replicas compare now. Until
-/// then a comparison reads their rows. Nothing is kept of how far it is: each leaf's record says what its hash is, so a restart goes on where it was.
+/// Picks clean Merkle tree leaves to rehash after a format level upgrade has changed the digest form. Until a leaf is rehashed, comparisons
+/// read its rows. No progress is stored: each leaf records its own form, so a restart continues where it left off.
 /// </summary>
 internal sealed class LeafMigration(LeafSurvey survey, LiveTables tables)
 {
@@ -14,7 +14,7 @@ internal sealed class LeafMigration(LeafSurvey survey, LiveTables tables)
     private byte[]? _next;
     private bool _hasFound;
 
-    /// <summary>Some leaves, of about so many entries; none when all is done.</summary>
+    /// <summary>Returns the next leaves to rehash, with about this many entries in all; none when the migration is done.</summary>
     public List<LeafView> Take(DigestForm form, long entriesMax)
     {
         if (form != _form)
@@ -33,7 +33,7 @@ internal sealed class LeafMigration(LeafSurvey survey, LiveTables tables)
                 return views;
             }
 
-            // At the end once more from the beginning, until there is none: some may have been written to while they were read.
+            // Start over until a pass finds none, since some leaves may have been written to while they were read.
             _next = survey.Tables().Any(later => later > table) ? TreeLeaves.EndOfTable(table)
                 : _hasFound ? TreeLeaves.EndOfTable(0)
                 : null;
@@ -43,6 +43,6 @@ internal sealed class LeafMigration(LeafSurvey survey, LiveTables tables)
         return [];
     }
 
-    /// <summary>This leaf, and what was given out behind it, has not been read.</summary>
+    /// <summary>Rewinds to this leaf, because it and the leaves returned after it were not read.</summary>
     public void GoBackTo(in LeafView view) => _next = view.Start;
 }

@@ -5,10 +5,10 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>A run of entries as it was read: a leaf as it should be.</summary>
+/// <summary>The hash and statistics of a run of entries that forms one Merkle tree leaf.</summary>
 internal readonly record struct LeafContent(byte[] Start, UInt128 Hash, long Count, long OldestPurgeable, long Tombstones);
 
-/// <summary>Reads a leaf's entries and cuts it where they say that a leaf starts.</summary>
+/// <summary>Reads and hashes a Merkle tree leaf's entries, and splits it at keys whose hash marks the start of a leaf.</summary>
 internal sealed class LeafReading
 {
     private readonly List<LeafContent> _contents = [];
@@ -17,31 +17,27 @@ internal sealed class LeafReading
     {
     }
 
-    /// <summary>The first has the start that was asked for, whether there is an entry with that key or not; it alone may be empty.</summary>
+    /// <summary>The resulting leaves. The first starts at the requested key, even if no entry has it; only it may be empty.</summary>
     public IReadOnlyList<LeafContent> Contents => _contents;
 
-    /// <summary>Where the next leaf starts that was not read, because there was more than was asked for; null: everything was read.</summary>
+    /// <summary>The start of the first unread leaf, if the row limit was reached; null if everything was read.</summary>
     public byte[]? ResumeAt { get; private set; }
 
     public long RowsRead { get; private set; }
 
-    /// <summary>What the hashes stand for.</summary>
     public DigestForm Form { get; private init; }
 
-    /// <param name="form">What the hashes are to stand for.</param>
-    /// <param name="engine">Read in one consistent state.</param>
-    /// <param name="start">The leaf's first key.</param>
-    /// <param name="end">The next leaf's.</param>
-    /// <param name="now">By this node's clock: what expired before then counts as a tombstone.</param>
-    /// <param name="rowsMax">Reading ends with the first leaf that ends behind so many entries.</param>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
+    /// <param name="engine">The engine, which is read in one consistent snapshot.</param>
+    /// <param name="now">This node's current time. Data that expired before it counts as a tombstone.</param>
+    /// <param name="rowsMax">Reading stops at the first leaf boundary after this many entries.</param>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public static LeafReading Of(DigestForm form, IStorageEngine engine, byte[] start, byte[] end, FormationTime now, long rowsMax)
     {
         using var rows = StoredRows.Scan(engine, start, end);
         return Of(form, rows, start, now, rowsMax);
     }
 
-    /// <summary>The same of rows from the leaf's start to its end.</summary>
+    /// <summary>Reads a leaf from a cursor over its rows.</summary>
     internal static LeafReading Of(DigestForm form, RowCursor rows, byte[] start, FormationTime now, long rowsMax)
     {
         var reading = new LeafReading { Form = form };

@@ -4,8 +4,8 @@ using Coterie.Storage.Merkle;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Puts what was read of a leaf in its place: clean, if nobody has written to it since; cut all the same if somebody has, since where leaves start
-/// does not depend on what was written.
+/// Replaces a Merkle tree leaf with the result of reading it. The result is clean only if the leaf was not written to since. It is split
+/// either way, since leaf boundaries do not depend on the values written.
 /// </summary>
 internal sealed class LeafRewrite : OptimisticWrite
 {
@@ -14,7 +14,7 @@ internal sealed class LeafRewrite : OptimisticWrite
     private readonly LeafReading _reading;
     private readonly bool _readAll;
 
-    /// <param name="readAll">Everything that the leaf's last batch wrote was visible when it was read.</param>
+    /// <param name="readAll">True if the leaf's last write was visible to the read.</param>
     public LeafRewrite(TreeLeaves leaves, in LeafView view, LeafReading reading, bool readAll)
         : base(leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
     {
@@ -34,7 +34,7 @@ internal sealed class LeafRewrite : OptimisticWrite
     {
         if (!_leaves.IsCurrent(_view.Leaf))
         {
-            // Somebody has put others in its place: these would be leaves that nobody knows of.
+            // The leaf has been replaced meanwhile, so these records would be orphans.
             return;
         }
 
@@ -46,7 +46,7 @@ internal sealed class LeafRewrite : OptimisticWrite
         var leaves = new List<Leaf>(_reading.Contents.Count + 1);
         foreach (var content in _reading.Contents)
         {
-            // An empty leaf is the one before it: but the first of a table, which has none.
+            // An empty leaf merges into its predecessor, except for a table's first leaf, which has none.
             if (clean && content.Count == 0 && content.Start.Length > sizeof(uint))
             {
                 batch.Delete(StorageArea.Trees, content.Start);
@@ -60,7 +60,7 @@ internal sealed class LeafRewrite : OptimisticWrite
 
         if (_reading.ResumeAt is { } rest)
         {
-            // Still overgrown, perhaps, and then it must not wait until nobody writes to it.
+            // The rest may still be too large, and must then be read without waiting for writes to stop.
             leaves.Add(Leaf.Dirty(rest, _view.Leaf.OldestPurgeable, _view.Count + _view.WritesSince - _reading.RowsRead));
         }
 

@@ -6,7 +6,10 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>One hash of all rows that a replica has in some ranges right now. Unlike a tree it reads them all, and leaves out no recent write: it is for tests, whose tables are small.</summary>
+/// <summary>
+/// Hashes all of a replica's rows in some ranges, for tests with small tables. Unlike a Merkle tree, it reads every row and includes recent
+/// writes.
+/// </summary>
 public static class RangeDigest
 {
     public static UInt128 Of(IStorageEngine engine, StorageId table, IEnumerable<TokenSpan> spans)

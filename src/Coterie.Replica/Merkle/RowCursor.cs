@@ -4,13 +4,13 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>The key of the row that a record belongs to, which begins the record's key.</summary>
+/// <summary>Returns the key of the row that a record belongs to, which is a prefix of the record's key.</summary>
 internal delegate ReadOnlySpan<byte> RowKeyOf(ReadOnlySpan<byte> recordKey);
 
-/// <summary>Makes rows of records: each row once, with its key and everything that its records hold. Key and row are valid until the next call.</summary>
+/// <summary>A cursor that merges stored records into whole rows. Key and row are valid until the next call.</summary>
 /// <remarks>
-/// Records of one row lie side by side. A record whose key is just the row's is all of the row, and is shown where it lies; others are joined, for which the
-/// cursor below goes on to the first record that belongs to another row.
+/// A row's records are adjacent. A record with exactly the row's key is the whole row, and is returned without copying. Others are merged,
+/// which moves the underlying cursor to the next row's first record.
 /// </remarks>
 internal sealed class RowCursor(IStorageCursor records, RowKeyOf rowKeyOf) : IDisposable
 {
@@ -19,7 +19,7 @@ internal sealed class RowCursor(IStorageCursor records, RowKeyOf rowKeyOf) : IDi
     private ArrayBufferWriter<byte> _merged = new();
     private bool _isJoined;
 
-    /// <summary>What the records' cursor has said when it was moved beyond the row; null: it has not been.</summary>
+    /// <summary>The result of moving the underlying cursor past the current row; null if it has not been moved.</summary>
     private bool? _hasNext;
 
     public ReadOnlySpan<byte> Key => _isJoined ? _key.WrittenSpan : records.Key;
@@ -27,8 +27,8 @@ internal sealed class RowCursor(IStorageCursor records, RowKeyOf rowKeyOf) : IDi
     public ReadOnlySpan<byte> Row => _isJoined ? _row.WrittenSpan : records.Value;
 
     /// <summary>Moves to the next row (the first, at the first call). False at the end.</summary>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
-    /// <exception cref="Model.MalformedDataException">Records of one row are not decodable.</exception>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
+    /// <exception cref="Model.MalformedDataException">A row's records cannot be decoded.</exception>
     public bool MoveNext()
     {
         if (!(_hasNext ?? records.MoveNext()))

@@ -2,12 +2,12 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>A function that may wait for the disk, run on the engine's I/O pool and awaited. For what is seldom.</summary>
+/// <summary>Runs a function that may block on the disk on the engine's I/O pool, as a task. For infrequent work.</summary>
 internal sealed class StorageWork<T>(Func<T> function) : IStorageWork
 {
     private readonly TaskCompletionSource<T> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Null if the pool's queue is full.</summary>
+    /// <summary>Schedules the function. Returns null if the pool's queue is full.</summary>
     public static Task<T>? TryRun(IStorageEngine engine, Func<T> function)
     {
         var work = new StorageWork<T>(function);
@@ -22,7 +22,7 @@ internal sealed class StorageWork<T>(Func<T> function) : IStorageWork
         }
         catch (Exception exception)
         {
-            // The edge of the I/O pool, which no exception may pass: whoever awaits it gets it.
+            // No exception may escape into the I/O pool, so pass it to the awaiting caller.
             _done.SetException(exception);
         }
     }

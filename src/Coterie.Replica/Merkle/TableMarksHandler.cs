@@ -4,7 +4,7 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>Says which tables nobody writes to, so that replicas need not compare them again and again. Reads nothing from the disk.</summary>
+/// <summary>Reports which tables have had no writes, so that replicas can skip comparing them again. Does not read the disk.</summary>
 public sealed class TableMarksHandler(TreeLeaves leaves) : IRequestHandler
 {
     public void Handle(in Request request) => request.Reply.Send(ReplyStatus.Ok, leaves.Marks().ToBytes());

@@ -7,8 +7,9 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>Removes the rows and the leaves of a table that was dropped or truncated, and what was agreed on in it. Storage ids are never used again, so nothing can follow it.</summary>
-/// <param name="format">Of the store.</param>
+/// <summary>
+/// Deletes a dropped or truncated table's rows, Merkle tree leaves and Paxos state. Storage ids are never reused, so no write can follow.
+/// </summary>
 internal sealed class TableRemoval(uint table, FormatLevel format) : AwaitedWrite
 {
     public override int Bytes => 4 * sizeof(uint);

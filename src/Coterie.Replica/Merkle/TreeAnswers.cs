@@ -10,15 +10,11 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>
-/// Works out what a replica answers about its tree: hashes of ranges, where to cut them, digests of rows, rows. Runs where it may wait for the disk.
-/// </summary>
-/// <remarks>
-/// Of what was written a moment ago it is said that it was: two replicas may differ in it for as long as it is on its way. A clean leaf has none of it.
-/// </remarks>
+/// <summary>Computes replies to Merkle tree requests: range hashes, split points, row digests and rows. May block on the disk.</summary>
+/// <remarks>Recent writes are flagged, since two replicas may differ in them while they are in flight. A clean leaf has none.</remarks>
 internal sealed class TreeAnswers(IStorageEngine engine, TreeLeaves leaves)
 {
-    /// <summary>Entries that one answer may read for hashes: some leaves.</summary>
+    /// <summary>The most entries that one reply may read to compute hashes: a few leaves' worth.</summary>
     private const long HashedEntriesMax = 8_192;
 
     private const int EntryListBytesMax = 512 * 1024;
@@ -47,7 +43,7 @@ internal sealed class TreeAnswers(IStorageEngine engine, TreeLeaves leaves)
         return new RangeHashes(hashes, rowsRead);
     }
 
-    /// <summary>Adds what is in the leaves. False if that is more than is known of them, and more than one answer may read.</summary>
+    /// <summary>Hashes the unread leaves' rows. Returns false if they are more than expected and exceed one reply's limit.</summary>
     private bool TryRead(
         in TreeRequestHead head, KeyRange range, List<LeafView> unread, ref UInt128 hash, ref long count, ref bool hasRecent, ref long rowsRead)
     {
@@ -62,7 +58,7 @@ internal sealed class TreeAnswers(IStorageEngine engine, TreeLeaves leaves)
         return true;
     }
 
-    /// <summary>As <see cref="Summaries"/>, of the sum alone: no key is kept.</summary>
+    /// <summary>Like <see cref="Summaries"/>, but computes only the sum of the hashes and keeps no keys.</summary>
     private bool TryHash(
         in TreeRequestHead head, KeyRange range, long rowsMax, ref UInt128 hash, ref long count, ref bool hasRecent, ref long rowsRead)
     {
@@ -89,7 +85,7 @@ internal sealed class TreeAnswers(IStorageEngine engine, TreeLeaves leaves)
             }
         }
 
-        // After the rows were read: what was written before then, and is on its way to others, is known to be recent.
+        // Check after reading, so that every write seen that is still in flight to other replicas is flagged as recent.
         var recent = new bool[keyHashes.Count];
         leaves.AreRecent(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(keyHashes), recent);
         hasRecent |= recent.AsSpan().Contains(true);
@@ -139,8 +135,8 @@ internal sealed class TreeAnswers(IStorageEngine engine, TreeLeaves leaves)
         return new RowDifference(unknown, new RowSummaries(null, others, rowsRead));
     }
 
-    /// <summary>The rows with these keys, as far as one answer holds them; those that are gone are left out.</summary>
-    /// <returns>How many of the keys the answer stands for.</returns>
+    /// <summary>Writes the rows with these keys, up to the size limit of a reply. Missing rows are skipped.</summary>
+    /// <returns>The number of keys that the reply covers.</returns>
     public int Fetch(IReadOnlyList<byte[]> keys, IBufferWriter<byte> destination, out int bytes)
     {
         bytes = 0;
@@ -163,7 +159,7 @@ internal sealed class TreeAnswers(IStorageEngine engine, TreeLeaves leaves)
         return keys.Count;
     }
 
-    /// <summary>The rows of a range from its start, as many as one answer holds. The key to go on at; null: none is left.</summary>
+    /// <summary>Writes a range's first rows, up to a reply's size limit. Returns the key to continue from; null at the end.</summary>
     public byte[]? Scan(KeyRange range, IBufferWriter<byte> destination, out long rowsRead)
     {
         rowsRead = 0;
@@ -185,8 +181,8 @@ internal sealed class TreeAnswers(IStorageEngine engine, TreeLeaves leaves)
     }
 
     /// <summary>
-    /// The entries of a range. If there are more than <paramref name="max"/>, or more than one answer holds of their keys, <paramref name="cutAt"/> is where
-    /// the first half of so many ends.
+    /// Summarizes a range's entries. If there are more than <paramref name="max"/>, or their keys exceed a reply's limit,
+    /// <paramref name="cutAt"/> is the middle key of those read.
     /// </summary>
     private List<(RowSummary Summary, UInt128 Hash)> Summaries(in TreeRequestHead head, KeyRange range, long max, out byte[]? cutAt, ref long rowsRead)
     {
@@ -220,7 +216,7 @@ internal sealed class TreeAnswers(IStorageEngine engine, TreeLeaves leaves)
             keyHashes.Add(EntryHash.OfKey(cursor.Key));
         }
 
-        // After the rows were read: what was written before then, and is on its way to others, is known to be recent.
+        // Check after reading, so that every write seen that is still in flight to other replicas is flagged as recent.
         if (head.WithRecent)
         {
             return rows;

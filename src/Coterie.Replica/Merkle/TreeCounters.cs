@@ -2,32 +2,32 @@ using Coterie.Model;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>What a node has done for its trees since it started. Written from any thread, read by the metrics.</summary>
+/// <summary>Counts a node's Merkle tree and repair work since it started. Thread-safe; read by the metrics.</summary>
 public sealed class TreeCounters
 {
-    /// <summary>Leaves that were read and are clean since.</summary>
+    /// <summary>Leaves that were rehashed and became clean.</summary>
     public Counter LeavesHashed { get; } = new();
 
-    /// <summary>Entries read to keep the trees current, and to answer other replicas.</summary>
+    /// <summary>Entries read to keep the Merkle trees current, and to reply to other replicas.</summary>
     public Counter RowsRead { get; } = new();
 
-    /// <summary>Entries taken from other replicas.</summary>
+    /// <summary>Entries received from other replicas as repairs.</summary>
     public Counter RowsRepaired { get; } = new();
 
-    /// <summary>Repairs refused because their source knew an older horizon than this node has swept with.</summary>
+    /// <summary>Repairs refused because their source's horizon was older than the one this node has swept to.</summary>
     public Counter RepairsRefused { get; } = new();
 
-    /// <summary>Entries that were removed, or made smaller, because every replica has their deletions.</summary>
+    /// <summary>Entries that sweeps removed or shrank, because every replica has their tombstones.</summary>
     public Counter EntriesSwept { get; } = new();
 
     public Counter Malformed { get; } = new();
 
-    /// <summary>Times that reading for a tree met damaged data on this node's disk.</summary>
+    /// <summary>Merkle tree reads that met corrupt data on this node's disk.</summary>
     public Counter Corrupt { get; } = new();
 
-    /// <summary>Clean leaves that were read again to see whether they are what their hash says.</summary>
+    /// <summary>Clean leaves that were read again to verify their hash.</summary>
     public Counter CleanLeavesRead { get; } = new();
 
-    /// <summary>Of those, leaves that were not, though nobody had written to them: the disk, or this program, is at fault.</summary>
+    /// <summary>Verified leaves whose hash was wrong although they were unmodified, which means a disk fault or a bug.</summary>
     public Counter LeavesWrong { get; } = new();
 }

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>Answers the requests by which two replicas compare what they hold. Everything that reads goes to the engine's I/O pool, and yields to clients.</summary>
+/// <summary>Handles the Merkle tree requests by which replicas compare their data. Reads use the I/O pool and yield to clients.</summary>
 public sealed class TreeHandler : IRequestHandler
 {
     private readonly IStorageEngine _engine;
@@ -72,7 +72,7 @@ public sealed class TreeHandler : IRequestHandler
         }
         catch (Exception exception)
         {
-            // The edge of the I/O pool, which no exception may pass.
+            // No exception may escape into the I/O pool.
             if (exception is StorageCorruptException)
             {
                 _counters.Corrupt.Increment();

@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Keeps a node's trees current: reads the leaves that were written to, so many entries a second, and removes from the disk what belongs to
-/// tables that are no more. The leaves of leader-based tables nobody compares: they are only cut when they have grown, so that a sweep need not read all of a table.
+/// Keeps a node's Merkle trees current: rehashes modified leaves at a limited rate, and deletes the data of dropped tables. Leaves of
+/// leader-based tables are never compared; they are only split when they grow, so that a sweep need not read the whole table.
 /// </summary>
 public sealed class TreeKeeper : BackgroundLoop
 {
@@ -90,7 +90,7 @@ public sealed class TreeKeeper : BackgroundLoop
         return await MigrateAsync(budget) || views.Count > 0;
     }
 
-    /// <summary>With what the leaves that were written to have left of the time.</summary>
+    /// <summary>Rehashes leaves of an old digest form, with the budget that the modified leaves left over.</summary>
     /// <returns>Whether there was anything to migrate.</returns>
     private async Task<bool> MigrateAsync(long budget)
     {
@@ -142,7 +142,7 @@ public sealed class TreeKeeper : BackgroundLoop
                 return;
             }
 
-            // Somebody may have written to it meanwhile; if nobody has, what was read takes its place, and the next exchange finds what differs.
+            // The leaf may have been written to meanwhile. If not, store what was read, and the next exchange finds the difference.
             var rewrite = new LeafRewrite(_leaves, view, reading, readAll: true);
             if (_writer.TryEnqueue(rewrite) && await rewrite.Done == WriteResult.Durable && rewrite.WasUnchanged)
             {
@@ -161,12 +161,12 @@ public sealed class TreeKeeper : BackgroundLoop
         }
     }
 
-    /// <summary>The entries read; null if the leaf could not be read or is not clean for all that.</summary>
+    /// <summary>Rehashes a leaf. Returns the number of entries read; null if it could not be read or the result not stored.</summary>
     private async Task<long?> TryReadAsync(LeafView view, long budget)
     {
         try
         {
-            // Before it is read: what the leaf's last batch wrote must be visible then, or the hash would be of less than it stands for.
+            // Check before reading: the leaf's last write must be visible to the read, or the hash would miss it.
             var readAll = view.LastBatch <= _leaves.CommittedBatch;
             var form = _tables.DigestForm;
             var now = new FormationTime(_time.GetUtcNow().ToUnixTimeMilliseconds());
@@ -194,7 +194,7 @@ public sealed class TreeKeeper : BackgroundLoop
         }
         catch (Exception exception)
         {
-            // Whatever the disk does: this leaf has not been read, and the next one may be.
+            // Whatever the disk error, only this leaf fails. The next one is still tried.
             if (exception is StorageCorruptException or MalformedDataException)
             {
                 _counters.Corrupt.Increment();
@@ -238,7 +238,7 @@ public sealed class TreeKeeper : BackgroundLoop
         }
         catch (IOException)
         {
-            // The store says so itself, to whoever writes next. What is left is small, and goes with the next table that does.
+            // The store reports the failure again on the next write. The leftover state is small, and goes with the next dropped table.
         }
     }
 }

@@ -2,21 +2,21 @@ namespace Coterie.Replica.Merkle;
 
 public sealed record TreeOptions
 {
-    /// <summary>Entries that a node reads in a second to keep its own trees current.</summary>
+    /// <summary>The number of entries per second that a node reads to keep its Merkle trees current.</summary>
     public int RowsPerSecond { get; init; } = 50_000;
 
     /// <summary>
-    /// Entries of clean leaves that a node reads again in a second, to see whether they still are what their hash says. 0: none. 500 are a million in half an hour, and
-    /// three hundred million in a week.
+    /// The number of entries per second that a node rereads to verify the hashes of clean leaves; 0 disables this. At 500, a million
+    /// entries take half an hour, and 300 million a week.
     /// </summary>
     public int CleanRowsPerSecond { get; init; } = 500;
 
-    /// <summary>All clean leaves are read again no more often than this.</summary>
+    /// <summary>The minimum interval between two verification passes over all clean leaves.</summary>
     public TimeSpan CleanPassMin { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>How often it looks what there is to read, while there is something.</summary>
+    /// <summary>The interval between checks for leaves to read while there is work.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How often it looks when there was nothing the last time.</summary>
+    /// <summary>The interval after a check that found no work.</summary>
     public TimeSpan RestInterval { get; init; } = TimeSpan.FromSeconds(1);
 }

@@ -16,8 +16,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Takes entries that another replica has and this one lacks. All of a request are one write; answered when it is durable. Nothing reaches the writer
-/// that has not been validated whole.
+/// Applies repair entries from another replica that this one is missing. A request is fully validated, stored as one write, and answered
+/// when it is durable.
 /// </summary>
 public sealed class TreeRepairHandler(
     IStorageWriter writer, LiveTables tables, HorizonIndex horizons, TreeCounters counters, ILogger<TreeRepairHandler> logger) : IRequestHandler
@@ -61,7 +61,7 @@ public sealed class TreeRepairHandler(
         }
     }
 
-    /// <summary>Null if what the source knew of deletions is too little for one of the entries.</summary>
+    /// <summary>Validates the entries and builds their write. Null if the source's horizon or incarnation is out of date for one.</summary>
     private TreeRepairWrite? Validated(in Request request, StorageId table, RepairSource source, ref ByteReader reader)
     {
         var partitionKey = new PooledBuffer();
@@ -95,8 +95,8 @@ public sealed class TreeRepairHandler(
     private bool Refuses(StorageId table, in RepairSource source, ReadOnlySpan<byte> key) =>
         horizons.RefusesRepair(table, DataKey.TokenOf(key), source.Horizon, source.Incarnation);
 
-    /// <param name="Horizon">Under which the rows were read.</param>
-    /// <param name="Incarnation">Of this node, as the exchange knows it.</param>
+    /// <param name="Horizon">The horizon under which the rows were read.</param>
+    /// <param name="Incarnation">This node's incarnation, as known to the exchange.</param>
     private readonly record struct RepairSource(FormationTime Horizon, long Incarnation);
 
     private sealed class TreeRepairWrite(
@@ -108,7 +108,7 @@ public sealed class TreeRepairHandler(
 
         public void AppendTo(StorageBatch batch)
         {
-            // Again, and here: a sweep that began while it waited in the queue must find it written or refused.
+            // Check again on the writer loop: a sweep that began while this write was queued must find it written or refused.
             var reader = new ByteReader(entries);
             while (!_isRefused && EntryList.TryRead(ref reader, out var key, out _))
             {
@@ -130,8 +130,8 @@ public sealed class TreeRepairHandler(
         }
 
         /// <summary>
-        /// Reads look for range tombstones only where the partition's header says that there are some. The header is this replica's own record, and says nothing that
-        /// would be compared or sent: without the mark, rows that were deleted would be there again.
+        /// Flags a repaired range tombstone in the partition's header, since reads look for range tombstones only then. The flag is local,
+        /// and is never compared or sent; without it, deleted rows would reappear.
         /// </summary>
         private static void MarkRanges(StorageBatch batch, ReadOnlySpan<byte> key)
         {

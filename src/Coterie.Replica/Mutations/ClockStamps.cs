@@ -9,20 +9,21 @@ using Coterie.Storage;
 namespace Coterie.Replica.Mutations;
 
 /// <summary>
-/// The greatest stamps that nodes' clocks have given to what is written here. A write that comes later, but from a node whose clock is behind, is told of them, and is
-/// stamped again above them before it is acknowledged: so that of two writes at QUORUM the later one wins, whatever the clocks say.
+/// Tracks the highest node-assigned timestamps written to this replica. A later write from a node whose clock is behind gets them in the
+/// reply, and is restamped above them before it is acknowledged. So of two QUORUM writes the later wins, whatever the clocks say.
 /// </summary>
 /// <remarks>
-/// A table of fixed size, in which rows share places by their hash. What it says is never too small; where it is too great, a write is sent twice, and no more. That holds
-/// over restarts too: a ceiling above all stamps is durable before any of them is acknowledged, and is what every place begins with. Clients' timestamps, hints and repairs are not
-/// recorded. A conditional write can inherit a client's timestamp, so coordinators check an answer that is far ahead against the stored rows (<c>StoredTimestamps</c>).
-/// Rows count for themselves; a deletion of more than a row counts for its whole partition. Used by the writer loop alone, but for what the comments say.
+/// Rows share the slots of a fixed-size hash table. A value is never too low; if too high, a write is only sent twice. This holds across
+/// restarts: every slot starts from a ceiling that was durable before any timestamp below it was acknowledged. Client timestamps, hints and
+/// repairs are not recorded. A conditional write can inherit a client's timestamp, so coordinators check a reply that is far ahead against
+/// the stored rows (<c>StoredTimestamps</c>). Rows are tracked singly; a wider deletion counts for its whole partition. Used only by the
+/// writer loop, unless noted.
 /// </remarks>
 public sealed class ClockStamps(LocalState state)
 {
     private const int Places = 1 << 16;
 
-    /// <summary>How far above a stamp the ceiling is made durable. It waits for the disk, so not for each.</summary>
+    /// <summary>How far above a timestamp the ceiling is set, so that it need not be written to disk for each one.</summary>
     private static readonly long Step = (long)TimeSpan.FromSeconds(3).TotalMicroseconds;
 
     private long[] _greatest = [];
@@ -31,14 +32,14 @@ public sealed class ClockStamps(LocalState state)
     private long _durable;
     private volatile bool _isKnown;
 
-    /// <summary>False: the store remembers none, for it is new, or lost. Until others have been asked (<see cref="Learn"/>), nobody can be told of a greater one. From any thread.</summary>
+    /// <summary>False for a new or lost store, until <see cref="Learn"/> supplies the other nodes' ceiling. Thread-safe.</summary>
     public bool AreKnown => _isKnown;
 
-    /// <summary>No stamp that was acknowledged here is greater. From any thread.</summary>
+    /// <summary>An upper bound on all timestamps acknowledged here. Thread-safe.</summary>
     public WriteTimestamp Ceiling => new(Volatile.Read(ref _ceiling));
 
-    /// <summary>Before the first write.</summary>
-    /// <exception cref="Model.MalformedDataException">What is stored is no ceiling.</exception>
+    /// <summary>Loads the stored ceiling. Must be called before the first write.</summary>
+    /// <exception cref="Model.MalformedDataException">The stored ceiling is corrupt.</exception>
     public void Load()
     {
         if (state.StampCeiling() is { } ceiling)
@@ -48,7 +49,7 @@ public sealed class ClockStamps(LocalState state)
         }
     }
 
-    /// <summary>What others have had: nothing of which this replica may have lost is greater. Once, before the first write is taken.</summary>
+    /// <summary>Adopts the other nodes' ceiling, which bounds any timestamps lost here. Called once, before the first write.</summary>
     public void Learn(WriteTimestamp ceiling)
     {
         if (!_isKnown)
@@ -59,10 +60,10 @@ public sealed class ClockStamps(LocalState state)
         }
     }
 
-    /// <summary>Remembers the stamp of a mutation, and adds to the batch what must be durable with it.</summary>
-    /// <param name="mutation">Valid, and stamped by a node's clock.</param>
-    /// <param name="ceiling">For <see cref="MadeDurable"/>.</param>
-    /// <returns>The greatest that was there before, if it is not less; else null.</returns>
+    /// <summary>Records a mutation's timestamp, and adds a higher ceiling to the batch if necessary.</summary>
+    /// <param name="mutation">A validated mutation, timestamped by a node's clock.</param>
+    /// <param name="ceiling">The value to pass to <see cref="MadeDurable"/>.</param>
+    /// <returns>The highest earlier timestamp for its rows, if that is not below the mutation's; otherwise null.</returns>
     public WriteTimestamp? Take(ReadOnlySpan<byte> mutation, StorageBatch batch, out long ceiling)
     {
         var stamp = NewestTimestamp.OfMutation(mutation).Microseconds;
@@ -71,7 +72,7 @@ public sealed class ClockStamps(LocalState state)
             _greatest = new long[Places];
         }
 
-        // Looked at whole before anything is raised: its own rows are no others.
+        // Read all slots before raising any, so that the mutation's own rows do not count as earlier writes.
         var before = Math.Max(_floor, Visit(mutation, stamp: null));
         Visit(mutation, stamp);
         ceiling = _durable;
@@ -85,11 +86,11 @@ public sealed class ClockStamps(LocalState state)
         return before >= stamp ? new WriteTimestamp(before) : null;
     }
 
-    /// <summary>The batch of a mutation with this ceiling is on the disk.</summary>
+    /// <summary>Reports that the batch with this ceiling is durable.</summary>
     public void MadeDurable(long ceiling) => _durable = Math.Max(_durable, ceiling);
 
-    /// <param name="stamp">What all places of the mutation are raised to; null: they stay.</param>
-    /// <returns>The greatest stamp of anything that the mutation may write over, or that may have deleted it.</returns>
+    /// <param name="stamp">The timestamp to raise the mutation's slots to; null to leave them unchanged.</param>
+    /// <returns>The highest timestamp of any write that the mutation may overwrite, or that may have deleted its rows.</returns>
     private long Visit(ReadOnlySpan<byte> mutation, long? stamp)
     {
         var greatest = 0L;

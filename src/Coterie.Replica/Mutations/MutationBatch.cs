@@ -6,12 +6,12 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Mutations;
 
-/// <summary>An encoded mutation as operations on the engine's keys.</summary>
+/// <summary>Turns an encoded mutation into operations on the storage engine's keys.</summary>
 internal static class MutationBatch
 {
-    /// <param name="reader">Of a valid mutation, before its first entry.</param>
-    /// <param name="key">To work with; its content does not matter.</param>
-    /// <param name="isRepair">Its rows are older than it is: how old, they say themselves.</param>
+    /// <param name="reader">A reader of a validated mutation, positioned before its first entry.</param>
+    /// <param name="key">A scratch buffer.</param>
+    /// <param name="isRepair">True for a repair, whose rows are older than the mutation and carry their own creation times.</param>
     public static void Add(StorageBatch batch, MutationReader reader, PooledBuffer key, bool isRepair = false)
     {
         batch.NoteFormed(reader.Formed.Milliseconds);

@@ -14,13 +14,13 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Mutations;
 
 /// <summary>
-/// Applies mutations that coordinators send (hot path: no allocation once its pool is warm). Nothing reaches the writer that has not been
-/// validated whole, because a merge operand that cannot be decoded would stop compaction for good; nothing that may bring back what was deleted;
-/// and nothing is answered Ok before the writer has said that it is durable.
+/// Applies mutations from coordinators (hot path: no allocation once its pool is warm). Each is fully validated first, because an
+/// undecodable merge operand would stop compaction for good. Mutations that could resurrect deleted data are refused. Ok is sent only when
+/// the write is durable.
 /// </summary>
 public sealed class MutationHandler : IRequestHandler
 {
-    /// <summary>In the place of an epoch.</summary>
+    /// <summary>Stands in for the epoch of a replayed mutation.</summary>
     private static readonly Epoch Replayed = new(long.MaxValue);
 
     private readonly IStorageWriter _writer;
@@ -33,7 +33,7 @@ public sealed class MutationHandler : IRequestHandler
     private readonly BoundedPool<PendingMutation> _pool;
     private readonly PartitionOutliers? _outliers;
 
-    /// <param name="outliers">Null: nobody asks what stands out.</param>
+    /// <param name="outliers">Tracks hot partitions. Null if outliers are not tracked.</param>
     public MutationHandler(
         IStorageWriter writer,
         LiveTables tables,
@@ -69,7 +69,7 @@ public sealed class MutationHandler : IRequestHandler
         }
         else if (request.Verb == Verb.MutateStamped && !_stamps.AreKnown)
         {
-            // For a moment after the start of a node that has lost its store. A hint brings it back.
+            // This lasts only briefly, after a node starts without its store. A hint delivers the write later.
             _counters.Overloaded.Increment();
             request.Reply.Send(ReplyStatus.Overloaded, []);
         }
@@ -89,12 +89,12 @@ public sealed class MutationHandler : IRequestHandler
         }
     }
 
-    /// <summary>Null: it is applied. Counts what it refuses.</summary>
-    /// <param name="repairedFrom">Null: no read repair.</param>
-    /// <param name="placed">The epoch by which it was sent to this replica, among others.</param>
+    /// <summary>Returns the status with which to refuse a mutation, and counts the refusal; null if it may be applied.</summary>
+    /// <param name="repairedFrom">The horizon of a read repair's source; null for any other mutation.</param>
+    /// <param name="placed">The epoch by which the coordinator chose the replicas.</param>
     internal ReplyStatus? Refusal(in MutationReader mutation, FormationTime? repairedFrom, Epoch placed)
     {
-        // What is replayed was acknowledged, or may have been, before the table was dropped.
+        // A replayed write may have been acknowledged before the table was dropped.
         if (!(placed == Replayed ? _tables.Keeps(mutation.Table) : _tables.Contains(mutation.Table)))
         {
             _counters.Stale.Increment();
@@ -109,7 +109,7 @@ public sealed class MutationHandler : IRequestHandler
 
         if (repairedFrom is { } horizon)
         {
-            // How old the rows in it are is not known; under which horizon they were read is.
+            // The age of a read repair's rows is unknown, so check the horizon under which they were read.
             if (_horizons.RefusesReadRepair(mutation.Table, mutation.Token, horizon))
             {
                 _counters.RepairsRefused.Increment();
@@ -118,7 +118,7 @@ public sealed class MutationHandler : IRequestHandler
         }
         else if (_horizons.RefusesMutation(mutation.Table, mutation.Formed))
         {
-            // It has no place any more, and never will have: a hint of it is forgotten.
+            // The mutation is too old ever to be applied, so a hint for it is discarded.
             _counters.MutationsTooOld.Increment();
             return ReplyStatus.Stale;
         }
@@ -126,8 +126,8 @@ public sealed class MutationHandler : IRequestHandler
         return null;
     }
 
-    /// <param name="refusal">Said on the writer loop; null: it was written.</param>
-    /// <param name="newerStamp">What the answer says of stamps (<see cref="StampedWrites"/>).</param>
+    /// <param name="refusal">The refusal decided on the writer loop; null if the mutation was added to the batch.</param>
+    /// <param name="newerStamp">A newer timestamp to report in the reply (<see cref="StampedWrites"/>), or null.</param>
     internal void Completed(PendingMutation mutation, ReplyTo reply, WriteResult result, ReplyStatus? refusal, WriteTimestamp? newerStamp)
     {
         _pool.Return(mutation);
@@ -147,7 +147,7 @@ public sealed class MutationHandler : IRequestHandler
         }
     }
 
-    /// <summary>A hint is for this replica alone: whoever else keeps the range does not matter.</summary>
+    /// <summary>The epoch by which the request was routed. A hint is for this replica only, so its routing is not checked.</summary>
     private static Epoch PlacedBy(in Request request) => request.Verb == Verb.Replay ? Replayed : request.Epoch;
 
     private static void Acknowledge(ReplyTo reply, WriteTimestamp? newerStamp)

@@ -8,7 +8,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Mutations;
 
-/// <summary>One mutation between its arrival and its acknowledgement. Owned by the handler's pool; in use by one request at a time.</summary>
+/// <summary>A pooled mutation, from its arrival to its acknowledgement. Used by one request at a time.</summary>
 internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
 {
     private readonly PooledBuffer _body = new();
@@ -23,9 +23,8 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
 
     public int Bytes => _body.Length;
 
-    /// <param name="repairedFrom">Of a read repair: the horizon of its source. Its rows are older than it is: how old, they say themselves.</param>
-    /// <param name="placed">The epoch by which it was sent.</param>
-    /// <param name="stamps">Of a mutation that a node's clock has stamped: what is known of such stamps; else null.</param>
+    /// <param name="repairedFrom">For a read repair, whose rows carry their own creation times, the horizon of its source.</param>
+    /// <param name="stamps">The timestamp tracker, if a node's clock timestamped the mutation; otherwise null.</param>
     public void Begin(ReadOnlySpan<byte> body, ReplyTo reply, FormationTime? repairedFrom, ClockStamps? stamps, Epoch placed)
     {
         _placed = placed;
@@ -35,14 +34,15 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
         _reply = reply;
     }
 
-    /// <summary>The writer did not take it: it is as it was before <see cref="Begin"/>.</summary>
+    /// <summary>Undoes <see cref="Begin"/>, because the writer did not accept the mutation.</summary>
     public void Cancel() => Reset();
 
     public void AppendTo(StorageBatch batch)
     {
         var mutation = new MutationReader(_body.Span);
 
-        // Again, and here: a floor that rose, a sweep that began, or an exchange since others answer, too, while it waited in the queue must find it written or refused.
+        // Check again on the writer loop. While the mutation was queued, a floor may have risen, or a sweep or an exchange for a range move
+        // may have begun. Each of those must find it either written or refused.
         _refusal = owner.Refusal(mutation, _repairedFrom, _placed);
         if (_refusal is null)
         {
@@ -53,7 +53,7 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
 
     public void Completed(WriteResult result)
     {
-        // The reply is taken out first: once in the pool, the object may already belong to another request.
+        // Copy the reply first: once back in the pool, the object may belong to another request.
         if (_stamps is not null && _refusal is null && result == WriteResult.Durable)
         {
             _stamps.MadeDurable(_stampCeiling);

@@ -2,8 +2,14 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Replica.Outliers;
 
-/// <summary>Counts which partitions come most often, in room for a few: who finds no place takes the one that came least often, and its count (Metwally, Agrawal and El Abbadi's Space-Saving, 2005).</summary>
-/// <remarks>Invariant: whatever makes up more than one in <see cref="Places"/> of all has a place. A count is too high by at most what its place had before.</remarks>
+/// <summary>
+/// Finds the most frequent partitions in fixed space, by Space-Saving (Metwally, Agrawal and El Abbadi, 2005): a new partition takes over
+/// the slot and the count of the least frequent one.
+/// </summary>
+/// <remarks>
+/// Invariant: a partition with more than one in <see cref="Places"/> of all occurrences has a slot. A count is too high by at most what it
+/// inherited.
+/// </remarks>
 internal sealed class FrequentPartitions
 {
     public const int Places = 64;
@@ -13,7 +19,7 @@ internal sealed class FrequentPartitions
 
     public int Total { get; private set; }
 
-    /// <summary>Two partitions of one table with one token count as one.</summary>
+    /// <summary>Counts one occurrence. Two partitions of a table with the same token count as one.</summary>
     public void Add(StorageId table, Token token, ReadOnlySpan<byte> partitionKey)
     {
         Total++;
@@ -38,7 +44,7 @@ internal sealed class FrequentPartitions
         _places[least].Take(table, token, partitionKey);
     }
 
-    /// <summary>Those that have surely come so often.</summary>
+    /// <summary>Returns the partitions that have certainly occurred at least this many times.</summary>
     public IEnumerable<(StorageId Table, ReadOnlyMemory<byte> PartitionKey, int Count)> AtLeast(int count) =>
         _places.Take(_used).Where(place => place.Count - place.Inherited >= count).Select(static place => (place.Table, place.PartitionKey, place.Count - place.Inherited));
 
@@ -59,12 +65,12 @@ internal sealed class FrequentPartitions
 
         public int Count { get; set; }
 
-        /// <summary>From whoever had the place before.</summary>
+        /// <summary>The count inherited from the slot's previous partition.</summary>
         public int Inherited { get; private set; }
 
         public readonly ReadOnlyMemory<byte> PartitionKey => _key.AsMemory(0, _keyLength);
 
-        /// <summary>The memory for the key stays, for the next one.</summary>
+        /// <summary>Gives this slot to another partition, reusing the key's buffer.</summary>
         public void Take(StorageId table, Token token, ReadOnlySpan<byte> partitionKey)
         {
             (Table, Token, Inherited) = (table, token, Count);

@@ -3,13 +3,13 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Replica.Outliers;
 
-/// <summary>Finds partitions that take more than their share of what this node is asked: from a sample, for ten seconds at a time.</summary>
+/// <summary>Detects hot partitions, which get a large share of this node's requests, by sampling in ten-second windows.</summary>
 internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, PartitionOutliers outliers)
 {
-    /// <summary>A prime, so that it falls in step with nothing that clients repeat.</summary>
+    /// <summary>One in this many requests is sampled. A prime, so that it does not align with clients' periodic patterns.</summary>
     public const int OneIn = 61;
 
-    /// <summary>What is less than a tenth of all is not what makes a node slow.</summary>
+    /// <summary>A partition with less than a tenth of the requests is not what makes a node slow.</summary>
     private const int ShareMin = 10;
 
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
@@ -19,10 +19,10 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
     private long _began = time.GetTimestamp();
     private int _passed;
 
-    /// <summary>For each read and each write (hot path).</summary>
+    /// <summary>Counts a request and samples it occasionally. Called for every read and write (hot path).</summary>
     public void Look(StorageId table, Token token, ReadOnlySpan<byte> partitionKey)
     {
-        // Threads overwrite what others count now and then: the sample is smaller by as much.
+        // Not atomic: a lost increment only makes the sample slightly smaller.
         if (++_passed >= OneIn)
         {
             _passed = 0;
@@ -32,7 +32,7 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
 
     private void Take(StorageId table, Token token, ReadOnlySpan<byte> partitionKey)
     {
-        // Nobody waits for a sample: where two come at once there is one.
+        // Never block for a sample: if two arrive at once, one is dropped.
         if (!_gate.TryEnter(out var held))
         {
             return;

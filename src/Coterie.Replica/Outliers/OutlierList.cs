@@ -2,20 +2,20 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Replica.Outliers;
 
-/// <summary>The worst few of one kind that were seen lately, and which of them the log was told of. Knows no clock.</summary>
-/// <param name="memory">What was not seen for so long is forgotten.</param>
+/// <summary>The worst recent outliers of one kind, and which of them have been logged. The caller supplies the time.</summary>
+/// <param name="memory">How long an outlier is kept after it was last seen.</param>
 internal sealed class OutlierList(TimeSpan memory)
 {
     public const int Max = 20;
 
-    /// <summary>Of one table, however many of its partitions stand out.</summary>
+    /// <summary>The minimum time between log lines for one table, however many outliers it has.</summary>
     private static readonly TimeSpan BetweenLines = TimeSpan.FromMinutes(1);
 
     private readonly TrackedLock _gate = new();
     private readonly Dictionary<(string Keyspace, string Table, string Key), Outlier> _worst = [];
     private readonly Dictionary<(string Keyspace, string Table), DateTimeOffset> _told = [];
 
-    /// <summary>The worst first.</summary>
+    /// <summary>Returns the current outliers, worst first.</summary>
     public IReadOnlyList<Outlier> At(DateTimeOffset now)
     {
         using (_gate.Enter())
@@ -25,7 +25,7 @@ internal sealed class OutlierList(TimeSpan memory)
         }
     }
 
-    /// <returns>Whether the log is to say so: not again what it has said, as long as it is remembered, and a line a minute for each table.</returns>
+    /// <returns>Whether to log the outlier: only if it is not in the list yet, and at most once a minute per table.</returns>
     public bool Note(Outlier outlier)
     {
         using (_gate.Enter())
@@ -49,7 +49,7 @@ internal sealed class OutlierList(TimeSpan memory)
         }
     }
 
-    /// <summary>What was last seen before then is so no more.</summary>
+    /// <summary>Removes the outliers that were last seen before the given time.</summary>
     public void ForgetBefore(DateTimeOffset time)
     {
         using (_gate.Enter())

@@ -1,15 +1,15 @@
 namespace Coterie.Replica.Outliers;
 
-/// <summary>From when on a partition, or a read, is told of. 0: never.</summary>
+/// <summary>The thresholds at which a partition or a read is reported as an outlier. 0 disables a check.</summary>
 public sealed record OutlierOptions
 {
-    /// <summary>Requests a second for one partition, if they are also a good part of the node's.</summary>
+    /// <summary>The requests per second at which a partition is hot, if they are also a large share of the node's.</summary>
     public int HotPerSecond { get; init; } = 1_000;
 
-    /// <summary>Of one partition, as they lie on the disk.</summary>
+    /// <summary>The size on disk at which a partition is huge.</summary>
     public long HugeBytes { get; init; } = 100L << 20;
 
-    /// <summary>Deleted rows that one read had to pass over.</summary>
+    /// <summary>The number of skipped deleted rows at which a read is reported.</summary>
     public int DeletedRows { get; init; } = 1_000;
 
     /// <summary>How often the store is asked for the sizes of its partitions.</summary>

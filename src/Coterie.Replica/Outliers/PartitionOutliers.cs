@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Outliers;
 
-/// <summary>What stands out on this node: partitions that are asked for too often or have grown too large, and reads that pass over too much that was deleted.</summary>
+/// <summary>Tracks this node's outliers: hot partitions, huge partitions, and reads that skip too many deleted rows.</summary>
 public sealed partial class PartitionOutliers
 {
     private static readonly TimeSpan Memory = TimeSpan.FromHours(1);
@@ -26,27 +26,25 @@ public sealed partial class PartitionOutliers
         Requests = new HotPartitions(options, time, this);
     }
 
-    /// <summary>By requests a second, in the last hour.</summary>
+    /// <summary>The hottest partitions of the last hour, by requests per second.</summary>
     public IReadOnlyList<Outlier> HotPartitions => _hot.At(_time.GetUtcNow());
 
-    /// <summary>By bytes, when sizes were last looked at.</summary>
+    /// <summary>The largest partitions at the last size scan, by bytes.</summary>
     public IReadOnlyList<Outlier> HugePartitions => _huge.At(_time.GetUtcNow());
 
-    /// <summary>By the deleted rows that one read has passed over, in the last hour.</summary>
+    /// <summary>The reads of the last hour that skipped the most deleted rows.</summary>
     public IReadOnlyList<Outlier> DeletedRows => _deleted.At(_time.GetUtcNow());
 
-    /// <summary>How often a partition was found to be hot for ten seconds.</summary>
+    /// <summary>How many times a partition was found hot in a ten-second window.</summary>
     public Counter HotSeen { get; } = new();
 
-    /// <summary>Reads that have passed over too many deleted rows.</summary>
     public Counter ReadsOfDeleted { get; } = new();
 
-    /// <summary>Is told of every request.</summary>
+    /// <summary>The hot partition detector, which is notified of every request.</summary>
     internal HotPartitions Requests { get; }
 
-    /// <summary>For each read that has been answered (hot path).</summary>
-    /// <param name="partitionKey">Empty: it was of a range of partitions.</param>
-    /// <param name="deletedRows">That it has passed over.</param>
+    /// <summary>Records a finished read if it skipped too many deleted rows. Called for every read (hot path).</summary>
+    /// <param name="partitionKey">Empty for a read of a range of partitions.</param>
     internal void Read(StorageId table, ReadOnlySpan<byte> partitionKey, int deletedRows)
     {
         if (deletedRows >= _options.DeletedRows && _options.DeletedRows > 0)
@@ -76,13 +74,13 @@ public sealed partial class PartitionOutliers
         }
     }
 
-    /// <summary>All sizes have been looked at.</summary>
-    /// <param name="began">What was not found since then is not huge any more.</param>
+    /// <summary>Reports that a scan of all partition sizes has finished.</summary>
+    /// <param name="began">When the scan began. Partitions not seen since then are removed from the list.</param>
     internal void SizesRead(DateTimeOffset began) => _huge.ForgetBefore(began);
 
     private static string Where(Outlier outlier) => outlier.Key.Length == 0 ? "many partitions" : outlier.Key;
 
-    /// <returns>Null: the log need not say it.</returns>
+    /// <returns>The outlier if it should be logged; otherwise null.</returns>
     private Outlier? Note(OutlierList list, StorageId table, ReadOnlySpan<byte> partitionKey, long value, double share = 0)
     {
         if (_tables.Find(table) is not { } schema)

@@ -10,17 +10,19 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Outliers;
 
 /// <summary>
-/// Finds huge partitions without reading rows: the store's index tells how much lies between two keys, and the trees' leaves are where to cut. What is smaller than the limit as a whole has no huge
-/// partition in it; of all else the partitions that a cut goes through are looked at, and then what is left between them.
+/// Finds huge partitions without reading rows, by splitting key ranges at Merkle tree leaves and asking the store for size estimates. A
+/// range below the limit is skipped. In any other, it measures the partitions at the split points, then searches the ranges between.
 /// </summary>
-public sealed class PartitionSizes(IStorageEngine engine, TreeLeaves leaves, LiveTables tables, PartitionOutliers outliers, OutlierOptions options, TimeProvider time, ILogger<PartitionSizes> log) : BackgroundLoop
+public sealed class PartitionSizes(
+    IStorageEngine engine, TreeLeaves leaves, LiveTables tables, PartitionOutliers outliers, OutlierOptions options,
+    TimeProvider time, ILogger<PartitionSizes> log) : BackgroundLoop
 {
     private const int Cuts = 16;
 
     /// <summary>Sorts after every entry of a partition, whose first byte is a kind.</summary>
     private const byte AfterPartition = 0xFF;
 
-    /// <summary>A node that starts has more urgent things to read.</summary>
+    /// <summary>The delay before the first scan, since a starting node has more urgent reads.</summary>
     private static readonly TimeSpan FirstAfter = TimeSpan.FromMinutes(1);
 
     protected override async Task RunAsync()
@@ -32,7 +34,6 @@ public sealed class PartitionSizes(IStorageEngine engine, TreeLeaves leaves, Liv
         }
     }
 
-    /// <summary>Once, of all tables.</summary>
     internal async Task ReadAsync()
     {
         var began = time.GetUtcNow();
@@ -44,7 +45,7 @@ public sealed class PartitionSizes(IStorageEngine engine, TreeLeaves leaves, Liv
         outliers.SizesRead(began);
     }
 
-    /// <summary>One range at a time, so that the threads that read for clients are never taken for long.</summary>
+    /// <summary>Searches a table one range at a time, so that the I/O threads that serve clients are never held for long.</summary>
     private async Task SearchAsync(StorageId table)
     {
         var ranges = new Stack<KeyRange>([KeyRange.Of(table)]);
@@ -66,7 +67,7 @@ public sealed class PartitionSizes(IStorageEngine engine, TreeLeaves leaves, Liv
         }
     }
 
-    /// <returns>Where there may be more.</returns>
+    /// <returns>The subranges that may contain more huge partitions.</returns>
     private List<KeyRange> Look(KeyRange range)
     {
         if (BytesOf(range) < options.HugeBytes)
@@ -96,7 +97,7 @@ public sealed class PartitionSizes(IStorageEngine engine, TreeLeaves leaves, Liv
         return left;
     }
 
-    /// <summary>In a single leaf: a few hundred rows, of which some are large.</summary>
+    /// <summary>Measures every partition of a range within a single leaf: a few hundred rows, some of them large.</summary>
     private void LookAtEach(KeyRange range)
     {
         using var cursor = engine.Scan(StorageArea.Data, range.Lower, range.Upper, reverse: false);

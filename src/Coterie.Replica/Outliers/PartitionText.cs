@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Replica.Outliers;
 
-/// <summary>The key of a partition for who reads logs: <c>id = 5, day = '2026-01-01'</c>.</summary>
+/// <summary>Formats a partition key for logs: <c>id = 5, day = '2026-01-01'</c>.</summary>
 internal static class PartitionText
 {
     public static string Of(TableSchema table, ReadOnlySpan<byte> key)
@@ -18,7 +18,7 @@ internal static class PartitionText
         var parts = new List<string>(table.PartitionKey.Length);
         foreach (var column in table.PartitionKey)
         {
-            // Each has its length in front of it, and a byte behind.
+            // Each component has a length prefix and one trailing byte.
             if (key.Length < sizeof(ushort) || BinaryPrimitives.ReadUInt16BigEndian(key) is var length && key.Length <= sizeof(ushort) + length)
             {
                 break;

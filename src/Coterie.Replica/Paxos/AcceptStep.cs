@@ -9,7 +9,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>Accepts a decree, or says what stands against it.</summary>
+/// <summary>The Paxos accept phase on a replica: accepts a proposal, or replies with the state that prevents it.</summary>
 internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAccept accept, ReplyTo reply, Epoch placed) : AgreementStep(owner, key, reply)
 {
     private long _stampCeiling;
@@ -25,7 +25,8 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
             return base.TryRun(cachedOnly);
         }
 
-        // Read after it is known that the decree before it is applied here. Decrees that come meanwhile are seen when it is accepted, plain writes are not.
+        // Read the rows only once the previous proposal is known to be applied here. The accept detects proposals that arrive meanwhile,
+        // but not plain writes.
         if (Partition.AppliedStamp != accept.Decree.After)
         {
             End(ReplyStatus.Ok, Refusal());
@@ -46,7 +47,8 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
 
     protected override (PartitionState State, bool IsGranted) Take(PartitionState state, StorageBatch batch)
     {
-        // Since it came, others may answer for the partition, too, and have asked what was accepted until then. And who is to keep it must find what was accepted, which it cannot of a ballot without promises.
+        // Refuse if the placement changed since the request arrived: new replicas may already have collected the accepted proposals. Also
+        // refuse a fast ballot while the range moves: without promises, the new replicas could not find the proposal.
         if (placed < Owner.Parts.Tables.LeastPlaced || (FastBallots.IsFast(accept.Ballot) && IsMoving))
         {
             return (state, false);
@@ -55,7 +57,7 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
         var (next, isGranted) = state.Accept(accept.Ballot, accept.Decree);
         if (isGranted && Owner.Parts.Tables.Find(new MutationReader(accept.Decree.Mutation.Span).Table)?.Timestamps != TimestampSource.Client)
         {
-            // Later plain writes get a higher timestamp. In a table with clients' timestamps, they do not ask for one.
+            // Make later plain writes get a higher timestamp. Tables with client timestamps do not ask replicas for one.
             Owner.Parts.Stamps.Take(accept.Decree.Mutation.Span, batch, out _stampCeiling);
         }
 
@@ -73,7 +75,7 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
         return new PartitionReply(true, PartitionState.Initial, default).ToBytes();
     }
 
-    /// <summary>What is here must also be older than what is to be written, or it would hide that.</summary>
+    /// <summary>Whether the rows match the expected digest and are older than the new write, which they would otherwise shadow.</summary>
     private bool IsAsExpected(ReadDigest digest, in ExpectedRows expected) =>
         digest.Hash == expected.Hash && digest.Newest.Microseconds < NewestTimestamp.OfMutation(accept.Decree.Mutation.Span).Microseconds;
 

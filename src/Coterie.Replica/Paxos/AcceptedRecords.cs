@@ -9,30 +9,29 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// What this replica has accepted and does not know the end of, as it is stored: all that came with one batch of the writer in one record, which goes when all of it has come to its end. So most decrees cost
-/// a part of a record, and a start finds what is in doubt at once.
+/// Stores this replica's pending (accepted, uncommitted) Paxos proposals. All proposals of one writer batch share a record, which is
+/// deleted when none of them is pending. This saves records, and lets startup find pending proposals quickly.
 /// </summary>
-/// <remarks>Used by the writer loop alone, and by a start. Some of what is in a record may have come to its end: the partition's state says so.</remarks>
+/// <remarks>Used only by the writer loop and at startup. A record may hold finished proposals; the partition's state tells.</remarks>
 internal sealed class AcceptedRecords : IBatchFollower
 {
-    /// <summary>Of their keys.</summary>
     public static readonly byte[] Prefix = "d"u8.ToArray();
 
     private readonly PooledBuffer _record = new();
 
-    /// <summary>How many partitions have in a record what is in doubt there.</summary>
+    /// <summary>For each record, the number of partitions whose pending proposal it stores.</summary>
     private readonly Dictionary<long, int> _uses = [];
 
     private readonly List<long> _ended = [];
     private bool _isWritten = true;
 
-    /// <summary>The number of the last record; they begin with 1.</summary>
+    /// <summary>The number of the last record. Numbers start at 1.</summary>
     public long Last { get; private set; }
 
     public int Bytes => _isWritten ? 0 : _record.Length;
 
-    /// <summary>Becomes part of the record that comes with this batch.</summary>
-    /// <param name="partition">As keys of its data begin.</param>
+    /// <summary>Adds an accepted proposal to the current batch's record.</summary>
+    /// <param name="partition">The partition's data key prefix.</param>
     public void Add(ReadOnlySpan<byte> partition, in AcceptorState accepted)
     {
         if (_isWritten)
@@ -55,7 +54,7 @@ internal sealed class AcceptedRecords : IBatchFollower
             _isWritten = true;
         }
 
-        // If the disk is full they stay, and a start finds that nothing in them is in doubt.
+        // If the disk is full, these records remain, and the next startup finds nothing pending in them.
         foreach (var record in _ended)
         {
             batch.Delete(StorageArea.Agreements, KeyOf(record));
@@ -64,9 +63,9 @@ internal sealed class AcceptedRecords : IBatchFollower
         _ended.Clear();
     }
 
-    /// <summary>What is in doubt in a partition is in another record than before.</summary>
-    /// <param name="before">0: nothing was in doubt.</param>
-    /// <param name="now">0: nothing is.</param>
+    /// <summary>Moves a partition's pending proposal from one record to another. Unused records are deleted later.</summary>
+    /// <param name="before">The previous record; 0 if no proposal was pending.</param>
+    /// <param name="now">The new record; 0 if no proposal is pending.</param>
     public void Move(long before, long now)
     {
         if (now != 0)
@@ -81,8 +80,8 @@ internal sealed class AcceptedRecords : IBatchFollower
         }
     }
 
-    /// <summary>All that is stored, in the order in which it was accepted.</summary>
-    /// <exception cref="Model.MalformedDataException">What is stored is damaged.</exception>
+    /// <summary>Returns all stored proposals, in the order in which they were accepted.</summary>
+    /// <exception cref="Model.MalformedDataException">A stored record is corrupt.</exception>
     public IEnumerable<(long Record, byte[] Partition, Ballot Ballot, byte[] Decree)> Load(IStorageEngine engine)
     {
         using var cursor = engine.Scan(StorageArea.Agreements, Prefix, [.. Prefix, 0xFF], reverse: false);
@@ -99,7 +98,7 @@ internal sealed class AcceptedRecords : IBatchFollower
         }
     }
 
-    /// <exception cref="Model.MalformedDataException">It is damaged.</exception>
+    /// <exception cref="Model.MalformedDataException">The record is corrupt.</exception>
     public static IEnumerable<ReadOnlyMemory<byte>> PartitionsIn(ReadOnlySpan<byte> record) => Read(record).Select(static one => new ReadOnlyMemory<byte>(one.Partition));
 
     private static List<(byte[] Partition, Ballot Ballot, byte[] Decree)> Read(ReadOnlySpan<byte> record)

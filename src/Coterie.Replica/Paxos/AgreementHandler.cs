@@ -14,18 +14,19 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// This replica's part in the agreement on conditional writes of leaderless tables: promises, accepts, and applies what is decided, each an <see cref="AgreementStep"/>. Answers when it is durable, in
-/// every mode of syncing.
+/// The Paxos acceptor for conditional writes to leaderless tables. Each prepare, accept or commit is an <see cref="AgreementStep"/>. It
+/// replies only when the step is durable, in every sync mode.
 /// </summary>
 /// <remarks>
-/// A replica that has lost its store has lost what it promised. It takes no part until it has its rows back from all others (docs/decisions/0007-complete-or-incomplete.md), which begins when nobody can
-/// go by its promises any more; and then it first asks all others what they remember of a partition (<see cref="RecallAsync"/>).
+/// A replica that loses its store loses its promises. It stays out of Paxos until it has recovered its rows from all other replicas
+/// (docs/decisions/0007-complete-or-incomplete.md), which begins only when no proposer can still rely on those promises. It then fetches a
+/// partition's Paxos state from all other replicas before using it (<see cref="RecallAsync"/>).
 /// </remarks>
 public sealed class AgreementHandler : IRequestHandler
 {
     private static readonly TimeSpan RecallTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Finds what is in doubt, before anybody reads.</summary>
+    /// <summary>Loads the pending proposals from the store, before any read is served.</summary>
     public AgreementHandler(AgreementParts parts)
     {
         Parts = parts;
@@ -34,7 +35,7 @@ public sealed class AgreementHandler : IRequestHandler
         parts.Doubts.HasMajority = HasMajority;
     }
 
-    /// <summary>To be among the writer's followers.</summary>
+    /// <summary>The records of accepted proposals. Must be registered as a batch follower of the writer.</summary>
     public IBatchFollower Accepted => States.Accepted;
 
     internal AgreementParts Parts { get; }
@@ -57,16 +58,19 @@ public sealed class AgreementHandler : IRequestHandler
         }
         catch (Exception exception) when (step is not null)
         {
-            // What is stored may be damaged: whatever it was, this request has failed and the next has not.
+            // Stored data may be corrupt. Whatever the cause, fail only this request.
             step.Fail(exception);
         }
     }
 
-    /// <summary>Whether it must be asked of others what this replica has promised in the partition.</summary>
+    /// <summary>Whether this replica has lost the partition's Paxos state and must fetch it from the other replicas.</summary>
     internal bool MustRecall(Partition partition) => partition.IsUnknown && Parts.Memory.IsLost;
 
-    /// <summary>On the writer loop: what a decree writes into its table, as any other mutation; unless it is so old that deletions have been forgotten since.</summary>
-    /// <param name="wasAccepted">Here. While it was in doubt no later deletion was forgotten (<see cref="ExchangeLedger.OldestDoubt"/>), however long that was: a cluster may have been off meanwhile.</param>
+    /// <summary>Adds a proposal's mutation to the batch, unless later tombstones may have been purged. Runs on the writer loop.</summary>
+    /// <param name="wasAccepted">
+    /// True if this replica accepted the proposal. No later tombstone was purged while it was pending
+    /// (<see cref="ExchangeLedger.OldestDoubt"/>), however long that took: the cluster may have been off meanwhile.
+    /// </param>
     internal void AddRows(StorageBatch batch, Decree decree, bool wasAccepted)
     {
         var mutation = new MutationReader(decree.Mutation.Span);
@@ -76,7 +80,7 @@ public sealed class AgreementHandler : IRequestHandler
         }
     }
 
-    /// <summary>Goes on with the step when all others have said what they remember.</summary>
+    /// <summary>Recovers the partition's Paxos state from all other replicas, then resumes the step.</summary>
     internal async Task RecallAsync(Partition partition, AgreementStep step)
     {
         try
@@ -102,7 +106,10 @@ public sealed class AgreementHandler : IRequestHandler
         return replicas.Count(Parts.Liveness.IsAlive) >= ReplicaCounts.Majority(replicas.Count);
     }
 
-    /// <summary>False: not all others have said what they remember. What only a removed node knew is given up with it.</summary>
+    /// <summary>
+    /// Recovers the partition's Paxos state. Returns false unless all other replicas replied. State that only a removed node had is given
+    /// up.
+    /// </summary>
     internal async Task<bool> TryRecallAsync(Partition partition)
     {
         var body = partition.Key.AsMemory(PartitionStates.PrefixBytes);
@@ -132,7 +139,7 @@ public sealed class AgreementHandler : IRequestHandler
         return Parts.Writer.TryEnqueue(write) && await write.Done == WriteResult.Durable;
     }
 
-    /// <summary>Null: it has been refused.</summary>
+    /// <summary>Creates the step for a request. Returns null if the request was refused, with the reply already sent.</summary>
     private AgreementStep? StepOf(in Request request)
     {
         switch (request.Verb)
@@ -154,7 +161,9 @@ public sealed class AgreementHandler : IRequestHandler
                 return KeyOf(decree, request) is { } settled ? new SettleStep(this, settled, decree.Id, decree, request.Reply) : null;
             default:
                 var (id, partition) = AcceptedDecree.Decode(request.Body);
-                return IsRefused(request, DataKey.TableOf(partition.Span), DataKey.TokenOf(partition.Span)) ? null : new SettleStep(this, PartitionStates.KeyOf(partition.Span), id, given: null, request.Reply);
+                return IsRefused(request, DataKey.TableOf(partition.Span), DataKey.TokenOf(partition.Span))
+                    ? null
+                    : new SettleStep(this, PartitionStates.KeyOf(partition.Span), id, given: null, request.Reply);
         }
     }
 
@@ -172,7 +181,7 @@ public sealed class AgreementHandler : IRequestHandler
 
     private bool IsRefused(in Request request, StorageId table, Token token)
     {
-        // What is decided is written also where the table was dropped a moment ago: a client may have been told.
+        // Apply a commit even if the table was just dropped: a client may have received an acknowledgement.
         var isDecided = request.Verb is Verb.PartitionSettle or Verb.PartitionSettleAccepted;
         var refusal = !(isDecided ? Parts.Tables.Keeps(table) : Parts.Tables.Contains(table)) ? ReplyStatus.Stale
             : Parts.Engine.Format < StorageAreas.AgreementsSince ? ReplyStatus.Failed

@@ -6,8 +6,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// Whether this replica remembers all that it has promised and accepted: not after it has lost its store, until it has asked the others (<see cref="AgreementRecall"/>). The end of its writes may be lost
-/// meanwhile: promises and what is accepted are synced in every mode.
+/// Tracks whether this replica's Paxos state is complete. It is not after the store is lost, until <see cref="AgreementRecall"/> has
+/// recovered it. Losing only the latest writes does no harm: promises and accepts are synced in every mode.
 /// </summary>
 public sealed class AgreementMemory
 {
@@ -17,7 +17,7 @@ public sealed class AgreementMemory
     private readonly IStorageWriter _writer;
     private volatile bool _isLost;
 
-    /// <param name="lastLoss">The incarnation of this node since it lost writes; 0: it never has.</param>
+    /// <param name="lastLoss">The incarnation that this node took when it last lost writes; 0 if it never has.</param>
     public AgreementMemory(IStorageEngine engine, IStorageWriter writer, long lastLoss)
     {
         (_engine, _writer) = (engine, writer);
@@ -26,7 +26,7 @@ public sealed class AgreementMemory
 
     public bool IsLost => _isLost;
 
-    /// <summary>Nothing that was lost up to this incarnation is missing here.</summary>
+    /// <summary>Durably records that all Paxos state lost up to this incarnation has been recovered.</summary>
     public async Task NoteWholeAsync(long incarnation)
     {
         if (_engine.Format >= StorageAreas.AgreementsSince)

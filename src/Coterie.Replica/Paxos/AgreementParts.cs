@@ -11,7 +11,6 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>What a replica's part in agreements is wired with.</summary>
 public sealed record AgreementParts
 {
     public required NodeId Self { get; init; }
@@ -40,7 +39,7 @@ public sealed record AgreementParts
 
     public required ReplicaCounters Counters { get; init; }
 
-    /// <summary>Null: nobody asks what stands out.</summary>
+    /// <summary>Tracks hot and large partitions. Null if outliers are not tracked.</summary>
     public PartitionOutliers? Outliers { get; init; }
 
     public required ILogger<AgreementHandler> Logger { get; init; }

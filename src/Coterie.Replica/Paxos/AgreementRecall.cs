@@ -7,11 +7,12 @@ using Coterie.Storage;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// Gets back what a replica that has lost its store remembered: asks each of the others of which partitions it remembers something, and of each of these all others what. When that is done the replica
-/// knows of every partition what it may have promised and accepted together with another, and needs none of them any more to take part. Begins when it has its rows back, for which all others are needed too.
+/// Recovers the Paxos state of a replica that lost its store. It lists the partitions for which any other node has state, and fetches each
+/// one's state from all other replicas. Afterwards the replica knows all that it may have promised or accepted together with another, and
+/// takes part without their help. It begins once the rows are recovered, which also needs all other replicas.
 /// </summary>
-/// <param name="others">All other members, but for those that were removed for good.</param>
-/// <param name="lastLoss">Of this node.</param>
+/// <param name="others">Returns all other members, except those that were permanently removed.</param>
+/// <param name="lastLoss">The incarnation that this node took when it last lost writes.</param>
 public sealed class AgreementRecall(AgreementHandler handler, AgreementParts parts, Func<IEnumerable<NodeId>> others, long lastLoss) : BackgroundLoop
 {
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
@@ -41,7 +42,7 @@ public sealed class AgreementRecall(AgreementHandler handler, AgreementParts par
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            // What is stored here, or what another has sent, may be damaged: that may be mended by the next time.
+            // Local or received data may be corrupt. It may have been repaired by the next attempt.
             ReplicaLog.AgreementFailed(parts.Logger, exception);
         }
     }
@@ -63,7 +64,7 @@ public sealed class AgreementRecall(AgreementHandler handler, AgreementParts par
     {
         if (!parts.Tables.Contains(DataKey.TableOf(name.Span)))
         {
-            // The other knows of it already.
+            // The other node already knows a table that this node does not. Retry later.
             return false;
         }
 
@@ -93,7 +94,7 @@ public sealed class AgreementRecall(AgreementHandler handler, AgreementParts par
             }
             catch (Exception exception)
             {
-                // The edge of the I/O pool, which no exception may pass.
+                // No exception may escape into the I/O pool.
                 _done.SetException(exception);
             }
         }

@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>Tells this node's coordinator in which partitions something was left in doubt.</summary>
+/// <summary>Reports to this node's coordinator which partitions have Paxos proposals that were left pending.</summary>
 public sealed class AgreementReview(AgreementHandler handler, AgreementParts parts) : IRequestHandler
 {
     private static readonly TimeSpan DoubtAge = TimeSpan.FromSeconds(2);

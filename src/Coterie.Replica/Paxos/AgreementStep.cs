@@ -6,8 +6,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// One request about a partition's agreement, from its arrival to its answer. It is worked on by the thread that received it, or by the I/O pool if the disk is needed; what changes the state waits for
-/// the writer loop as itself, and is told of when it is durable.
+/// One Paxos request for a partition, from arrival to reply. It runs on the receiving thread, or on the I/O pool if it needs the disk. A
+/// step that changes the state queues itself for the writer loop, and is notified when it is durable.
 /// </summary>
 internal abstract class AgreementStep(AgreementHandler owner, byte[] key, ReplyTo reply) : IStorageWork, IPendingWrite, IHeld
 {
@@ -21,19 +21,18 @@ internal abstract class AgreementStep(AgreementHandler owner, byte[] key, ReplyT
 
     protected AgreementHandler Owner => owner;
 
-    /// <summary>Whether it gets nowhere while another decree is in doubt, whose end is most often on its way.</summary>
+    /// <summary>Whether the step should wait briefly for a pending proposal, which blocks it but usually commits soon.</summary>
     protected virtual bool WaitsForDoubt => false;
 
-    /// <summary>From the first <see cref="TryRun"/> to the answer.</summary>
+    /// <summary>The partition's Paxos state. Valid from the first <see cref="TryRun"/> until the reply.</summary>
     protected Partition Partition => _partition!;
 
-    /// <summary>Whether the replica did what it was asked for.</summary>
     protected bool IsGranted { get; private set; }
 
-    /// <summary>After the step.</summary>
+    /// <summary>The partition's Paxos state after this step.</summary>
     protected PartitionState State { get; private set; } = PartitionState.Initial;
 
-    /// <summary>Answers, now or later.</summary>
+    /// <summary>Starts the step. The reply is sent either at once or later.</summary>
     public void Start()
     {
         if (!TryBegin(cachedOnly: true) && !owner.Parts.Engine.TrySchedule(this))
@@ -50,7 +49,7 @@ internal abstract class AgreementStep(AgreementHandler owner, byte[] key, ReplyT
         }
         catch (Exception exception)
         {
-            // The edge of the I/O pool, which no exception may pass.
+            // No exception may escape into the I/O pool.
             Fail(exception);
         }
     }
@@ -79,7 +78,7 @@ internal abstract class AgreementStep(AgreementHandler owner, byte[] key, ReplyT
         }
     }
 
-    /// <summary>What this replica may have promised in the partition is known again, or what was in doubt has come to its end.</summary>
+    /// <summary>Continues the step after the partition's Paxos state was recovered or its pending proposal ended.</summary>
     public void Resume()
     {
         if (!owner.Parts.Engine.TrySchedule(this))
@@ -96,20 +95,20 @@ internal abstract class AgreementStep(AgreementHandler owner, byte[] key, ReplyT
         End(ReplyStatus.Failed, []);
     }
 
-    /// <summary>This replica has lost its store, and not all others can say what it may have promised in this partition.</summary>
+    /// <summary>Called if this replica lost its store and could not recover the partition's Paxos state from all others.</summary>
     public virtual void NotRecalled() => End(ReplyStatus.Failed, []);
 
-    /// <summary>False: the disk is needed, and may not be waited for.</summary>
+    /// <summary>Runs the step. Returns false if it needs the disk but may use only cached data.</summary>
     protected virtual bool TryRun(bool cachedOnly)
     {
         Enqueue();
         return true;
     }
 
-    /// <summary>On the writer loop: what follows from the state, and whether that is what was asked for.</summary>
+    /// <summary>Computes the new Paxos state and whether the request is granted. Runs on the writer loop.</summary>
     protected abstract (PartitionState State, bool IsGranted) Take(PartitionState state, StorageBatch batch);
 
-    /// <summary>Once it is durable. Null: it could not be done.</summary>
+    /// <summary>Builds the reply once the step is durable. Returns null if the step failed.</summary>
     protected abstract byte[]? Answer();
 
     protected void Enqueue()

@@ -3,7 +3,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>Forgets what was in doubt in tables that were dropped. Nobody waits for it: what is left is found again after a start.</summary>
+/// <summary>Discards the pending proposals of dropped tables. It is not awaited: the next startup finds any that remain.</summary>
 internal sealed class DoubtRemoval(PartitionStates states, List<Partition> partitions) : IPendingWrite
 {
     public int Bytes => 0;

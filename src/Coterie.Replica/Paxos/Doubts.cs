@@ -9,8 +9,9 @@ using Coterie.Model.Time;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// Partitions in which this replica has accepted a decree and has not heard what became of it. It may be decided, and its client may have been told: so nobody reads such a partition here before its end is
-/// known. That takes a moment, or, if whoever proposed it is gone, until another has brought it to its end (<see cref="Awaited"/>).
+/// Tracks partitions with a pending Paxos proposal: one that this replica accepted without learning the outcome. It may be committed and
+/// acknowledged to a client, so reads of the partition wait for the outcome. That is brief, unless the proposer is gone and another node
+/// must finish the proposal (<see cref="Awaited"/>).
 /// </summary>
 public sealed class Doubts : IDisposable
 {
@@ -31,21 +32,22 @@ public sealed class Doubts : IDisposable
         _timer = time.CreateTimer(static doubts => ((Doubts)doubts!).Look(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Somebody has waited for the end of one for longer than it takes.</summary>
+    /// <summary>Raised when a read has waited unusually long for the outcome of a pending proposal.</summary>
     public event Action? Awaited;
 
     /// <summary>
-    /// Whether so many replicas of a partition are up that its end can be found out. Otherwise reads get what there is: none that must find everything has enough replicas either.
+    /// Whether enough of a partition's replicas are up to resolve a pending proposal. If not, reads return the local data: a read that must
+    /// see every write would not have enough replicas either.
     /// </summary>
     public Func<ReadOnlyMemory<byte>, bool> HasMajority { get; set; } = static _ => true;
 
-    /// <summary>Asked for each read.</summary>
+    /// <summary>True if no proposal is pending. Checked on every read.</summary>
     public bool IsEmpty => _isEmpty;
 
     public void Dispose() => _timer.Dispose();
 
-    /// <param name="partition">As keys of its data begin.</param>
-    /// <param name="decree">What was accepted.</param>
+    /// <param name="partition">The partition's data key prefix.</param>
+    /// <param name="decree">The accepted proposal, encoded.</param>
     internal void Add(ReadOnlyMemory<byte> partition, ReadOnlyMemory<byte> decree)
     {
         using (_lock.Enter())
@@ -61,7 +63,7 @@ public sealed class Doubts : IDisposable
         }
     }
 
-    /// <summary>Its end is known, and what follows from it can be read.</summary>
+    /// <summary>Removes a partition's pending proposal once its outcome is known and readable, and resumes waiting work.</summary>
     internal void Remove(ReadOnlyMemory<byte> partition)
     {
         List<Held> free;
@@ -78,7 +80,7 @@ public sealed class Doubts : IDisposable
         free.ForEach(static held => held.Work.Resume());
     }
 
-    /// <summary>False: nothing that it reads is in doubt. Else it goes on, or fails, by itself.</summary>
+    /// <summary>Parks a read that covers a pending proposal, to be resumed or failed later. Returns false if it covers none.</summary>
     internal bool TryHold(in ReadCommandReader command, IHeld read)
     {
         using (_lock.Enter())
@@ -94,7 +96,7 @@ public sealed class Doubts : IDisposable
         }
     }
 
-    /// <summary>The same for a step of an agreement, which goes on after a moment in any case.</summary>
+    /// <summary>Parks a Paxos step briefly behind the partition's pending proposal. Returns false if there is none.</summary>
     internal bool TryHold(ReadOnlySpan<byte> partition, IHeld step)
     {
         using (_lock.Enter())
@@ -103,8 +105,8 @@ public sealed class Doubts : IDisposable
         }
     }
 
-    /// <summary>Tables are dropped, or ranges have gone to others, and what was in doubt there with them.</summary>
-    /// <returns>The partitions.</returns>
+    /// <summary>Discards the pending proposals of dropped tables, and of ranges that moved to other nodes.</summary>
+    /// <returns>The partitions whose proposals were discarded.</returns>
     internal List<ReadOnlyMemory<byte>> Forget(Func<StorageId, Token, bool> isThere)
     {
         var forgotten = new List<ReadOnlyMemory<byte>>();
@@ -123,8 +125,8 @@ public sealed class Doubts : IDisposable
     }
 
     /// <summary>
-    /// When the oldest of what is in doubt in the table was formed; null: nothing is. What does not come to its end although a majority is up is left out after a while: that majority may need an exchange first,
-    /// since it has lost writes.
+    /// The creation time of the table's oldest pending proposal; null if there is none. A proposal that stays pending although a majority
+    /// is up is ignored after a while: that majority may have lost writes and need an exchange first.
     /// </summary>
     public FormationTime? OldestOf(StorageId table)
     {
@@ -141,7 +143,10 @@ public sealed class Doubts : IDisposable
         }
     }
 
-    /// <summary>What was in doubt at a moment (<see cref="TimeProvider.GetTimestamp"/>) and still is: a write may be missing there that a client has been told of.</summary>
+    /// <summary>
+    /// Returns the tokens whose proposals were pending at the given time (<see cref="TimeProvider.GetTimestamp"/>) and still are. An
+    /// acknowledged write may be missing there.
+    /// </summary>
     public IReadOnlyList<(StorageId Table, Token Token)> LeftOf(long moment)
     {
         if (_isEmpty)
@@ -155,13 +160,14 @@ public sealed class Doubts : IDisposable
         }
     }
 
-    /// <summary>Those that somebody waits for, and those of such an age; the oldest first.</summary>
+    /// <summary>Returns the pending proposals that block a read or have reached the given age, oldest first.</summary>
     internal List<PartitionDoubt> For(TimeSpan age, int most)
     {
         using (_lock.Enter())
         {
             return [.. _doubts.Values
-                .SelectMany(doubt => doubt.Partitions.Select(one => new PartitionDoubt(one.Key, Decree.IsLocalOf(one.Decree.Span), doubt.IsAwaited ? TimeSpan.MaxValue : _time.GetElapsedTime(one.Since))))
+                .SelectMany(doubt => doubt.Partitions.Select(one => new PartitionDoubt(
+                    one.Key, Decree.IsLocalOf(one.Decree.Span), doubt.IsAwaited ? TimeSpan.MaxValue : _time.GetElapsedTime(one.Since))))
                 .Where(one => one.Age >= age)
                 .OrderByDescending(static one => one.Age)
                 .Take(most)];
@@ -194,7 +200,7 @@ public sealed class Doubts : IDisposable
         return true;
     }
 
-    /// <returns>Who has waited for it, and for nothing else.</returns>
+    /// <returns>The parked work that was waiting for no other proposal.</returns>
     private List<Held> End((StorageId Table, Token Token) name)
     {
         _doubts.Remove(name, out var doubt);
@@ -202,7 +208,7 @@ public sealed class Doubts : IDisposable
         return [.. doubt!.Waiting.Where(held => --held.Left == 0 && End(held))];
     }
 
-    /// <summary>False: it has gone on already.</summary>
+    /// <summary>Marks parked work as released. Returns false if it already was.</summary>
     private bool End(Held held)
     {
         if (held.HasEnded)
@@ -248,7 +254,7 @@ public sealed class Doubts : IDisposable
 
     private readonly record struct Accepted(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Decree, long Since);
 
-    /// <summary>Most often one partition: two rarely have the same token.</summary>
+    /// <summary>The pending proposals at one token. Usually one, since two partitions rarely share a token.</summary>
     private sealed class Doubt
     {
         public List<Accepted> Partitions { get; } = [];
@@ -257,11 +263,11 @@ public sealed class Doubts : IDisposable
 
         public bool IsAwaited { get; set; }
 
-        /// <summary>As <see cref="OldestOf"/> has found it: since when a majority is up. Null: it was not.</summary>
+        /// <summary>Since when <see cref="OldestOf"/> has seen a majority up; null if it was not up at the last check.</summary>
         public long? CanEndSince { get; set; }
     }
 
-    /// <param name="left">The doubts that it waits for.</param>
+    /// <param name="left">The number of pending proposals that the work waits for.</param>
     private sealed class Held(IHeld work, int left, long since)
     {
         public IHeld Work => work;
@@ -274,10 +280,10 @@ public sealed class Doubts : IDisposable
     }
 }
 
-/// <summary>Waits for the end of a doubt.</summary>
+/// <summary>A read or Paxos step that waits for the outcome of a pending proposal.</summary>
 internal interface IHeld
 {
-    /// <summary>Does not wait for more than a moment.</summary>
+    /// <summary>True if the work resumes after a short timeout even if the proposal is still pending.</summary>
     bool GoesOn { get; }
 
     void Resume();

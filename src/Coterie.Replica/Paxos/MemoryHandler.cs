@@ -6,7 +6,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>Tells others that have lost their store what this replica remembers: of which partitions, and of each.</summary>
+/// <summary>Serves Paxos state to replicas that lost their store: lists the partitions, and returns each one's state.</summary>
 public sealed class MemoryHandler(AgreementHandler handler, AgreementParts parts) : IRequestHandler
 {
     public void Handle(in Request request)
@@ -17,7 +17,7 @@ public sealed class MemoryHandler(AgreementHandler handler, AgreementParts parts
         work.Start();
     }
 
-    /// <summary>On the I/O pool: the disk is needed.</summary>
+    /// <summary>A request that needs the disk, and so runs on the I/O pool.</summary>
     private abstract class Work(AgreementParts parts, ReplyTo reply) : IStorageWork
     {
         public void Start()
@@ -36,7 +36,7 @@ public sealed class MemoryHandler(AgreementHandler handler, AgreementParts parts
             }
             catch (Exception exception)
             {
-                // The edge of the I/O pool, which no exception may pass.
+                // No exception may escape into the I/O pool.
                 ReplicaLog.AgreementFailed(parts.Logger, exception);
                 End(ReplyStatus.Failed, []);
             }
@@ -62,7 +62,7 @@ public sealed class MemoryHandler(AgreementHandler handler, AgreementParts parts
         }
     }
 
-    /// <summary>Of those partitions that both keep.</summary>
+    /// <summary>Lists the partitions with Paxos state that the requesting node also replicates.</summary>
     private sealed class Listing(PartitionStates states, NodeId other, byte[] after, AgreementParts parts, ReplyTo reply) : Work(parts, reply)
     {
         private readonly AgreementParts _parts = parts;

@@ -4,12 +4,11 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>One partition whose agreement somebody works with, or has of late.</summary>
-/// <param name="name">The hash of its key.</param>
-/// <param name="key">Under which its state is stored.</param>
+/// <summary>The in-memory Paxos state of a partition that is in use or was used recently.</summary>
+/// <param name="key">The key under which the state is stored.</param>
 internal sealed class Partition(UInt128 name, byte[] key)
 {
-    /// <summary>Of itself, its state, and its places in tables.</summary>
+    /// <summary>The estimated overhead of this object, its state and its entries in collections.</summary>
     private const int ObjectBytes = 1024;
 
     private readonly TrackedLock _loading = new();
@@ -21,35 +20,33 @@ internal sealed class Partition(UInt128 name, byte[] key)
 
     public byte[] Key => key;
 
-    /// <summary>Kept by <see cref="PartitionStates"/>, as is <see cref="Uses"/>: who works with it now.</summary>
+    /// <summary>The number of current users. <see cref="PartitionStates"/> maintains this and <see cref="Uses"/>.</summary>
     public int Users { get; set; }
 
-    /// <summary>How often it has been rented.</summary>
     public int Uses { get; set; }
 
-    /// <summary>About what it takes in memory now.</summary>
     public int Bytes => ObjectBytes + key.Length + State.ValueBytes;
 
     public bool IsLoaded => _state is not null;
 
-    /// <summary>With all that is on its way to the disk. Changed by the writer loop alone.</summary>
+    /// <summary>The Paxos state, including changes that are not yet durable. Only the writer loop changes it.</summary>
     public PartitionState State
     {
         get => _state!;
         set => _state = value;
     }
 
-    /// <summary>Nothing is stored: nobody has asked this replica for anything, or it has lost it.</summary>
+    /// <summary>True if no state is stored: this replica has had no Paxos request for the partition, or lost the state.</summary>
     public bool IsUnknown => ReferenceEquals(_state, PartitionState.Initial);
 
-    /// <summary>Where what is in doubt is stored (<see cref="AcceptedRecords"/>); 0: nothing is in doubt. Changed by the writer loop alone.</summary>
+    /// <summary>The record in <see cref="AcceptedRecords"/> with the pending proposal, or 0. Only the writer loop changes it.</summary>
     public long Record { get; private set; }
 
-    /// <summary>The last decree whose rows can be read.</summary>
+    /// <summary>The stamp of the last committed proposal whose rows are readable.</summary>
     public long AppliedStamp => Volatile.Read(ref _applied);
 
-    /// <summary>False: the disk is needed, and may not be waited for.</summary>
-    /// <exception cref="MalformedDataException">What is stored is damaged.</exception>
+    /// <summary>Loads the state if necessary. Returns false if that needs the disk but only cached data may be used.</summary>
+    /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
     public bool TryLoad(Func<PartitionState?> load, bool cachedOnly)
     {
         if (_state is not null)
@@ -80,8 +77,8 @@ internal sealed class Partition(UInt128 name, byte[] key)
         }
     }
 
-    /// <summary>On the writer loop, for each step in their order. What never came to the disk is not remembered either: its rows are not there.</summary>
-    /// <param name="record">Where it is stored if it was accepted now.</param>
+    /// <summary>Completes a step, in order, on the writer loop. A failed write rolls the state back, as its rows are missing.</summary>
+    /// <param name="record">The record that stores the proposal, if this step accepted one.</param>
     public void Ended(PartitionState state, bool isDurable, long record)
     {
         if (isDurable)
@@ -96,6 +93,6 @@ internal sealed class Partition(UInt128 name, byte[] key)
         }
     }
 
-    /// <summary>After a start: with what was in doubt when the node stopped.</summary>
+    /// <summary>Restores, at startup, the proposal that was pending when the node stopped.</summary>
     public void Found(PartitionState state, long record) => (_state, _durable, Record) = (state, state, record);
 }

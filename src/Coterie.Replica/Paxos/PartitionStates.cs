@@ -11,12 +11,13 @@ using Coterie.Storage;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// What this replica remembers of the agreement on partitions: in the store, and in memory while somebody works with it, since what is on its way to the disk counts already for the next step. Some stay
-/// there for a while, since the steps of one agreement follow each other; and all in which something is in doubt, until it has come to its end.
+/// This replica's Paxos state per partition, stored on disk. A state is held in memory while in use, because the next step must see changes
+/// that are not yet durable, and while it has a pending proposal. Idle states are cached for a while, because the steps of one Paxos round
+/// come close together.
 /// </summary>
 internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
 {
-    /// <summary>Of partitions with which nobody works.</summary>
+    /// <summary>The memory limit for cached partitions that are not in use.</summary>
     private const long IdleBytesMax = 16 << 20;
 
     private static readonly byte[] Prefix = "s"u8.ToArray();
@@ -28,10 +29,9 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
 
     private readonly PooledBuffer _value = new();
 
-    /// <summary>Of a stored key, before what keys of data begin with.</summary>
     public static int PrefixBytes => Prefix.Length;
 
-    /// <summary>To work with on the writer loop; its content does not matter.</summary>
+    /// <summary>A scratch buffer for the writer loop.</summary>
     public PooledBuffer KeyBuffer { get; } = new();
 
     public AcceptedRecords Accepted { get; } = new();
@@ -44,20 +44,19 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
         return key.WrittenSpan.ToArray();
     }
 
-    /// <param name="partition">As keys of its data begin.</param>
+    /// <param name="partition">The partition's data key prefix.</param>
     public static byte[] KeyOf(ReadOnlySpan<byte> partition) => [.. Prefix, .. partition];
 
-    /// <summary>Of a table that was dropped, or a range that others keep, but for what is in doubt (<see cref="DoubtRemoval"/>).</summary>
+    /// <summary>Deletes a dropped or moved range's Paxos state, except pending proposals (<see cref="DoubtRemoval"/>).</summary>
     public static void Remove(KeyRange range, StorageBatch batch) => batch.DeleteRange(StorageArea.Agreements, [.. Prefix, .. range.Lower], [.. Prefix, .. range.Upper]);
 
-    /// <summary>Nothing was agreed on in the range.</summary>
     public static bool IsEmpty(IStorageEngine engine, KeyRange range)
     {
         using var states = engine.ScanOnce(StorageArea.Agreements, [.. Prefix, .. range.Lower], [.. Prefix, .. range.Upper]);
         return !states.MoveNext();
     }
 
-    /// <summary>From now on until <see cref="Return"/> all who ask for it have the same one.</summary>
+    /// <summary>Returns the partition's state object. All callers share that instance until <see cref="Return"/>.</summary>
     public Partition Rent(byte[] key)
     {
         var name = XxHash128.HashToUInt128(key);
@@ -90,7 +89,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
                 return;
             }
 
-            // One that is taken up again and left again is in the queue twice: what counts is the last time.
+            // A partition that is rented and returned again is queued twice. Only its last entry counts.
             _idle.Enqueue((partition, partition.Uses, partition.Bytes));
             _idleBytes += partition.Bytes;
             while (_idleBytes > IdleBytesMax && _idle.TryDequeue(out var oldest))
@@ -104,11 +103,11 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
         }
     }
 
-    /// <summary>False: the disk is needed, and may not be waited for.</summary>
-    /// <exception cref="MalformedDataException">What is stored is damaged.</exception>
+    /// <summary>Loads the partition's state. Returns false if that needs the disk but only cached data may be used.</summary>
+    /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
     public bool TryLoad(Partition partition, bool cachedOnly) => partition.TryLoad(() => Load(partition.Key, cachedOnly), cachedOnly);
 
-    /// <summary>On the writer loop: the partition has another state.</summary>
+    /// <summary>Sets the partition's state and adds the change to the batch. Runs on the writer loop.</summary>
     public void Put(Partition partition, PartitionState state, StorageBatch batch)
     {
         var before = partition.State;
@@ -117,7 +116,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
             return;
         }
 
-        // That something is decided is found out again, if it is lost together with its rows.
+        // A commit needs no sync: if it is lost together with its rows, Paxos finds it again.
         if (state.HasDoubt || ReferenceEquals(state.Settled, before.Settled))
         {
             batch.RequireSync();
@@ -129,7 +128,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
             doubts.Add(partition.Key.AsMemory(Prefix.Length), state.Next.Value);
         }
 
-        // What was accepted says what was promised, too.
+        // An accepted proposal also records the promise of its ballot.
         if (!state.HasDoubt || state.Next.Promised != state.Next.Accepted || !ReferenceEquals(state.Settled, before.Settled))
         {
             _value.Clear();
@@ -140,14 +139,14 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
         partition.State = state;
     }
 
-    /// <summary>On the writer loop: the partition's table was dropped, and what was in doubt there with it.</summary>
+    /// <summary>Discards the state and the pending proposal of a partition whose table was dropped. Runs on the writer loop.</summary>
     public void Drop(Partition partition)
     {
         partition.State = PartitionState.Initial;
         Ended(partition, PartitionState.Initial, isDurable: true);
     }
 
-    /// <summary>On the writer loop: what was <see cref="Put"/> is durable, or never came to the disk.</summary>
+    /// <summary>Completes a <see cref="Put"/> that became durable or failed. Runs on the writer loop.</summary>
     public void Ended(Partition partition, PartitionState state, bool isDurable)
     {
         var record = partition.Record;
@@ -167,8 +166,8 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
         }
     }
 
-    /// <summary>After a start, before anybody reads: finds what is in doubt.</summary>
-    /// <exception cref="MalformedDataException">What is stored is damaged.</exception>
+    /// <summary>Loads the pending proposals at startup, before any read is served.</summary>
+    /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
     public void FindDoubts()
     {
         if (engine.Format < StorageAreas.AgreementsSince)
@@ -193,10 +192,11 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
     }
 
     /// <summary>
-    /// Partitions of which something is remembered here, in the order in which it is stored: first what was accepted and is in doubt, then the rest, so that what comes to its end meanwhile is not missed.
+    /// Lists a page of the partitions that have Paxos state, in storage order. Pending proposals come first, so that one that finishes
+    /// during the listing is not missed.
     /// </summary>
-    /// <param name="after">Where to go on; empty: from the start.</param>
-    /// <exception cref="MalformedDataException">What is stored is damaged.</exception>
+    /// <param name="after">The key to continue after; empty for the first page.</param>
+    /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
     public PartitionNames NamesAfter(ReadOnlySpan<byte> after, Func<ReadOnlyMemory<byte>, bool> isWanted)
     {
         var found = new List<ReadOnlyMemory<byte>>();
@@ -230,7 +230,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
 
     private void Note(Partition partition) => doubts.Add(partition.Key.AsMemory(Prefix.Length), partition.State.Next.Value);
 
-    /// <summary>Null: the disk is needed, and may not be waited for.</summary>
+    /// <summary>Reads the stored state. Returns null if that needs the disk but only cached data may be used.</summary>
     private PartitionState? Load(byte[] key, bool cachedOnly)
     {
         var value = new ArrayBufferWriter<byte>();

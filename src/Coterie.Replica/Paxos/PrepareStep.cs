@@ -6,7 +6,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>Says what is decided and what the rows are, and promises if it is asked to.</summary>
+/// <summary>The Paxos prepare phase: replies with the last commit and the rows, and promises the ballot if one is given.</summary>
 internal sealed class PrepareStep(AgreementHandler owner, byte[] key, PartitionPrepare prepare, ReplyTo reply) : AgreementStep(owner, key, reply)
 {
     private byte[] _rows = [];
@@ -18,7 +18,8 @@ internal sealed class PrepareStep(AgreementHandler owner, byte[] key, PartitionP
 
     protected override bool TryRun(bool cachedOnly)
     {
-        // Whoever is told that a decree is decided finds it in the rows: they are read after that is known, and if another one is decided meanwhile nothing is promised.
+        // The rows must include any commit that the reply reports. So read them after noting the last commit, and promise nothing if
+        // another proposal commits meanwhile.
         _settled = Partition.AppliedStamp;
         if (prepare.Rows is { } head)
         {
@@ -38,7 +39,7 @@ internal sealed class PrepareStep(AgreementHandler owner, byte[] key, PartitionP
             return true;
         }
 
-        // Nothing is promised, so nobody waits for the disk. What is on its way there is told of too: as in doubt, or as decided, which it is.
+        // Nothing is promised, so do not wait for the disk. Changes not yet durable are reported too, as pending or as committed.
         var now = Partition.State;
         End(ReplyStatus.Ok, new PartitionReply(now.SettledStamp == _settled, now, _rows).ToBytes());
         return true;

@@ -5,7 +5,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// What the others remember of a partition, where this replica has lost its store: unless it has heard of it meanwhile. With the rows of the last decree, which may have been decided since it got its rows back.
+/// Stores a partition's Paxos state as recovered from other replicas, unless this replica has gained state for it meanwhile. Also writes
+/// the last proposal's rows, which may have been committed after this replica recovered its data.
 /// </summary>
 internal sealed class RecallWrite(AgreementHandler owner, Partition partition, PartitionState recalled) : AwaitedWrite
 {
@@ -21,7 +22,7 @@ internal sealed class RecallWrite(AgreementHandler owner, Partition partition, P
             owner.AddRows(batch, decree, wasAccepted: false);
         }
 
-        // What it may have promised must not be forgotten again.
+        // The recovered promises must not be lost again.
         batch.RequireSync();
         owner.States.Put(partition, _state, batch);
     }

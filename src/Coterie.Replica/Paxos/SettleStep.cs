@@ -4,16 +4,15 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>Writes what is decided into its table, as any other mutation, and remembers in the same batch that it is decided.</summary>
-/// <param name="id">Of the decree.</param>
-/// <param name="given">What it writes counts only where the replica has not accepted it. Null: all replicas have.</param>
+/// <summary>The Paxos commit: applies the proposal like any mutation, and records the commit in the same batch.</summary>
+/// <param name="given">The proposal, used only if this replica has not accepted it. Null if all replicas have accepted it.</param>
 internal sealed class SettleStep(AgreementHandler owner, byte[] key, Guid id, Decree? given, ReplyTo reply) : AgreementStep(owner, key, reply)
 {
     private bool _isRemembered = true;
 
     public override int Bytes => (given?.Mutation.Length ?? 0) + Partition.Key.Length;
 
-    /// <summary>Then the rows are written all the same; that it is decided is found out again.</summary>
+    /// <summary>Writes the rows anyway, without recording the commit. Paxos will find the commit again.</summary>
     public override void NotRecalled()
     {
         _isRemembered = false;

@@ -5,8 +5,8 @@ using Coterie.Replica.Deletes;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// The rule by which rows of a leader-based group are swept: deletions that are older than the table's grace, by entries that are applied, and that a restart does not
-/// apply again. That is durable before the first of them goes.
+/// The sweep rule of a Raft group: purges tombstones that are past the table's grace period and whose entries are applied. The applied
+/// index is made durable first, so that a restart does not apply those entries again.
 /// </summary>
 internal sealed class AppliedRule(SweepPermits ground, SweepPermit permit, FormationTime horizon) : SweepRule
 {

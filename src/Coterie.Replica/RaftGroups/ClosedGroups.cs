@@ -4,7 +4,10 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>Groups whose rows are not all here: their reads are refused, so that the coordinator asks another replica. Asked by every read, and almost always empty.</summary>
+/// <summary>
+/// The Raft groups with rows missing on this node. Their reads are refused, so the coordinator tries another replica. Checked by every
+/// read, and almost always empty.
+/// </summary>
 public sealed class ClosedGroups(GroupTables tables)
 {
     private readonly TrackedLock _gate = new();
@@ -18,7 +21,7 @@ public sealed class ClosedGroups(GroupTables tables)
         return !closed.IsEmpty && tables.GroupOf(table, token) is { } group && closed.Contains(group);
     }
 
-    /// <summary>Any of the tokens above <paramref name="after"/> and up to <paramref name="end"/>.</summary>
+    /// <summary>Whether any token above <paramref name="after"/> and up to <paramref name="end"/> is in a closed group.</summary>
     public bool Contains(StorageId table, Token after, Token end)
     {
         var closed = _closed;

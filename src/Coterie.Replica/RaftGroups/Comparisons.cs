@@ -8,11 +8,11 @@ using Coterie.Model.Rows;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Compare-and-sets on their way at a leader, and the writes to the same partitions that they hold back meanwhile. One begins when everything in the log is
-/// applied here, reads, compares, and proposes its write, so nothing comes between what it has seen and its place in the log: the entry is a mutation like
-/// any other, and no member has to decide anything again. Guarded by the member's lock, but for <see cref="Read"/>.
+/// A Raft leader's compare-and-sets in progress, and the writes to the same partitions that wait for them. Each one waits until the log is
+/// applied, then reads, compares and proposes, so no write comes between its read and its log entry. The entry is a plain mutation, which
+/// members need not check again. Guarded by the member's lock, except <see cref="Read"/>.
 /// </summary>
-/// <param name="inTurn">Runs its argument under the lock, and does what follows from it.</param>
+/// <param name="inTurn">Runs an action under the member's lock, then processes the resulting work.</param>
 internal sealed class Comparisons(MemberContext member, Proposals proposals, Action<Action> inTurn)
 {
     private readonly Dictionary<(StorageId Table, Token Token), Partition> _partitions = [];
@@ -20,13 +20,13 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     private readonly Queue<Partition> _toRead = [];
     private long _term;
 
-    /// <summary>Requests that have not been answered or proposed.</summary>
+    /// <summary>The number of requests that have been neither answered nor proposed.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Of what they hold.</summary>
+    /// <summary>The total size of those waiting requests.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Takes a write that must wait for what is compared in its partition; false: it need not.</summary>
+    /// <summary>Queues a write behind a compare-and-set on its partition. Returns false if there is none.</summary>
     public bool TryHold(ReadOnlySpan<byte> mutation, OnceWrite? once, long deadline, ReplyTo reply)
     {
         if (_partitions.Count == 0)
@@ -46,8 +46,8 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         return true;
     }
 
-    /// <param name="request">Valid.</param>
-    /// <param name="term">In which this member leads.</param>
+    /// <param name="request">The validated request.</param>
+    /// <param name="term">The term in which this member leads.</param>
     public void Add(CompareAndSet.Parts request, OnceWrite? once, long term, long deadline, ReplyTo reply)
     {
         _term = term;
@@ -66,7 +66,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         Begin(partition, held);
     }
 
-    /// <summary>Goes on with those for which everything has been applied; none goes on once this member leads no more, or again.</summary>
+    /// <summary>Releases the comparisons whose log prefix is applied. Refuses all if this member is not leading in their term.</summary>
     public void Advance(long? leadsInTerm, long applied)
     {
         if (_partitions.Count > 0 && leadsInTerm != _term)
@@ -85,7 +85,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         }
     }
 
-    /// <summary>Outside of the lock: begins the reads that may begin.</summary>
+    /// <summary>Starts the reads that are ready. Must be called outside the lock.</summary>
     public void Read()
     {
         while (true)
@@ -108,22 +108,22 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         }
     }
 
-    /// <summary>From any thread.</summary>
+    /// <summary>Receives the result of a read, on any thread.</summary>
     private void Found(Partition partition, Held held, ReplyStatus status, byte[] body) => inTurn(() => Compare(partition, held, status, body));
 
-    /// <summary>Under the lock.</summary>
+    /// <summary>Compares the rows that were read, and proposes the write if they match. The caller must hold the lock.</summary>
     private void Compare(Partition partition, Held held, ReplyStatus status, byte[] body)
     {
         if (!ReferenceEquals(partition.Current, held))
         {
-            // Refused meanwhile: this member has ceased to lead.
+            // The request was refused meanwhile, because this member lost its leadership.
             return;
         }
 
         Ended(held);
         if (proposals.TryFind(held.Once, held.Deadline, held.Reply))
         {
-            // Its own write has changed the rows.
+            // This is a retry whose own write has already changed the rows.
             Next(partition);
             return;
         }
@@ -163,7 +163,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
             Ended(held);
             if (held.Deadline < now)
             {
-                // Nobody waits for it any more, so it is not done either.
+                // The deadline has passed, so skip the write.
                 proposals.Decide(held.Reply, LeaderVerdict.Busy);
             }
             else
@@ -216,22 +216,20 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     {
         public (StorageId Table, Token Token) Key => key;
 
-        /// <summary>What is being compared.</summary>
         public Held? Current { get; set; }
 
         public Queue<Held> Waiting { get; } = [];
 
-        /// <summary>When the log is applied up to here, everything that was proposed before is seen.</summary>
+        /// <summary>The log index that must be applied for a read to see all earlier proposals.</summary>
         public long ReadableAt { get; set; }
     }
 
-    /// <summary>Waits for what is there.</summary>
     private sealed class Comparison(Comparisons owner, Partition partition, Held held) : IReplySink
     {
         public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body) => owner.Found(partition, held, status, body.ToArray());
     }
 
-    /// <param name="Read">The request of the read; null: a write that compares nothing.</param>
+    /// <param name="Read">The encoded read request; null for an unconditional write.</param>
     private sealed record Held(byte[] Mutation, OnceWrite? Once, byte[]? Read, UInt128 Expected, DigestForm Form, long Deadline, ReplyTo Reply)
     {
         public int Bytes => Mutation.Length + (Read?.Length ?? 0);

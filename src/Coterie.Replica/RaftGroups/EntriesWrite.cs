@@ -11,32 +11,34 @@ namespace Coterie.Replica.RaftGroups;
 
 internal enum ApplyState : byte
 {
-    /// <summary>The writer had no room, or the disk, or a table is not known yet: it is to be given to the writer again.</summary>
+    /// <summary>Must be queued for the writer again: its queue or the disk was full, or a table is not known yet.</summary>
     Waiting,
     Sent,
     Done,
 }
 
-/// <summary>Committed entries on their way into the tables.</summary>
-/// <param name="isOfOthers">Whether a partition is another group's, and what is written to it here is no more to be.</param>
-/// <param name="divide">Begins the groups that have a part of this one's ranges as of an epoch, behind a stamp.</param>
-internal sealed class EntriesWrite(LiveTables tables, IReadOnlyList<RaftEntry> entries, Func<TableSchema, Token, bool> isOfOthers, Action<StorageBatch, Epoch, long> divide, Action<EntriesWrite, WriteResult> written) : IPendingWrite
+/// <summary>A write that applies committed Raft entries to the tables.</summary>
+/// <param name="isOfOthers">Whether a partition has passed to another group, so that this log's writes to it must be skipped.</param>
+/// <param name="divide">Creates the groups that split off from this one as of an epoch, with timestamps above the given one.</param>
+internal sealed class EntriesWrite(
+    LiveTables tables, IReadOnlyList<RaftEntry> entries, Func<TableSchema, Token, bool> isOfOthers,
+    Action<StorageBatch, Epoch, long> divide, Action<EntriesWrite, WriteResult> written) : IPendingWrite
 {
     private bool _isFetched;
 
     public long LastIndex => entries[^1].Index;
 
-    /// <summary>The greatest of the commands'; 0: there is none.</summary>
+    /// <summary>The highest timestamp of the commands; 0 if there are none.</summary>
     public long Stamp { get; } = entries.Where(static entry => entry.Kind == RaftEntryKind.Command).Select(static entry => GroupCommand.StampOf(entry.Payload.Span)).DefaultIfEmpty().Max();
 
-    /// <summary>Others have a part of the group's ranges from here on.</summary>
+    /// <summary>True if the entries include a split, which gives part of the group's ranges to other groups.</summary>
     public bool IsDivision { get; } = entries.Any(static entry => entry.Kind == RaftEntryKind.Command && GroupCommand.DivisionOf(entry.Payload.Span) is not null);
 
     public ApplyState State { get; set; }
 
     /// <summary>
-    /// The rows are fetched from a member that has applied these entries. They are not written any more: later they might bring back what was deleted and
-    /// swept there. What a part of the ranges begins with is here when the rows are.
+    /// Skips these entries' writes, because the rows are fetched from a member that has applied them. Writing them later could resurrect
+    /// data that was deleted and swept there. A split is still applied, once the rows have arrived.
     /// </summary>
     public void TakeAsFetched()
     {
@@ -55,14 +57,14 @@ internal sealed class EntriesWrite(LiveTables tables, IReadOnlyList<RaftEntry> e
         };
     }
 
-    /// <summary>At its last attempt. Stays set while it is retried.</summary>
+    /// <summary>True if the last attempt found the disk full. Stays set during the retry.</summary>
     public bool HasMetFullDisk { get; private set; }
 
     public int Bytes { get; } = entries.Sum(static entry => entry.Bytes);
 
     /// <summary>
-    /// All tables that it writes to are known here, or known to be gone. Otherwise it must wait: nothing compares the replicas of a leader-based table, so what
-    /// one of them passes over it lacks for ever.
+    /// Whether every table written to is known here, or known to be dropped. Otherwise the write must wait: leader-based tables have no
+    /// anti-entropy, so a skipped write would be missing forever.
     /// </summary>
     public bool KnowsTables()
     {
@@ -97,7 +99,7 @@ internal sealed class EntriesWrite(LiveTables tables, IReadOnlyList<RaftEntry> e
                 continue;
             }
 
-            // A write to a table that is no more dies with it.
+            // A write to a dropped table is discarded.
             var mutation = new MutationReader(GroupCommand.MutationOf(entry.Payload.Span));
             if (!_isFetched && tables.Find(mutation.Table) is { } table && !isOfOthers(table, mutation.Token))
             {

@@ -9,26 +9,26 @@ using Coterie.Model.Wire;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// What an entry of a group's log carries: a mutation whose timestamps the leader has set, the stamp it set, and the id of a write that may be asked for again. Stamps rise along the log, so merging rows,
-/// which goes by timestamps, has the same effect as applying the log in order, and applying an entry twice changes nothing.
+/// The payload of a Raft log entry: a mutation with the leader's timestamps, the leader's timestamp, and the id of a retryable write.
+/// Timestamps rise along the log, so merging rows by timestamp equals applying the log in order, and is idempotent.
 /// </summary>
 internal static class GroupCommand
 {
-    /// <summary>A statement's own writes may be this much before its stamp: what replaces a collection deletes the old one just before.</summary>
+    /// <summary>The gap between timestamps: a statement that replaces a collection deletes the old one just before its own.</summary>
     public const long StampStep = 2;
 
     private const int StampBytes = sizeof(long);
     private const int IdBytes = 16;
     private const int DivisionBytes = StampBytes + 1 + sizeof(long);
 
-    /// <summary>Behind the stamp: an id follows. No mutation begins so.</summary>
+    /// <summary>A marker after the timestamp: a write id follows. No mutation starts with this byte.</summary>
     private const byte HasId = 0;
 
-    /// <summary>Behind the stamp: an epoch follows, and nothing else. No mutation begins so.</summary>
+    /// <summary>A marker after the timestamp: only an epoch follows. No mutation starts with this byte.</summary>
     private const byte Divides = 2;
 
-    /// <summary>From here on others have a part of the group's ranges, as the metadata of this epoch say.</summary>
-    /// <param name="stamp">Later than all before it; those of the new groups are above it.</param>
+    /// <summary>Encodes a split: from this entry on, other groups own part of the ranges, as in this epoch's metadata.</summary>
+    /// <param name="stamp">Later than all earlier timestamps. The new groups' timestamps are above it.</param>
     public static byte[] Division(long stamp, Epoch epoch)
     {
         var bytes = new ArrayBufferWriter<byte>(DivisionBytes);
@@ -38,20 +38,20 @@ internal static class GroupCommand
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <summary>Nothing but the stamp.</summary>
+    /// <summary>Encodes an entry that carries only a timestamp.</summary>
     public static byte[] Stamp(long stamp) => Division(stamp, Epoch.Zero);
 
-    /// <summary>False: a division, or nothing but a stamp.</summary>
+    /// <summary>Returns false for a split or a timestamp-only entry.</summary>
     public static bool IsWrite(ReadOnlySpan<byte> payload) => payload.Length != DivisionBytes || payload[StampBytes] != Divides;
 
-    /// <summary>Null: none.</summary>
+    /// <summary>Returns the epoch of a split entry; null for any other entry.</summary>
     public static Epoch? DivisionOf(ReadOnlySpan<byte> payload) =>
         !IsWrite(payload) && BinaryPrimitives.ReadInt64BigEndian(payload[(StampBytes + 1)..]) is not 0 and var epoch ? new Epoch(epoch) : null;
 
-    /// <param name="mutation">Valid, with the coordinator's timestamps.</param>
-    /// <param name="stamp">The leader's: of the newest that the mutation writes.</param>
-    /// <param name="lists">The table's columns that are lists: what is added to them gets its place by the stamp.</param>
-    /// <param name="id">Null: it is asked for once.</param>
+    /// <param name="mutation">A validated mutation, with the coordinator's timestamps.</param>
+    /// <param name="stamp">The leader's timestamp for the mutation's newest write.</param>
+    /// <param name="lists">The table's list columns, whose new elements are positioned by the timestamp.</param>
+    /// <param name="id">The id of a retryable write; null if it is never retried.</param>
     public static byte[] Encode(ReadOnlySpan<byte> mutation, long stamp, IReadOnlySet<ColumnId> lists, Guid? id = null)
     {
         var bytes = new ArrayBufferWriter<byte>(StampBytes + 1 + IdBytes + mutation.Length + 16);
@@ -73,7 +73,7 @@ internal static class GroupCommand
 
     public static ReadOnlySpan<byte> MutationOf(ReadOnlySpan<byte> payload) => payload[(payload[StampBytes] == HasId ? StampBytes + 1 + IdBytes : StampBytes)..];
 
-    /// <exception cref="MalformedDataException">Not a command.</exception>
+    /// <exception cref="MalformedDataException">The payload is not a valid command.</exception>
     public static void Validate(ReadOnlySpan<byte> payload)
     {
         if (!IsWrite(payload))

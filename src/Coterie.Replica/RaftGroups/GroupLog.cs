@@ -20,7 +20,10 @@ internal static partial class GroupLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Group {Group} is divided: from now on it keeps a part of its ranges, and other groups the rest")]
     public static partial void Divided(ILogger logger, GroupId group);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Group {Group}: what this member lacks is no longer in any log; its rows are fetched from {Source}, and reads of them are refused until they are here")]
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "Group {Group}: what this member lacks is no longer in any log; its rows are fetched from {Source}, "
+            + "and reads of them are refused until they are here")]
     public static partial void Fetching(ILogger logger, GroupId group, NodeId source);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Group {Group}: all rows are here")]

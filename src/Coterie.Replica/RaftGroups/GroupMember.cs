@@ -10,12 +10,12 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// One member of one group, put together from its parts. Safe from any thread: whatever comes, from outside or back from the writer, takes the lock here as
-/// <see cref="MemberContext"/> says, and is handed to the part that it concerns.
+/// This node's member of one Raft group. Thread-safe: every call, from outside or from the writer, takes the lock as
+/// <see cref="MemberContext"/> describes and is passed to the responsible component.
 /// </summary>
 internal sealed class GroupMember : IAsyncDisposable
 {
-    /// <summary>Ten seconds: longer than it takes until all have heard who leads, and the leader is who should be.</summary>
+    /// <summary>Ten seconds: long enough for all members to learn the leader, and for the preferred leader to take over.</summary>
     private const int QuietTicksMin = 200;
 
     private readonly MemberContext _context;
@@ -29,12 +29,9 @@ internal sealed class GroupMember : IAsyncDisposable
     private readonly Action _divided;
     private int _quietTicks;
 
-    /// <param name="parts">Of the node.</param>
-    /// <param name="messages">To the other members.</param>
-    /// <param name="group">Whose member it is.</param>
-    /// <param name="stirred">Called, not under the lock, when there is something to do: there must be ticks.</param>
-    /// <param name="divided">Called, not under the lock, when groups have begun here that have a part of this one's ranges.</param>
-    /// <exception cref="MalformedDataException">The log on the disk is damaged.</exception>
+    /// <param name="stirred">Called outside the lock when the member has work and needs ticks.</param>
+    /// <param name="divided">Called outside the lock when groups split from this one have been created on this node.</param>
+    /// <exception cref="MalformedDataException">The log on disk is corrupt.</exception>
     public GroupMember(GroupParts parts, RaftMessageBatcher messages, ReplicaGroup group, Action stirred, Action divided)
     {
         (_messages, _stirred, _divided) = (messages, stirred, divided);
@@ -46,7 +43,7 @@ internal sealed class GroupMember : IAsyncDisposable
         };
         if (!group.Seats.HasBegun)
         {
-            // Writes to its ranges wait for it.
+            // Writes to the new group's ranges are waiting for its first leader.
             core.Hurry();
         }
 
@@ -63,16 +60,16 @@ internal sealed class GroupMember : IAsyncDisposable
     /// <inheritdoc cref="MemberContext.Seat"/>
     public int Seat => _context.Seat;
 
-    /// <summary>The metadata want the group without this member.</summary>
+    /// <summary>True if the metadata's target membership of the group excludes this member.</summary>
     public bool IsLeaving => (_context.Group.Seats.Wanted >> Seat & 1) == 0;
 
-    /// <summary>The rows that the group's log has made here.</summary>
+    /// <summary>The state machine that applies the group's log to this node's tables.</summary>
     public GroupStateMachine State { get; }
 
-    /// <summary>What others are told that lack rows.</summary>
+    /// <summary>Serves other members that are missing rows.</summary>
     public RestoreSource Source { get; }
 
-    /// <summary>Nothing is under way: there is a leader, nobody has wanted anything for a while, this member has all rows, and all of its log is committed and applied.</summary>
+    /// <summary>True if the group has a leader and no recent requests, and this member has all rows and a fully applied log.</summary>
     public bool IsSettled
     {
         get
@@ -80,7 +77,9 @@ internal sealed class GroupMember : IAsyncDisposable
             using (_context.Gate.Enter())
             {
                 var log = _context.Core.Log;
-                return Volatile.Read(ref _quietTicks) >= QuietTicksMin && _context.Leader is not null && !_seating.HasWork && !_stamps.HasWork && _driver.IsLogIdle && !_context.NeedsRows && log.Committed == log.LastIndex && State.Applied == log.Committed;
+                return Volatile.Read(ref _quietTicks) >= QuietTicksMin && _context.Leader is not null
+                    && !_seating.HasWork && !_stamps.HasWork && _driver.IsLogIdle && !_context.NeedsRows
+                    && log.Committed == log.LastIndex && State.Applied == log.Committed;
             }
         }
     }
@@ -98,7 +97,7 @@ internal sealed class GroupMember : IAsyncDisposable
         }
     }
 
-    /// <summary>As far as this member has heard; null: of none.</summary>
+    /// <summary>The group's leader; null if this member knows of none.</summary>
     public NodeId? Leader
     {
         get
@@ -122,7 +121,7 @@ internal sealed class GroupMember : IAsyncDisposable
         }
     }
 
-    /// <summary>The seats that are taken, if this member leads, and the metadata do not say yet that they are; null: it does not, or others are to be taken.</summary>
+    /// <summary>The member ids, if this member leads and has reached a target membership not yet in the metadata; else null.</summary>
     public ulong? Arrived
     {
         get
@@ -134,8 +133,8 @@ internal sealed class GroupMember : IAsyncDisposable
         }
     }
 
-    /// <summary>Other nodes are in the group, or are to come; or others have a part of its ranges.</summary>
-    /// <param name="dividedAt">Null: they have begun, or there are none.</param>
+    /// <summary>Applies a metadata change: the group's current or target members have changed, or the group is being split.</summary>
+    /// <param name="dividedAt">The epoch of a pending split; null if there is none, or the new groups have started.</param>
     public void Regroup(ReplicaGroup group, Epoch? dividedAt)
     {
         if (_context.Group.Seats.Equals(group.Seats) && _seating.DividedAt == dividedAt)
@@ -189,7 +188,7 @@ internal sealed class GroupMember : IAsyncDisposable
         Stir(node);
     }
 
-    /// <summary>If this node is a member, there may be something to do.</summary>
+    /// <summary>Wakes this member if the given node is in the group, since there may be work to do.</summary>
     public void Stir(NodeId node)
     {
         if (_context.Group.Contains(node))
@@ -198,7 +197,7 @@ internal sealed class GroupMember : IAsyncDisposable
         }
     }
 
-    /// <exception cref="MalformedDataException">The message is none that the sender may send to this member.</exception>
+    /// <exception cref="MalformedDataException">The message is not one that the sender may send to this member.</exception>
     public void Receive(NodeId from, ReadOnlySpan<byte> body)
     {
         if (RaftDriver.Read(_context, from, body, out var stamp) is not { } message)
@@ -206,7 +205,7 @@ internal sealed class GroupMember : IAsyncDisposable
             return;
         }
 
-        // The others only answer, or say that they are there.
+        // The other kinds are replies or heartbeats, which do not wake the group.
         var isRequest = message.Kind is RaftMessageKind.PreVote or RaftMessageKind.Vote or RaftMessageKind.Append or RaftMessageKind.Snapshot or RaftMessageKind.TimeoutNow;
         using (_context.Gate.Enter())
         {
@@ -270,7 +269,7 @@ internal sealed class GroupMember : IAsyncDisposable
         Stir();
     }
 
-    /// <summary>Takes nothing more. What waits gets no answer: it is not known how it ends.</summary>
+    /// <summary>Stops the member. Waiting requests get no reply, because their outcome is unknown.</summary>
     public async ValueTask DisposeAsync()
     {
         using (_context.Gate.Enter())
@@ -281,7 +280,7 @@ internal sealed class GroupMember : IAsyncDisposable
         await _restore.DisposeAsync();
     }
 
-    /// <summary>After the lock is released: sends the messages and answers that were queued under it.</summary>
+    /// <summary>Sends the messages and replies that were queued under the lock. Called after releasing it.</summary>
     private void SendOutput()
     {
         _messages.Flush();
@@ -290,12 +289,12 @@ internal sealed class GroupMember : IAsyncDisposable
 
     private void Stir()
     {
-        // With a barrier: either who lets all rest sees this, or this sees that all rest.
+        // A full fence: either the tick loop sees this reset before it pauses, or this thread sees that it has paused.
         Interlocked.Exchange(ref _quietTicks, 0);
         _stirred();
     }
 
-    /// <summary>From any thread: the read of a comparison has ended.</summary>
+    /// <summary>Continues a compare-and-set whose read has finished. Called on any thread.</summary>
     private void Compared(Action compare)
     {
         using (_context.Gate.Enter())
@@ -307,7 +306,7 @@ internal sealed class GroupMember : IAsyncDisposable
         SendOutput();
     }
 
-    /// <summary>On the writer loop.</summary>
+    /// <summary>Called on the writer loop when a write to the Raft log has finished.</summary>
     private void LogWritten(LogWrite write, WriteResult result)
     {
         using (_context.Gate.Enter())
@@ -323,7 +322,7 @@ internal sealed class GroupMember : IAsyncDisposable
         SendOutput();
     }
 
-    /// <summary>On the writer loop.</summary>
+    /// <summary>Called on the writer loop when a write of committed entries to the tables has finished.</summary>
     private void EntriesWritten(EntriesWrite write, WriteResult result)
     {
         using (_context.Gate.Enter())
@@ -339,7 +338,7 @@ internal sealed class GroupMember : IAsyncDisposable
         }
     }
 
-    /// <summary>Under the lock: all rows have been fetched. The resulting messages and answers are sent at the next tick.</summary>
+    /// <summary>Called under the lock when all rows have been fetched. The resulting messages are sent at the next tick.</summary>
     private void Restored()
     {
         if (!_context.IsStopped)

@@ -10,16 +10,16 @@ using Coterie.Model.Threading;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// The groups that this node is a member of: one for each set of nodes that keeps rows of a leader-based keyspace. Follows the metadata, and gives all of
-/// them their ticks, as long as one of them has something to do. A group that no keyspace needs any more stays until ranges first move: its log is what the next keyspace with these replicas begins from.
+/// This node's Raft group members: one for each set of nodes that replicates a leader-based keyspace. Follows the metadata, and ticks all
+/// members while any has work. An unused group stays until ranges first move, because the next keyspace with the same replicas continues
+/// its log.
 /// </summary>
 /// <remarks>
-/// A leader that rests says nothing, and nobody doubts it for that. It is missed when the connection to it breaks, or when the failure detector misses its node: both wake the groups that
-/// the node is a member of, and so do a client's request, and a member that wants something.
+/// An idle leader sends no heartbeats, and its followers do not time out. A broken connection or the failure detector reveals its loss, and
+/// wakes the groups of that node. A client's request or another member's request also wakes a group.
 /// </remarks>
 public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 {
-    /// <summary>So long a message between members may be on its way.</summary>
     private static readonly TimeSpan MessageTimeout = TimeSpan.FromSeconds(1);
 
     private readonly GroupParts _parts;
@@ -32,7 +32,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     private readonly List<Task> _left = [];
     private Task _ticking = Task.CompletedTask;
 
-    // Nobody gets ticks. Changed under the gate; read by every message.
+    // True while ticks are paused. Changed under the lock; read for every message.
     private volatile bool _isResting = true;
 
     public GroupMembers(GroupParts parts, IMetadataView metadata, IPeerLinks links)
@@ -45,7 +45,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 
     public ProgressMark Progress { get; } = new("the timer of the Raft groups");
 
-    /// <summary>Takes part in the groups there are, and in those to come.</summary>
+    /// <summary>Joins this node's current groups, and follows the metadata for future ones.</summary>
     public void Start()
     {
         _metadata.Changed += Follow;
@@ -82,7 +82,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         _stopping.Dispose();
     }
 
-    /// <summary>The groups that this node leads that have begun, or whose members are those that were to come, each with its seats.</summary>
+    /// <summary>The member ids of each group led by this node that has just started or reached its target membership.</summary>
     public ImmutableSortedDictionary<GroupId, ulong> Arrived()
     {
         var arrived = ImmutableSortedDictionary.CreateBuilder<GroupId, ulong>();
@@ -100,16 +100,17 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     internal GroupMember? Find(GroupId group) => _members.GetValueOrDefault(group);
 
     /// <summary>
-    /// What is stored here, if anything, is of this seat. Who began with the group has never taken one; if it has a part of another's ranges, it begins here where that one's log says so.
+    /// Whether the stored state, if any, belongs to this node's current member id. A founding member never stores an id; in a group that
+    /// split off, it starts only when the parent's log reaches the split.
     /// </summary>
     internal bool IsSeated(ReplicaGroup group) =>
         group.Seats.SeatOf(_parts.Self) is var seat && new GroupStore(group.Id) is var store
         && (store.TakenSeat(_parts.Engine) ?? (group.Seats.IsFounder(seat) && (group.Seats.Parent is null || store.Exists(_parts.Engine)) ? seat : -1)) == seat;
 
-    /// <summary>Takes part in groups in which this node has its seat by now, and in no others.</summary>
+    /// <summary>Runs a member for exactly those groups in which this node has taken its member id.</summary>
     internal void Follow() => Follow(_metadata.Current, _metadata.Current);
 
-    /// <summary>A member has something to do.</summary>
+    /// <summary>Resumes the ticks, because a member has work.</summary>
     private void Stirred()
     {
         if (_isResting)
@@ -139,12 +140,12 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
             Progress.Rest();
         }
     }
 
-    /// <summary>Nobody needs a tick. At format level 0 there may be members of 0.1.0, which take a leader that says nothing for dead.</summary>
+    /// <summary>Pauses the ticks if all members are idle. Never at format level 0: 0.1.0 members take a silent leader for dead.</summary>
     private bool TryRest()
     {
         if (_metadata.Current.FormatLevel == FormatLevel.Zero)
@@ -154,7 +155,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 
         using (_gate.Enter())
         {
-            // In this order: who is stirred after it has been asked sees that all rest, and begins anew.
+            // Set the flag first: a member that wakes after it was checked then sees the pause and restarts the ticks.
             _isResting = true;
             _isResting = _members.Values.All(static member => member.IsSettled);
             if (_isResting)
@@ -166,7 +167,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         }
     }
 
-    /// <summary>Under the gate.</summary>
+    /// <summary>Restarts the ticks if they are paused. The caller must hold the lock.</summary>
     private void BeginTicks()
     {
         if (_isResting && !_stopping.IsCancellationRequested)
@@ -185,7 +186,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
             var hasNew = false;
             foreach (var group in _parts.GroupTables.Groups().Where(group => group.Seats.Has(_parts.Self) && !own.Contains(group.Id)))
             {
-                // Who has left a group and is to come into it again has another seat, and begins with nothing: the member that it was goes.
+                // A node that left a group and rejoins gets a new member id and starts empty, so its old member is removed.
                 if (members.TryGetValue(group.Id, out var known) && known.Seat != group.Seats.SeatOf(_parts.Self))
                 {
                     continue;
@@ -228,7 +229,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
             return;
         }
 
-        // It may lack entries, and may be the one that should lead.
+        // The node may be missing entries, or may be the preferred leader.
         foreach (var member in _members.Values)
         {
             member.Stir(node);

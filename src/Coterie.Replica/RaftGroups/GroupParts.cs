@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>What the groups of a node are made from, and their members share.</summary>
+/// <summary>The dependencies that all Raft group members of a node share.</summary>
 public sealed record GroupParts
 {
     public required NodeId Self { get; init; }
@@ -26,7 +26,7 @@ public sealed record GroupParts
 
     public required ClosedGroups Closed { get; init; }
 
-    /// <summary>The incarnation of this node since it last lost writes; 0: it never has.</summary>
+    /// <summary>The incarnation that this node took when it last lost writes; 0 if it never has.</summary>
     public required long LastLoss { get; init; }
 
     public required ILogger Logger { get; init; }

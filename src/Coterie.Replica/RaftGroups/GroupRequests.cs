@@ -6,8 +6,8 @@ using Coterie.Raft;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// What coordinators ask of a member that leads, from when it comes until it is answered: writes, compare-and-sets, barriers. Guarded by the member's lock, but
-/// for <see cref="Answer"/>.
+/// Tracks coordinators' requests to a Raft leader, from arrival to reply: writes, compare-and-sets and read barriers. Guarded by the
+/// member's lock, except <see cref="Answer"/>.
 /// </summary>
 internal sealed class GroupRequests
 {
@@ -16,7 +16,7 @@ internal sealed class GroupRequests
     private readonly Proposals _proposals;
     private readonly Comparisons _comparisons;
 
-    /// <param name="compared">Takes the lock to go on with a comparison whose read has ended.</param>
+    /// <param name="compared">Takes the lock to continue a compare-and-set whose read has finished.</param>
     public GroupRequests(MemberContext member, Action<Action> compared)
     {
         _member = member;
@@ -27,9 +27,9 @@ internal sealed class GroupRequests
 
     private bool Leads => _member.Core.Role == RaftRole.Leader && !_member.IsStopped;
 
-    /// <summary>Answered when it has been committed. False: refused, and nothing has changed.</summary>
-    /// <param name="mutation">Valid, and of this group.</param>
-    /// <param name="once">Null: it is asked for once.</param>
+    /// <summary>Starts a write, which is answered once committed. Returns false if it was refused and nothing changed.</summary>
+    /// <param name="mutation">A validated mutation for this group.</param>
+    /// <param name="once">Identifies a retryable write; null if it is never retried.</param>
     public bool TryWrite(ReadOnlySpan<byte> mutation, OnceWrite? once, long deadline, ReplyTo reply)
     {
         if (Refuses(reply))
@@ -45,9 +45,9 @@ internal sealed class GroupRequests
         return true;
     }
 
-    /// <summary>A write that is done if rows are as expected. Answered when it has been committed, or with the rows. False: refused, and nothing has changed.</summary>
-    /// <param name="request">Valid, and of this group.</param>
-    /// <param name="once">Null: it is asked for once.</param>
+    /// <summary>Starts a compare-and-set, answered on commit or with the mismatching rows. Returns false if it was refused.</summary>
+    /// <param name="request">A validated request for this group.</param>
+    /// <param name="once">Identifies a retryable write; null if it is never retried.</param>
     public bool TryCompareAndSet(CompareAndSet.Parts request, OnceWrite? once, long deadline, ReplyTo reply)
     {
         if (Refuses(reply))
@@ -59,7 +59,7 @@ internal sealed class GroupRequests
         return true;
     }
 
-    /// <summary>Answered when this member was the leader after the request came, and has applied all that was committed before.</summary>
+    /// <summary>A read barrier: replies once this member has confirmed its leadership and applied all earlier commits.</summary>
     public void Barrier(long deadline, ReplyTo reply)
     {
         if (!Leads)
@@ -68,7 +68,7 @@ internal sealed class GroupRequests
         }
         else if (_member.IsClosed)
         {
-            // It leads, and has not all the rows.
+            // This member leads, but is missing rows.
             _proposals.Decide(reply, LeaderVerdict.Busy);
         }
         else
@@ -77,7 +77,7 @@ internal sealed class GroupRequests
         }
     }
 
-    /// <summary>These entries are committed, in the order of the log.</summary>
+    /// <summary>Reports newly committed entries, in log order.</summary>
     public void Committed(List<RaftEntry> entries)
     {
         foreach (var entry in entries)
@@ -86,10 +86,10 @@ internal sealed class GroupRequests
         }
     }
 
-    /// <summary>Everything up to the index is in the tables.</summary>
+    /// <summary>Reports that all entries up to the index are applied to the tables.</summary>
     public void Applied(long index) => _waiters.Applied(index);
 
-    /// <summary>Reads of which the core now knows whether this member still led.</summary>
+    /// <summary>Handles the reads that the Raft core has confirmed or refused.</summary>
     public void Confirmed(List<ConfirmedRead> reads, List<long> refused, long applied)
     {
         foreach (var read in reads)
@@ -103,12 +103,12 @@ internal sealed class GroupRequests
         }
     }
 
-    /// <summary>The core wants nothing more for now: comparisons that have waited for it go on.</summary>
+    /// <summary>Continues waiting compare-and-sets. Called when the Raft core has no more output.</summary>
     public void Advance(long applied) => _comparisons.Advance(_member.Core.Role == RaftRole.Leader ? _member.Core.Term : null, applied);
 
     public void DropExpired() => _waiters.DropExpired();
 
-    /// <summary>Outside of the lock: sends what has been decided, and begins the reads that may begin.</summary>
+    /// <summary>Sends the queued replies and starts the reads that are ready. Must be called outside the lock.</summary>
     public void Answer()
     {
         _waiters.Answer();

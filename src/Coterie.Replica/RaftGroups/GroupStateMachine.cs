@@ -8,20 +8,20 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// A group's rows on this node, as its log makes them: committed entries on their way into the tables, in the order of the log, and how far they have come.
-/// Guarded by the member's lock.
+/// A Raft group's state machine on this node: applies committed entries to the tables in log order, and tracks the applied index. Guarded
+/// by the member's lock.
 /// </summary>
 internal sealed class GroupStateMachine(MemberContext member, GroupRequests requests, in StoredGroup stored, Action<EntriesWrite, WriteResult> written)
 {
     private readonly Queue<EntriesWrite> _writes = [];
 
-    /// <summary>What may be swept out of the rows.</summary>
+    /// <summary>Tracks how far tombstones may be swept from the group's rows.</summary>
     public SweepPermits SweepPermits { get; } = new(member, stored.Log.Applied, stored.AppliedStamp);
 
-    /// <summary>Everything up to this index is in the tables, as far as they are here.</summary>
+    /// <summary>All entries up to this index are applied to the tables, apart from rows that are still being fetched.</summary>
     public long Applied => SweepPermits.Index;
 
-    /// <summary>The writer, or the disk, has no room for what comes next, or a table of it is not known here yet.</summary>
+    /// <summary>True if the next write is blocked: the writer's queue or the disk is full, or a table is not known yet.</summary>
     public bool IsStuck => _writes.TryPeek(out var first) && (first.State == ApplyState.Waiting || first.HasMetFullDisk);
 
     public void Apply(List<RaftEntry> entries)
@@ -31,7 +31,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         Send(write);
     }
 
-    /// <summary>Tries again what the writer had no room for, and what waited for the metadata.</summary>
+    /// <summary>Retries the writes that were waiting for room or for the metadata.</summary>
     public void Resend()
     {
         foreach (var write in _writes)
@@ -53,7 +53,10 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         }
     }
 
-    /// <summary>Removes all rows, which are then fetched from a member that has applied everything that was given out here. False: the writer has no room, or a part of the ranges is just becoming another group's.</summary>
+    /// <summary>
+    /// Removes all rows, to be fetched from a member that has applied every entry handed out here. Returns false if the writer's queue is
+    /// full or a split is being written.
+    /// </summary>
     public bool TryRemove(RowsRemoval removal)
     {
         if (_writes.Any(static write => write is { IsDivision: true, State: ApplyState.Sent }))
@@ -76,9 +79,9 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         return true;
     }
 
-    /// <summary>All rows are here as of this position of the log, or later.</summary>
-    /// <param name="position">Null: the log here goes on as it is.</param>
-    /// <param name="stamp">The greatest of what they include.</param>
+    /// <summary>Reports that all rows have been fetched, as of this log position or later.</summary>
+    /// <param name="position">The snapshot's position; null if the local log continues unchanged.</param>
+    /// <param name="stamp">The highest timestamp that the rows include.</param>
     public void Restored(LogPosition? position, long stamp)
     {
         member.Stamps.Seen(stamp);
@@ -86,7 +89,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         {
             member.Core.Restored(restored);
 
-            // The gap in the ids ends now. Noticed later, it would cover writes that come in between.
+            // End the gap in the write ids here. If noticed later, it would also cover the writes in between.
             member.WriteIds.Follow();
             SweepPermits.Restored(restored.Index);
             requests.Applied(Applied);
@@ -94,14 +97,16 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     }
 
     /// <summary>
-    /// On the writer loop. Another group has begun, and has the partition: what this one's log says of it is in the rows, or is not to come into them any more. It might be what was deleted later, without the deletion.
+    /// Whether the partition belongs to a split-off group that has started. This log's writes to it must then be skipped: they are applied
+    /// already, or could resurrect data that was deleted later. Runs on the writer loop.
     /// </summary>
     private bool IsOfOthers(TableSchema table, Token token) => !member.Parts.GroupTables.IsOf(member.Store.Group, table, token)
         && member.Parts.GroupTables.PartWith(member.Store.Group, table, token) is { } part && (part.Seats.HasBegun || new GroupStore(part.Id).Exists(member.Parts.Engine));
 
     /// <summary>
-    /// On the writer loop: in one with all that came before, so that a part begins with exactly that. Once: a restart applies entries again. One that has begun elsewhere is not begun here: its rows may be missing, and are fetched.
-    /// Who has lost its disk applies all that was committed before it counts again in this group: so a part that begins while it counts has never been here before.
+    /// Creates the split-off groups on the writer loop, atomically with all earlier entries, so that they start from exactly that state.
+    /// Existing groups are skipped, since a restart replays entries. So are groups that started elsewhere: their rows may be missing, and
+    /// are fetched. A member that lost its disk applies all commits before it counts again, so a group created while it counts is new here.
     /// </summary>
     private void Divide(StorageBatch batch, Epoch epoch, long stamp)
     {
@@ -115,7 +120,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         }
     }
 
-    /// <summary>Only what is in the tables together with all before it counts.</summary>
+    /// <summary>Advances the applied index over the leading writes that are done.</summary>
     private void CountApplied()
     {
         var any = false;
@@ -132,7 +137,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         }
     }
 
-    /// <summary>Where a part of the ranges becomes another group's, all that came before must be in the tables: what waits for room, or is being fetched, would be missing there for ever.</summary>
+    /// <summary>Queues a write. A split waits for all earlier entries and fetched rows, or the new group would never get them.</summary>
     private void Send(EntriesWrite write)
     {
         var mayGo = !write.IsDivision || (!member.NeedsRows && _writes.TryPeek(out var first) && ReferenceEquals(first, write));

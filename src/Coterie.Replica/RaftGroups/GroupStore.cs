@@ -6,7 +6,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>What one member of a group keeps on its disk, as keys and values of <see cref="StorageArea.Raft"/>. Format: docs/formats.md.</summary>
+/// <summary>A Raft member's persistent state, as keys and values in <see cref="StorageArea.Raft"/>. Format: docs/formats.md.</summary>
 internal sealed class GroupStore(GroupId group)
 {
     private const int GroupBytes = sizeof(ulong);
@@ -21,7 +21,7 @@ internal sealed class GroupStore(GroupId group)
     private const byte SeatKind = 7;
     private const byte Nobody = 0xFF;
 
-    /// <summary>Where the log of a group begins that has a part of another's ranges.</summary>
+    /// <summary>The log position at which a split-off group starts.</summary>
     private static readonly LogPosition First = new(1, 1);
 
     private long _lastOnDisk;
@@ -32,23 +32,24 @@ internal sealed class GroupStore(GroupId group)
 
     public GroupId Group => group;
 
-    /// <summary>The seat that this node took in the group after that had begun; null: none.</summary>
+    /// <summary>The member id that this node took when it joined the running group; null if it took none.</summary>
     public int? TakenSeat(IStorageEngine engine)
     {
         using var cursor = engine.ScanOnce(StorageArea.Raft, Key(SeatKind), Key(SeatKind + 1));
         return cursor.MoveNext() && cursor.Value.Length == 1 ? cursor.Value[0] : null;
     }
 
-    /// <summary>Whether anything is stored of the group.</summary>
     public bool Exists(IStorageEngine engine)
     {
         using var cursor = engine.ScanOnce(StorageArea.Raft, Key(StateKind), Key(byte.MaxValue));
         return cursor.MoveNext();
     }
 
-    /// <summary>The group begins here with the rows that another has made of its ranges: who comes later finds no log that leads there, and fetches them.</summary>
-    /// <param name="stamp">The greatest of that one's.</param>
-    /// <param name="lastLoss">Up to this incarnation of the node all losses are made up for; null: it may have been a member before the last one, and have forgotten it.</param>
+    /// <summary>Creates a split-off group from the parent's rows. No log leads to that state, so later members fetch the rows.</summary>
+    /// <param name="stamp">The parent group's highest timestamp.</param>
+    /// <param name="lastLoss">
+    /// The incarnation up to which all losses are recovered; null if the node may have been a member before its last loss.
+    /// </param>
     public void Begin(StorageBatch batch, long stamp, long? lastLoss)
     {
         Put(batch, new HardState(First.Term, HardState.Nobody));
@@ -60,20 +61,20 @@ internal sealed class GroupStore(GroupId group)
         PutBase(batch, First, stamp);
     }
 
-    /// <summary>Nothing that was stored of the group counts, but for which seat this is.</summary>
+    /// <summary>Deletes the group's stored state, and records this node's new member id.</summary>
     public void TakeSeat(StorageBatch batch, int seat)
     {
         Forget(batch);
         batch.Put(StorageArea.Raft, Key(SeatKind), [(byte)seat]);
     }
 
-    /// <summary>This node is not in the group any more.</summary>
+    /// <summary>Deletes the group's stored state, because this node has left the group.</summary>
     public void Forget(StorageBatch batch) => batch.DeleteRange(StorageArea.Raft, Key(StateKind), Key(byte.MaxValue));
 
-    /// <summary>Reads what is there. Before anything is written.</summary>
-    /// <param name="founders">So many members the group began with.</param>
-    /// <param name="lastLoss">The incarnation of this node since it last lost writes; 0: it never has.</param>
-    /// <exception cref="MalformedDataException">A record is not what was written; the message says which.</exception>
+    /// <summary>Loads the stored state. Must be called before anything is written.</summary>
+    /// <param name="founders">The number of members that the group started with.</param>
+    /// <param name="lastLoss">The incarnation that this node took when it last lost writes; 0 if it never has.</param>
+    /// <exception cref="MalformedDataException">A record is corrupt; the message names it.</exception>
     public StoredGroup Load(IStorageEngine engine, int founders, long lastLoss)
     {
         var state = HardState.Initial;
@@ -104,7 +105,7 @@ internal sealed class GroupStore(GroupId group)
                     Require(entry.Term >= 0 && entry.Term <= state.Term, key);
                     if (entry.Index > before.Index)
                     {
-                        // Others came while the state was fetched that the log begins behind.
+                        // Entries at or before the log's start arrived while its snapshot was being fetched, and are skipped.
                         Require(entry.Index == before.Index + entries.Count + 1 && entry.Term >= (entries.Count == 0 ? before : entries[^1].Position).Term, key);
                         entries.Add(entry);
                         stamp = entry.Kind == RaftEntryKind.Command ? Math.Max(stamp, GroupCommand.StampOf(entry.Payload.Span)) : stamp;
@@ -172,10 +173,10 @@ internal sealed class GroupStore(GroupId group)
     }
 
     /// <summary>
-    /// Entries up to the index are in the tables, and are not applied again at a restart: what they deleted may be swept. What applied them is before this in
-    /// the store, which loses nothing but its end.
+    /// Records the applied index, so that a restart does not apply those entries again and their tombstones may be swept. Their writes
+    /// precede this record in the store, which can lose only its latest writes.
     /// </summary>
-    /// <param name="stamp">The greatest of theirs.</param>
+    /// <param name="stamp">The highest timestamp of those entries.</param>
     public void MarkApplied(StorageBatch batch, long index, long stamp)
     {
         Span<byte> value = stackalloc byte[2 * sizeof(long)];
@@ -184,13 +185,12 @@ internal sealed class GroupStore(GroupId group)
         batch.Put(StorageArea.Raft, Key(AppliedKind), value);
     }
 
-    /// <summary>The rows of the group are not all here from now on.</summary>
+    /// <summary>Marks the group's rows as incomplete while they are fetched.</summary>
     public void BeginFetch(StorageBatch batch) => batch.Put(StorageArea.Raft, Key(FetchKind), []);
 
-    /// <summary>The rows are here.</summary>
-    /// <param name="restart">They are as of this position or later, and the log begins behind it; null: the log stays.</param>
-    /// <param name="membership">As of that position.</param>
-    /// <param name="keepsEntries">Those behind the position are the leader's; else they go.</param>
+    /// <summary>Marks the group's rows as complete.</summary>
+    /// <param name="restart">The position that the rows include and after which the log restarts; null to keep the log.</param>
+    /// <param name="keepsEntries">True to keep the entries after the position, which match the leader's.</param>
     public void EndFetch(StorageBatch batch, LogPosition? restart, Membership? membership, bool keepsEntries, long stamp)
     {
         batch.Delete(StorageArea.Raft, Key(FetchKind));
@@ -206,20 +206,19 @@ internal sealed class GroupStore(GroupId group)
         }
     }
 
-    /// <summary>The member counts again, with the state in which it breaks no promise that it has forgotten, in one.</summary>
-    /// <param name="lastLoss">Up to this incarnation of the node all losses are made up for.</param>
+    /// <summary>Ends the passive state, atomically with a term and vote that break no forgotten promise.</summary>
+    /// <param name="lastLoss">The node's incarnation up to which all losses are recovered.</param>
     public void EndPassive(StorageBatch batch, HardState state, long lastLoss)
     {
         PutCounts(batch, lastLoss);
         Put(batch, state);
     }
 
-    /// <summary>The log begins behind this position from now on.</summary>
-    /// <param name="membership">As of that position.</param>
-    /// <param name="stamp">Of the last command up to there.</param>
+    /// <summary>Compacts the log on disk, so that it starts after this position.</summary>
+    /// <param name="stamp">The timestamp of the last command up to that position.</param>
     public void Shorten(StorageBatch batch, LogPosition before, Membership membership, long stamp)
     {
-        // A group that has never changed has no such record, which came with format level 7.
+        // This record needs format level 7, so it is omitted for a group whose membership has never changed.
         if (_hasMembership || (_first is { } first && !membership.Equals(first)))
         {
             _hasMembership = true;
@@ -264,7 +263,7 @@ internal sealed class GroupStore(GroupId group)
         }
     }
 
-    /// <summary>What no member writes: another term, vote or place in the log than can be.</summary>
+    /// <summary>Throws if a record holds a term, vote or log position that no member can have written.</summary>
     private void Require(bool isPossible, ReadOnlySpan<byte> key)
     {
         if (!isPossible)
@@ -323,8 +322,8 @@ internal sealed class GroupStore(GroupId group)
     }
 }
 
-/// <param name="Stamp">The greatest that a command up to the end of the log has.</param>
-/// <param name="IsPassive">The node has lost writes since this member last counted: it may have forgotten what it promised.</param>
-/// <param name="IsFetching">Rows of the group are missing.</param>
-/// <param name="AppliedStamp">The greatest that is known of what the log says is applied.</param>
+/// <param name="Stamp">The highest timestamp of any command up to the end of the log.</param>
+/// <param name="IsPassive">True if the node has lost writes since this member last counted, so it may have forgotten promises.</param>
+/// <param name="IsFetching">True if rows of the group are missing.</param>
+/// <param name="AppliedStamp">The highest timestamp known among the applied entries.</param>
 internal readonly record struct StoredGroup(HardState State, RaftLog Log, long Stamp, bool IsPassive, bool IsFetching, long AppliedStamp);

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>Sweeps the rows of this node's leader-based groups, group after group and table after table, again and again.</summary>
+/// <summary>Periodically sweeps the tombstones of this node's Raft groups, one group and table at a time.</summary>
 public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSweepsParts parts, ILogger<GroupSweeps> logger) : BackgroundLoop
 {
     protected override async Task RunAsync()
@@ -40,7 +40,7 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
         }
     }
 
-    /// <summary>By this node's clock alone: it decides when a deletion goes, not whether that is safe.</summary>
+    /// <summary>The horizon by this node's clock alone. It decides when a tombstone is purged, not whether that is safe.</summary>
     private FormationTime HorizonOf(TableSchema table) =>
         new DeletionRules(table.Options.GcGrace, parts.ClockSkewMax).FloorOf(new FormationTime(parts.Time.GetUtcNow().ToUnixTimeMilliseconds()));
 
@@ -55,13 +55,12 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            // Whatever the disk does: this sweep has failed, and the next one is tried.
+            // Whatever the disk error, only this sweep fails. The next one is still tried.
             ReplicaLog.SweepFailed(logger, table.StorageId, exception);
         }
     }
 }
 
-/// <summary>What sweeps of leader-based groups are made with.</summary>
 public sealed record GroupSweepsParts
 {
     public required IMetadataView Metadata { get; init; }

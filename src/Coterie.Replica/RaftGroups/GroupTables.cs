@@ -8,22 +8,24 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>Which rows belong to which group: those of all leader-based tables in the token ranges that the group's nodes keep. As of the current metadata; not for every request.</summary>
+/// <summary>
+/// Maps rows to Raft groups by the current metadata: a group owns the rows of all leader-based tables in its token ranges. Mostly too slow
+/// to call for every request.
+/// </summary>
 public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
 {
-    /// <summary>All groups of leader-based keyspaces, once for each keyspace.</summary>
+    /// <summary>All Raft groups of leader-based keyspaces. A group is listed once for each keyspace.</summary>
     public IEnumerable<ReplicaGroup> Groups() => metadata.Current.Stored.Values.Where(static keyspace => keyspace.IsLeaderBased).SelectMany(keyspace => maps.For(keyspace.Name)?.Groups ?? []);
 
-    /// <summary>Other nodes may come into groups, and these may be divided.</summary>
+    /// <summary>True if the format level allows Raft groups to change members and to split.</summary>
     public bool MayChange => metadata.Current.FormatLevel >= MembershipChange.Since;
 
-    /// <summary>Of the metadata that this node knows.</summary>
     public Epoch Epoch => metadata.Current.Epoch;
 
-    /// <summary>Whether the group keeps the partition now. For every write: looked up, not searched for.</summary>
+    /// <summary>Whether the group currently owns the partition. A direct lookup, fast enough for every write.</summary>
     public bool IsOf(GroupId group, TableSchema table, Token token) => maps.For(table.Keyspace)?.Lookup(token).Group == group;
 
-    /// <summary>The group that was given a part of this one's ranges with the partition in it, whoever keeps that now; null: there is none.</summary>
+    /// <summary>The group that split off from this one with the partition, even if it has split again since; null if none.</summary>
     public (GroupId Id, GroupSeats Seats)? PartWith(GroupId group, TableSchema table, Token token)
     {
         var groups = metadata.Current.Ring.Leaders?.Groups;
@@ -41,17 +43,17 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
         return null;
     }
 
-    /// <summary>The groups that have been given a part of this one's ranges and have not begun: until they do, their rows are among those that this one's log makes.</summary>
+    /// <summary>The groups split off from this one that have not started. Until they do, this group's log writes their rows.</summary>
     public List<ReplicaGroup> PartsToCome(GroupId group) =>
         [.. Groups().Where(one => one.Seats is { HasBegun: false, Parent: { } parent } && parent.Group == group).DistinctBy(static one => one.Id)];
 
-    /// <summary>Since when there are such groups; null: there are none.</summary>
+    /// <summary>The epoch since which this group has split-off groups that have not started; null if it has none.</summary>
     public Epoch? DividedSince(GroupId group) => metadata.Current.Ring.Leaders?.DividedSince(group);
 
-    /// <summary>Whether this node knows of the same parts, and which of them have begun, as one did that knew this epoch.</summary>
+    /// <summary>Whether this node sees the same split-off groups, started or not, as a node at the given epoch.</summary>
     public bool HasPartsAsOf(GroupId group, Epoch epoch) => metadata.Current is var current && current.Epoch >= epoch && (current.Ring.Leaders?.PartsChangedAt(group) ?? Epoch.Zero) <= epoch;
 
-    /// <summary>Of which rows a member of the group has all, as of one epoch.</summary>
+    /// <summary>The key ranges for which a member of the group has all rows, as of one epoch.</summary>
     public GroupScope ScopeOf(GroupId group)
     {
         while (true)
@@ -66,19 +68,20 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
         }
     }
 
-    /// <summary>In order of keys.</summary>
+    /// <summary>The key ranges of the given groups, in key order.</summary>
     public List<KeyRange> RangesOf(params ImmutableArray<GroupId> groups)
     {
         var ranges = new List<KeyRange>();
         foreach (var (table, map) in Tables().OrderBy(static one => one.Table.Value))
         {
-            ranges.AddRange(map.Groups.Where(one => groups.Contains(one.Id)).SelectMany(static one => one.Ranges).OrderBy(static span => span.Start.Value).Select(span => KeyRange.OfTokens(table, span.Start, span.End)));
+            ranges.AddRange(map.Groups.Where(one => groups.Contains(one.Id)).SelectMany(static one => one.Ranges)
+                .OrderBy(static span => span.Start.Value).Select(span => KeyRange.OfTokens(table, span.Start, span.End)));
         }
 
         return ranges;
     }
 
-    /// <summary>The groups that the table's tokens above <paramref name="after"/> and up to <paramref name="end"/> belong to; none of a leaderless table.</summary>
+    /// <summary>The Raft groups of the tokens above <paramref name="after"/> up to <paramref name="end"/>; none if leaderless.</summary>
     public IEnumerable<GroupId> GroupsOf(StorageId table, Token after, Token end) =>
         from one in Tables()
         where one.Table == table
@@ -115,8 +118,8 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
     }
 }
 
-/// <summary>Of which rows a member of a group has all: those of its ranges, and of the parts of them that other groups have been given which have not begun.</summary>
-/// <param name="Epoch">Of the metadata that say so.</param>
-/// <param name="Groups">It, and those.</param>
-/// <param name="Ranges">In order of keys.</param>
+/// <summary>The rows that a Raft group member holds: those of its own ranges, and of split-off groups that have not started.</summary>
+/// <param name="Epoch">The epoch of the metadata that defines the scope.</param>
+/// <param name="Groups">The group and its split-off groups that have not started.</param>
+/// <param name="Ranges">Their key ranges, in key order.</param>
 public sealed record GroupScope(Epoch Epoch, ImmutableArray<GroupId> Groups, IReadOnlyList<KeyRange> Ranges);

@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Takes what coordinators send to the leader of a group: writes, those with a comparison before them, and the question whether a read may begin. A member that does not lead says who does.
-/// Nothing gets into a log that has not been validated whole.
+/// Handles coordinators' requests to a Raft leader: writes, compare-and-sets and read barriers. A member that does not lead replies with
+/// the leader. Every write is fully validated before it enters the log.
 /// </summary>
 public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeProvider time, ReplicaCounters counters, PartitionOutliers outliers, ILogger<LeaderHandler> logger) : IRequestHandler
 {
@@ -110,12 +110,12 @@ public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeP
         }
     }
 
-    /// <summary>False: the request has been answered.</summary>
+    /// <summary>Whether this node has the table and a member of the group. If not, the refusal has been sent.</summary>
     private bool IsHere(in Request request, [NotNullWhen(true)] GroupMember? member, StorageId table)
     {
         if (!tables.Contains(table))
         {
-            // A table that has only not been heard of here yet is asked for again.
+            // If this node has not learned of the table yet, the coordinator retries.
             counters.Stale.Increment();
             Answer(request, tables.IsToCome(table) ? LeaderVerdict.Busy : LeaderVerdict.Stale);
             return false;

@@ -4,13 +4,13 @@ using Coterie.Model.Ids;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Who should lead a group: a node that its id names, so that the leaders of many groups are spread over the nodes whoever was elected first. A leader hands over
-/// to that one when it could lead at once; and to any that could, if it cannot do its work itself: its disk takes nothing, or its rows are not all here.
+/// Balances Raft leaders over the nodes: the group's id selects a preferred leader, to which the leader transfers once it has caught up. A
+/// leader that cannot work (its disk takes no writes, or rows are missing) transfers to any caught-up member.
 /// </summary>
-/// <remarks>While leadership is handed over nothing is appended. So it is tried seldom: an attempt that comes to nothing costs writes an election's time.</remarks>
+/// <remarks>Attempts are rare, because nothing is appended during a transfer: a failed one blocks writes for an election timeout.</remarks>
 internal sealed class LeaderPlacement(GroupId group, int self)
 {
-    /// <summary>So long a member leads, or cannot do its work, before it thinks of another.</summary>
+    /// <summary>How long a member must have led, or been unable to work, before it considers a transfer.</summary>
     private const int TicksFirst = 20;
 
     private const int TicksAfterAttempt = 600;
@@ -20,10 +20,10 @@ internal sealed class LeaderPlacement(GroupId group, int self)
 
     public static int PreferredOf(GroupId group, int members) => (int)(group.Value % (ulong)members);
 
-    /// <summary>At a tick of a member that leads. To whom it should hand over; null: to nobody.</summary>
-    /// <param name="isUnable">It cannot do a leader's work now.</param>
-    /// <param name="members">Those that stay in the group, in order.</param>
-    /// <param name="couldLead">Whether a member is alive and has everything.</param>
+    /// <summary>Called on each tick of a leader. Returns the member to transfer leadership to, or null.</summary>
+    /// <param name="isUnable">True if the leader cannot do its work at present.</param>
+    /// <param name="members">The members that stay in the group, in order.</param>
+    /// <param name="couldLead">Whether a member is alive and caught up.</param>
     public int? Next(bool isUnable, ImmutableArray<int> members, Func<int, bool> couldLead)
     {
         _ticksUnable = isUnable ? _ticksUnable + 1 : 0;
@@ -42,7 +42,7 @@ internal sealed class LeaderPlacement(GroupId group, int self)
         return target;
     }
 
-    /// <summary>At a tick of a member that does not lead.</summary>
+    /// <summary>Resets the timers. Called on each tick of a member that does not lead.</summary>
     public void Rest() => (_ticksToAttempt, _ticksUnable) = (TicksFirst, 0);
 
     private int? Target(ImmutableArray<int> members, Func<int, bool> couldLead)

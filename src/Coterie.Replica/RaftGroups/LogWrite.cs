@@ -4,10 +4,10 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>Terms, votes and entries on their way to the disk. One of a member at a time.</summary>
+/// <summary>A synced write of a Raft member's term, vote and log entries. A member has at most one in flight.</summary>
 internal sealed class LogWrite(GroupStore store, RaftWrite write, IReadOnlyList<RaftMessage> sendAfterwards, Action<LogWrite, WriteResult> written) : IPendingWrite
 {
-    /// <summary>Messages that the write makes true.</summary>
+    /// <summary>Messages that may be sent only when this write is durable.</summary>
     public IReadOnlyList<RaftMessage> SendAfterwards => sendAfterwards;
 
     public int Bytes => 64 + write.Entries.Sum(static entry => entry.Bytes);
@@ -21,16 +21,16 @@ internal sealed class LogWrite(GroupStore store, RaftWrite write, IReadOnlyList<
     public void Completed(WriteResult result) => written(this, result);
 }
 
-/// <summary>The log on the disk is cut off in front. Nobody waits for it.</summary>
-/// <param name="applied">What is in the tables: more than what is dropped.</param>
+/// <summary>Compacts the Raft log on disk by deleting its oldest entries. It is not awaited.</summary>
+/// <param name="applied">The applied index and timestamp, which cover all dropped entries.</param>
 internal sealed class LogShortening(GroupStore store, LogPosition before, Membership membership, long stamp, SweepPermit applied) : IPendingWrite
 {
     public int Bytes => 64;
 
-    /// <summary>The log is kept as long as it is small: a member that was away for a while finds in it what it lacks.</summary>
+    /// <summary>Compacts the log if it is too large. A small log is kept, so that a member can catch up after an absence.</summary>
     public static void IfLong(RaftLog log, SweepPermit applied, long stamp, GroupStore store, GroupParts parts)
     {
-        // What is applied before it is in the log on the disk is not marked as applied there. And who lags must find in the log where groups begin that have a part of this one's ranges.
+        // Do not mark entries as applied before they are in the log on disk. And keep a pending split's entry for lagging members.
         if (log.Bytes <= parts.Options.LogBytesMax || applied.Index > log.Stable || parts.GroupTables.DividedSince(store.Group) is not null)
         {
             return;
@@ -46,7 +46,7 @@ internal sealed class LogShortening(GroupStore store, LogPosition before, Member
 
     public void AppendTo(StorageBatch batch)
     {
-        // What the dropped entries have written to the tables is on the disk with it.
+        // The sync also makes the dropped entries' writes to the tables durable.
         batch.RequireSync();
         store.Shorten(batch, before, membership, stamp);
         store.MarkApplied(batch, applied.Index, applied.Stamp);
@@ -54,6 +54,6 @@ internal sealed class LogShortening(GroupStore store, LogPosition before, Member
 
     public void Completed(WriteResult result)
     {
-        // If it came to nothing the next one does it.
+        // If this write failed, the next compaction covers it.
     }
 }

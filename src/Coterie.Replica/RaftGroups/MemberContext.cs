@@ -5,11 +5,11 @@ using Coterie.Raft;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>What the parts of one member of a group are made from, and the one lock that guards all of them.</summary>
+/// <summary>The state shared by the components of one Raft group member, and the lock that guards them all.</summary>
 /// <remarks>
-/// The parts change only under <see cref="Gate"/>, whichever class they are in; what may be called without it says so. Whoever changes something lets
-/// <see cref="RaftDriver.Run"/> do what follows from it before the lock is released. Under it nothing is waited for, and nobody is answered: an answer, or a read, may
-/// call back on the same thread. Both go out after it, by <see cref="GroupRequests.Answer"/>.
+/// The components change only under <see cref="Gate"/>, unless a method says otherwise. After a change, call <see cref="RaftDriver.Run"/>
+/// before releasing the lock. Never wait, reply or read under the lock, since replies and reads may call back on the same thread:
+/// <see cref="GroupRequests.Answer"/> sends both afterwards.
 /// </remarks>
 internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupStore store, RaftCore core, LogStamps stamps)
 {
@@ -17,17 +17,16 @@ internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupS
 
     public TrackedLock Gate { get; } = new();
 
-    /// <summary>What it shares with the node's members of other groups.</summary>
     public GroupParts Parts => parts;
 
-    /// <summary>As of the metadata that this node knows. Other nodes come into it while it goes on: its log knows them by their seats.</summary>
+    /// <summary>The group in this node's current metadata. Its nodes can change, so the log refers to them by member id.</summary>
     public ReplicaGroup Group
     {
         get => _group;
         set => _group = value;
     }
 
-    /// <summary>By which the group's log knows this member.</summary>
+    /// <summary>This member's id in the group's log.</summary>
     public int Seat { get; } = group.Seats.SeatOf(parts.Self);
 
     public GroupStore Store => store;
@@ -38,18 +37,18 @@ internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupS
 
     public WriteIds WriteIds { get; } = new(core.Log, parts.Time);
 
-    /// <summary>It takes nothing more, and does nothing more that the core wants.</summary>
+    /// <summary>True once the member has stopped accepting requests and processing the Raft core's output.</summary>
     public bool IsStopped { get; set; }
 
-    /// <summary>As far as this member has heard; null: of none.</summary>
+    /// <summary>The group's leader; null if this member knows of none.</summary>
     public NodeId? Leader => core.Leader is { } leader ? NodeAt(leader) : null;
 
-    /// <summary>Rows are missing here, and are fetched from another member.</summary>
+    /// <summary>True while rows are missing here and must be fetched from another member.</summary>
     public bool NeedsRows { get; set; }
 
-    /// <summary>Nothing may be read here: rows are missing, or the member has lost its disk and does not count yet.</summary>
+    /// <summary>True if reads are refused: rows are missing, or the member lost its disk and is still passive.</summary>
     public bool IsClosed => parts.Closed.Contains(store.Group);
 
-    /// <summary>Null: who sits there has not been heard of here yet.</summary>
+    /// <summary>Returns the node with the given member id; null if this node's metadata does not have it yet.</summary>
     public NodeId? NodeAt(int seat) => _group.Seats.Roster is var roster && seat < roster.Length ? roster[seat] : null;
 }

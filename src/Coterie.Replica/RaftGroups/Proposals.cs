@@ -5,13 +5,14 @@ using Coterie.Raft;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>What a leader puts before its group for those who wait: writes, and the question whether it still leads. Guarded by the member's lock.</summary>
+/// <summary>Submits a leader's writes and leadership confirmations to its Raft group. Guarded by the member's lock.</summary>
 internal sealed class Proposals(MemberContext member, Waiters waiters)
 {
     /// <summary>
-    /// Answers a write that is in the log already, since another leader, or this one, has been asked for it before: when it is committed. False: it is not there, and may be done.
+    /// Deduplicates a retried write: if it is already in the log, replies when that entry is committed. Returns false if the write is new
+    /// and may be proposed.
     /// </summary>
-    /// <param name="once">Null: it is asked for once.</param>
+    /// <param name="once">Identifies a retryable write; null if it is never retried.</param>
     public bool TryFind(OnceWrite? once, long deadline, ReplyTo reply)
     {
         if (once is not { } write)
@@ -42,8 +43,8 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
         return true;
     }
 
-    /// <summary>Answered when it has been committed.</summary>
-    /// <param name="once">Null: it is asked for once.</param>
+    /// <summary>Proposes a write, and replies when it is committed.</summary>
+    /// <param name="once">Identifies a retryable write; null if it is never retried.</param>
     public void Write(ReadOnlySpan<byte> mutation, OnceWrite? once, long deadline, ReplyTo reply)
     {
         if (TryFind(once, deadline, reply))
@@ -71,7 +72,8 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
     }
 
     /// <summary>
-    /// Another group keeps the partition by now, or will in a moment: from then on nothing of it is proposed here. So whatever was, is in the log before the entry behind which that group begins.
+    /// Whether another group owns the partition or is about to. No write to it is proposed from then on, so all of its writes precede the
+    /// split entry in the log.
     /// </summary>
     public bool HasMoved(ReadOnlySpan<byte> mutation)
     {
@@ -79,7 +81,7 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
         return member.Parts.Tables.Find(reader.Table) is { } table && !member.Parts.GroupTables.IsOf(member.Store.Group, table, reader.Token);
     }
 
-    /// <summary>Answers when it is sure that this member still led after now, and has applied what was committed before.</summary>
+    /// <summary>Replies once this member has confirmed that it still leads, and has applied all earlier commits.</summary>
     public void Confirm(long deadline, ReplyTo reply, LeaderReply answer)
     {
         if (!member.Core.TryRead(waiters.AddRead(deadline, reply, answer)))
@@ -88,7 +90,7 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
         }
     }
 
-    /// <summary>A member that does not lead says who does.</summary>
+    /// <summary>Queues a reply. A member that does not lead includes the current leader.</summary>
     public void Decide(ReplyTo reply, LeaderVerdict verdict) =>
         waiters.Decide(reply, new LeaderReply(verdict, verdict == LeaderVerdict.NotLeader ? member.Leader : null));
 }

@@ -8,8 +8,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Does what a member's <see cref="RaftCore"/> wants done: writes its log, sends its messages, and hands what is committed to those whom it concerns. Guarded by
-/// the member's lock.
+/// Carries out the output of a member's <see cref="RaftCore"/>: writes the log, sends messages, and passes committed entries to the state
+/// machine and waiting requests. Guarded by the member's lock.
 /// </summary>
 internal sealed class RaftDriver(
     MemberContext member, RaftMessageBatcher messages, GroupRequests requests, GroupStateMachine state, MemberRestore restore, StampKeeper stamps, Action<LogWrite, WriteResult> written)
@@ -18,20 +18,22 @@ internal sealed class RaftDriver(
     private LogWrite? _unsentLog;
     private bool _isLogIdle = true;
 
-    /// <summary>The disk was full at the last attempt to write the log. Stays set while the write is retried.</summary>
+    /// <summary>True if the last attempt to write the log found the disk full. Stays set during the retry.</summary>
     private bool _isDiskFull;
     private int? _lastLeader;
 
-    /// <summary>How often this member has learnt of another leader than before.</summary>
     public long LeaderChanges { get; private set; }
 
-    /// <summary>No term, vote or entry is on its way to the disk.</summary>
+    /// <summary>True if no write of a term, vote or entry is pending.</summary>
     public bool IsLogIdle => _isLogIdle && _unsentLog is null;
 
-    /// <summary>Not under the lock: takes a message apart that came from a node.</summary>
-    /// <param name="stamp">The greatest of its entries; 0: there is none.</param>
-    /// <returns>Null: it divides the group by metadata that have not come here yet, and is taken when it comes again. So whoever has such an entry in the log proposes nothing behind it that is not the group's any more.</returns>
-    /// <exception cref="MalformedDataException">The message is none that the sender may send to this member.</exception>
+    /// <summary>Decodes and validates a Raft message from a node. Called outside the lock.</summary>
+    /// <param name="stamp">The highest timestamp of the message's entries; 0 if there is none.</param>
+    /// <returns>
+    /// Null if it holds a split from an epoch that this node has not reached; it is accepted when resent. So a member with a split in its
+    /// log never proposes later writes for the ranges that were split off.
+    /// </returns>
+    /// <exception cref="MalformedDataException">The message is not one that the sender may send to this member.</exception>
     public static RaftMessage? Read(MemberContext member, NodeId from, ReadOnlySpan<byte> body, out long stamp)
     {
         var reader = new ByteReader(body);
@@ -68,7 +70,6 @@ internal sealed class RaftDriver(
         }
     }
 
-    /// <summary>Cuts the log off in front if it is long.</summary>
     public void ShortenLog() => LogShortening.IfLong(member.Core.Log, state.SweepPermits.Permit(), member.Stamps.Greatest, member.Store, member.Parts);
 
     /// <summary>Hands leadership over if another member should lead.</summary>
@@ -89,13 +90,13 @@ internal sealed class RaftDriver(
         }
     }
 
-    /// <summary>False: nothing follows from it now.</summary>
+    /// <summary>Handles the result of a log write. Returns false if the core has nothing new to process.</summary>
     public bool Written(LogWrite write, WriteResult result)
     {
         _isDiskFull = result == WriteResult.Full;
         if (_isDiskFull)
         {
-            // Not written: once more, at the next tick.
+            // The write failed. Retry it at the next tick.
             _unsentLog = write;
             return false;
         }
@@ -115,7 +116,7 @@ internal sealed class RaftDriver(
         return true;
     }
 
-    /// <summary>Does what the core wants done, until it wants nothing more.</summary>
+    /// <summary>Processes the Raft core's output until there is none left.</summary>
     public void Run()
     {
         while (!member.IsStopped && !restore.IsRestarting)

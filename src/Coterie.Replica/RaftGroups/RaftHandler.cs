@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>Takes frames of messages between members of groups apart, and hands each to its group.</summary>
+/// <summary>Unpacks frames of Raft messages, and passes each message to its group's member.</summary>
 public sealed class RaftHandler(GroupMembers members, ReplicaCounters counters, ILogger<RaftHandler> logger) : IRequestHandler
 {
     public void Handle(in Request request)
@@ -19,7 +19,7 @@ public sealed class RaftHandler(GroupMembers members, ReplicaCounters counters, 
                 var group = new GroupId(reader.ReadUInt64());
                 var message = reader.ReadBlock(Limits.PeerFrameBytesMax, "a message of Raft");
 
-                // Who is behind in metadata does not know the group yet; the message will come again.
+                // If this node's metadata is behind, it does not know the group yet. The message will be resent.
                 members.Find(group)?.Receive(request.From, message);
             }
 

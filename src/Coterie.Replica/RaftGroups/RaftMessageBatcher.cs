@@ -8,8 +8,8 @@ using Coterie.Raft;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Messages of all groups on their way to other nodes: what has gathered for a node goes in one frame, so that a tick of a hundred groups costs a frame for
-/// each pair of nodes. Safe from any thread; the order of messages between two members is kept.
+/// Batches the Raft messages of all groups into one frame per target node, so that a tick of a hundred groups costs one frame per pair of
+/// nodes. Thread-safe; preserves the order of messages between two members.
 /// </summary>
 internal sealed class RaftMessageBatcher(IMessenger messenger, TimeSpan timeout) : IReplySink
 {
@@ -24,10 +24,10 @@ internal sealed class RaftMessageBatcher(IMessenger messenger, TimeSpan timeout)
     private readonly Stack<ArrayBufferWriter<byte>> _spare = [];
     private readonly ArrayBufferWriter<byte> _message = new();
 
-    /// <summary>One thread sends at a time, which keeps the order.</summary>
+    /// <summary>True while a thread is sending. Only one does at a time, which preserves the order.</summary>
     private bool _isFlushing;
 
-    /// <summary>Sends nothing, so it may be called under a member's lock.</summary>
+    /// <summary>Queues a message without sending it, so it may be called under a member's lock.</summary>
     public void Add(NodeId target, GroupId group, RaftMessage message)
     {
         using (_gate.Enter())
@@ -58,7 +58,7 @@ internal sealed class RaftMessageBatcher(IMessenger messenger, TimeSpan timeout)
 
     void IReplySink.OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body)
     {
-        // A lost message is asked for again by what follows it.
+        // Replies are ignored: later Raft messages recover from a lost one.
     }
 
     /// <param name="sent">The frame that this thread has just sent; null at its first call.</param>

@@ -12,20 +12,21 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Moves members of leader-based groups between nodes. On each node: makes room where it is to have a seat, and removes what it keeps of groups that it has left. And for all: says when a group has the members that it
-/// was to have, and who is to take whose place next. See docs/decisions/0022-moving-ranges.md.
+/// Moves Raft group members between nodes. Locally, it clears old data before this node joins a group, and after it has left one. For the
+/// cluster, it reports when a group has reached its target members, and plans the next replacement. See
+/// docs/decisions/0022-moving-ranges.md.
 /// </summary>
 public sealed class SeatKeeper(GroupMembers members, GroupParts parts, IMetadataView metadata, RingProposals proposals) : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Longer than a read may take that was sent while the rows were still kept here.</summary>
+    /// <summary>Longer than any read can take that was sent while this node still held the rows.</summary>
     private static readonly TimeSpan ReadsAreOver = TimeSpan.FromMinutes(1);
 
-    /// <summary>Since when this node is not in them; null: nothing of them is here.</summary>
+    /// <summary>For each group without this node, when that was first seen; null once none of its data is left here.</summary>
     private readonly Dictionary<GroupId, long?> _left = [];
 
-    /// <summary>The metadata, and who was alive, when everything was in its place: it is worked out again when one of them is another.</summary>
+    /// <summary>The metadata and live nodes for which no move was needed. Planning runs again when either changes.</summary>
     private (ClusterMetadata? Metadata, int Alive) _settled;
 
     protected override async Task RunAsync()
@@ -89,9 +90,11 @@ public sealed class SeatKeeper(GroupMembers members, GroupParts parts, IMetadata
             }
 
             _left.Remove(group.Id);
-            // Who began with a part of another group's ranges waits for that one's log, unless the others have gone on without it.
+            // A founding member of a split-off group waits for the parent's log, unless the group has started without it.
             var seat = group.Seats.SeatOf(parts.Self);
-            if ((group.Seats.HasBegun || !group.Seats.IsFounder(seat)) && !members.IsSeated(group) && await TryWriteAsync(RowsRemoval.ToTakeSeat(parts, new GroupStore(group.Id), seat, () => members.IsSeated(group), needsRows: group.Seats.IsFounder(seat))))
+            if ((group.Seats.HasBegun || !group.Seats.IsFounder(seat)) && !members.IsSeated(group)
+                && await TryWriteAsync(RowsRemoval.ToTakeSeat(
+                    parts, new GroupStore(group.Id), seat, () => members.IsSeated(group), needsRows: group.Seats.IsFounder(seat))))
             {
                 GroupLog.Seated(parts.Logger, group.Id);
                 members.Follow();
@@ -115,6 +118,6 @@ public sealed class SeatKeeper(GroupMembers members, GroupParts parts, IMetadata
         }
     }
 
-    /// <summary>False: there is no room; it is tried again.</summary>
+    /// <summary>Returns false if the write was refused or failed. It is retried later.</summary>
     private async Task<bool> TryWriteAsync(RowsRemoval write) => parts.Writer.TryEnqueue(write) && await write.Done == WriteResult.Durable;
 }

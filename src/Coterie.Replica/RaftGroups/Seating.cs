@@ -5,18 +5,18 @@ using Coterie.Raft;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Brings the members that a group's log has to those that the metadata want: one change at a time, each an entry of the log (Ongaro's thesis, chapter 4). Who comes learns first, and nobody goes before all who come
-/// have everything. Guarded by the member's lock.
+/// Changes a Raft group's membership to the one in the metadata, one log entry at a time (Ongaro's thesis, chapter 4). New members start as
+/// learners, and no member is removed before all new ones have caught up. Guarded by the member's lock.
 /// </summary>
 internal sealed class Seating(MemberContext member, StampKeeper stamps)
 {
     private (Epoch Epoch, long Term) _divided;
     private long _handedOverInTerm;
 
-    /// <summary>Groups have a part of this one's ranges as of this epoch, and have not begun: they do where the log says so. Null: there are none.</summary>
+    /// <summary>The epoch of a pending split, whose new groups start at its log entry; null if there is none.</summary>
     public Epoch? DividedAt { get; set; }
 
-    /// <summary>This member leads, and others are to be in the group, or have a part of its ranges.</summary>
+    /// <summary>True if this member leads and a membership change or a split is pending.</summary>
     public bool HasWork => member.Core.Role == RaftRole.Leader && (DividedAt is not null || Next() is not null);
 
     /// <inheritdoc cref="GroupMember.Arrived"/>
@@ -26,7 +26,7 @@ internal sealed class Seating(MemberContext member, StampKeeper stamps)
     {
         if (member.Core.Role == RaftRole.Leader && DividedAt is { } epoch && _divided != (epoch, member.Core.Term))
         {
-            // Whatever is proposed from now on is of the ranges that are left.
+            // All later proposals are for the remaining ranges only.
             if (stamps.TryPropose(stamp => GroupCommand.Division(stamp, epoch)))
             {
                 _divided = (epoch, member.Core.Term);
@@ -36,14 +36,14 @@ internal sealed class Seating(MemberContext member, StampKeeper stamps)
 
         if (member.Core.Role == RaftRole.Leader && Next() is { } change && !(change.Seat == member.Seat && TryHandOver()))
         {
-            // Busy: the change before it is under way, or who learns has not caught up. It is tried again.
+            // If the previous change is uncommitted or the learner has not caught up, the next tick retries.
             member.Core.ChangeMember(change.Seat, change.Role, out _);
         }
     }
 
     /// <summary>
-    /// A leader that is to go hands over first, and its successor removes it: a transfer waits until the successor has the whole log, so that it wins at once. Tried once in a term;
-    /// if it comes to nothing, the leader removes itself, and writes may wait for an election.
+    /// Transfers leadership before the leader is removed. The successor first gets the whole log, so it wins at once, and then removes the
+    /// old leader. Tried once per term: if it fails, the leader removes itself, and writes may have to wait for an election.
     /// </summary>
     private bool TryHandOver()
     {
@@ -71,7 +71,7 @@ internal sealed class Seating(MemberContext member, StampKeeper stamps)
             }
         }
 
-        // The leader goes last.
+        // The leader is removed last.
         return (from seat in now.Everyone where (wanted >> seat & 1) == 0 orderby seat == member.Seat select ((int, MemberRole)?)(seat, MemberRole.None)).FirstOrDefault();
     }
 }

@@ -4,8 +4,9 @@ using Coterie.Raft;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Sees to it that a stamp comes into the log behind everything that a member has fetched: what was deleted is swept up to the last stamp that is applied (<see cref="SweepPermits"/>), and in a group to which nobody
-/// writes any more there would be none. So one that leads puts one there when it begins, and when a member has come by its rows. Guarded by the member's lock.
+/// Appends a timestamp-only entry when a leader is elected and when a member has fetched its rows. Tombstones are swept only up to the last
+/// applied timestamp (<see cref="SweepPermits"/>), so without it an idle group could never sweep fetched rows. Guarded by the member's
+/// lock.
 /// </summary>
 internal sealed class StampKeeper(MemberContext member)
 {
@@ -13,10 +14,10 @@ internal sealed class StampKeeper(MemberContext member)
     private long _term;
     private bool _isWanted;
 
-    /// <summary>A stamp is to come.</summary>
+    /// <summary>True if this member leads and still has to propose a timestamp entry.</summary>
     public bool HasWork => _isWanted && member.Core.Role == RaftRole.Leader;
 
-    /// <summary>This member has sent a message.</summary>
+    /// <summary>Notes a sent message, to track which members were offered a snapshot.</summary>
     public void Sent(RaftMessage message) => _fetching |= message.Kind == RaftMessageKind.Snapshot ? 1UL << message.To : 0;
 
     public void Tick()
@@ -44,8 +45,8 @@ internal sealed class StampKeeper(MemberContext member)
         _isWanted = _isWanted && !TryPropose(static stamp => GroupCommand.Stamp(stamp));
     }
 
-    /// <summary>Puts an entry that is no write into the log.</summary>
-    /// <param name="command">Of its stamp.</param>
+    /// <summary>Proposes an entry that is not a write. Returns false if it was not appended.</summary>
+    /// <param name="command">Builds the entry's payload from its timestamp.</param>
     public bool TryPropose(Func<long, byte[]> command)
     {
         var stamp = member.Stamps.Next();

@@ -3,45 +3,43 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>What may be swept out of a group's rows here, as of one moment.</summary>
-/// <param name="Index">All entries up to here are in the tables.</param>
-/// <param name="Stamp">The greatest of theirs. No write that is still to come to the tables has one that is as small, once a restart begins behind the index.</param>
-/// <param name="Removals">How often all rows had been removed.</param>
+/// <summary>A snapshot of how far tombstones may be swept from a Raft group's rows on this node.</summary>
+/// <param name="Index">All entries up to this index are applied to the tables.</param>
+/// <param name="Stamp">Their highest timestamp. All future writes have higher ones, once a restart resumes after the index.</param>
+/// <param name="Removals">The number of times that all rows had been removed.</param>
 internal readonly record struct SweepPermit(long Index, long Stamp, int Removals);
 
 /// <summary>
-/// Why a member of a leader-based group may sweep by itself: what a deletion shadows was written by earlier entries of the log, which come only once. Guarded by the
-/// member's lock, where nothing else is said. See docs/decisions/0009-leader-based.md.
+/// Tracks how far a Raft member may sweep on its own. That is safe because a tombstone shadows only earlier log entries, which are applied
+/// only once. Guarded by the member's lock unless noted. See docs/decisions/0009-leader-based.md.
 /// </summary>
-/// <param name="index">Up to which everything is in the tables, as is known from the disk.</param>
-/// <param name="stamp">The greatest of those entries.</param>
+/// <param name="index">The applied index recorded on disk.</param>
+/// <param name="stamp">The highest timestamp of the applied entries.</param>
 internal sealed class SweepPermits(MemberContext member, long index, long stamp)
 {
     private long _stamp = stamp;
     private volatile int _removals;
 
-    /// <summary>All entries up to here are in the tables, as far as these are here.</summary>
+    /// <summary>All entries up to this index are applied to the tables, apart from rows that are still being fetched.</summary>
     public long Index { get; private set; } = index;
 
-    /// <summary>The next entries are in the tables, and all before them.</summary>
-    /// <param name="last">Index of the last of them.</param>
-    /// <param name="greatest">Of their stamps.</param>
+    /// <summary>Records that more entries, and all before them, are applied to the tables.</summary>
     public void Applied(long last, long greatest) => (Index, _stamp) = (Math.Max(Index, last), Math.Max(_stamp, greatest));
 
-    /// <summary>The rows that were fetched are as of this index, or later.</summary>
+    /// <summary>Records that the fetched rows include all entries up to this index.</summary>
     public void Restored(long fetched) => Index = Math.Max(Index, fetched);
 
     /// <summary>
-    /// The rows are about to be removed, and fetched from elsewhere: what a sweep has seen does not count any more. Called before the removal is given to the
-    /// writer, so that whatever is swept behind it there knows.
+    /// Invalidates all permits, because the rows are about to be removed and fetched again. Must be called before the removal is queued, so
+    /// that any sweep write queued after it sees the change.
     /// </summary>
     public void Removing() => _removals++;
 
     public SweepPermit Permit() => new(Index, _stamp, _removals);
 
     /// <summary>
-    /// Not under the lock. Null: rows are missing, or the log on the disk is behind what is applied, and nothing may be swept: a mark beyond the log's end
-    /// would be of entries that a restart does not find.
+    /// Takes the lock and returns a permit. Null if rows are missing, or if the log on disk is behind the applied index: a mark beyond the
+    /// log's end would refer to entries that a restart cannot find.
     /// </summary>
     public SweepPermit? Ask()
     {
@@ -51,10 +49,10 @@ internal sealed class SweepPermits(MemberContext member, long index, long stamp)
         }
     }
 
-    /// <summary>From any thread.</summary>
+    /// <summary>Whether the permit is still valid. Thread-safe.</summary>
     public bool Holds(SweepPermit permit) => _removals == permit.Removals;
 
-    /// <summary>Not under the lock. That what the permit says is applied is durable, or is not.</summary>
+    /// <summary>Makes the permit's applied index durable; returns false on failure. Called outside the lock.</summary>
     public async Task<bool> MarkAsync(SweepPermit permit)
     {
         var mark = RestoreWrite.Mark(member.Store, permit);

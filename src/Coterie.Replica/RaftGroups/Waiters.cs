@@ -7,12 +7,12 @@ using Coterie.Raft;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Who waits for a member of a group: writes, by the position of their entry, and reads. Guarded by the member's lock, but for <see cref="Answer"/>, which
-/// sends what has been decided and is called outside of it.
+/// The requests that wait on a Raft member: writes, keyed by their entry's position, and reads. Guarded by the member's lock, except
+/// <see cref="Answer"/>, which sends the queued replies outside it.
 /// </summary>
 /// <remarks>
-/// A write of a leader that is one no more keeps waiting: its entry may still be committed, by the next leader. If another entry is committed in its place it never
-/// will be, and the client is told that nothing was applied.
+/// A write keeps waiting after its leader is deposed, because the next leader may still commit its entry. If another entry is committed at
+/// that index, the client is told that nothing was applied.
 /// </remarks>
 internal sealed class Waiters(TimeProvider time)
 {
@@ -25,15 +25,15 @@ internal sealed class Waiters(TimeProvider time)
 
     public int Count => _writes.Count + _reads.Count + _confirmed.Count;
 
-    /// <remarks>Who asks for a write again waits no more for the answer to the first time.</remarks>
+    /// <remarks>A retried write replaces the earlier waiter, whose sender has stopped waiting.</remarks>
     public void AddWrite(LogPosition position, long deadline, ReplyTo reply)
     {
         _lowestTerm = _writes.Count == 0 ? position.Term : Math.Min(_lowestTerm, position.Term);
         _writes[position] = new Waiting(reply, deadline, new LeaderReply(LeaderVerdict.Done));
     }
 
-    /// <param name="answer">What it is told when it may begin.</param>
-    /// <returns>By which the core knows it.</returns>
+    /// <param name="answer">The reply to send when the read may begin.</param>
+    /// <returns>The read's id for the Raft core.</returns>
     public long AddRead(long deadline, ReplyTo reply, LeaderReply answer)
     {
         _reads.Add(++_lastRead, new Waiting(reply, deadline, answer));
@@ -52,7 +52,7 @@ internal sealed class Waiters(TimeProvider time)
 
     public void Decide(ReplyTo reply, LeaderReply answer) => _decided.Enqueue((reply, answer));
 
-    /// <summary>The entry at this position is committed, in the order of the log: it is never lost, and every barrier from now on waits until it is applied.</summary>
+    /// <summary>Replies to a committed write, in log order. It cannot be lost, and later barriers wait until it is applied.</summary>
     public void Committed(LogPosition position)
     {
         if (_writes.Remove(position, out var write))
@@ -66,7 +66,7 @@ internal sealed class Waiters(TimeProvider time)
         }
     }
 
-    /// <summary>Everything up to the index is in the tables.</summary>
+    /// <summary>Replies to the confirmed reads whose index has been applied.</summary>
     public void Applied(long index)
     {
         for (var i = _confirmed.Count - 1; i >= 0; i--)
@@ -96,7 +96,7 @@ internal sealed class Waiters(TimeProvider time)
         }
     }
 
-    /// <summary>Nobody waits for an answer any more whose deadline has passed.</summary>
+    /// <summary>Drops requests whose deadline has passed, without a reply.</summary>
     public void DropExpired()
     {
         var now = time.GetTimestamp();
@@ -105,7 +105,7 @@ internal sealed class Waiters(TimeProvider time)
         _confirmed.RemoveAll(one => one.Read.Deadline < now);
     }
 
-    /// <summary>Outside of the lock: an answer may bring the next request on the same thread.</summary>
+    /// <summary>Sends the queued replies. Call it outside the lock: a reply may trigger a request on the same thread.</summary>
     public void Answer()
     {
         while (_decided.TryDequeue(out var one))
@@ -114,7 +114,7 @@ internal sealed class Waiters(TimeProvider time)
         }
     }
 
-    /// <summary>Those who wait for another entry at the same place: only after a change of leaders are there any, and then few.</summary>
+    /// <summary>Fails writes whose index was committed with another entry. They are few, and occur only after a leader change.</summary>
     private void Displace(LogPosition position)
     {
         foreach (var displaced in _writes.Keys.Where(other => other.Index == position.Index).ToList())

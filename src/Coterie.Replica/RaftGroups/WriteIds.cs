@@ -2,23 +2,22 @@ using Coterie.Raft;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>A write that more than one leader may have been asked for.</summary>
-/// <param name="Since">When it was first asked of a member that may have done it, or else of this one: a timestamp of this node's provider.</param>
-/// <param name="IsAskedAgain">Who was asked before may have done it.</param>
+/// <summary>A retryable write that must be applied at most once, although several leaders may receive it.</summary>
+/// <param name="Since">When it was first sent to a member that may have applied it, or else to this one, as a local timestamp.</param>
+/// <param name="IsAskedAgain">True if this is a retry, and an earlier recipient may have applied the write.</param>
 internal readonly record struct OnceWrite(Guid Id, long Since, bool IsAskedAgain);
 
-/// <summary>
-/// Which writes are in a member's log, by their ids, for as long as they may be asked for again. Guarded by the member's lock.
-/// </summary>
+/// <summary>The ids of recent writes in a member's log, kept to deduplicate retries. Guarded by the member's lock.</summary>
 /// <remarks>
-/// A leader has in its log whatever was committed before it led, and what is not in it never will be. So a write that it does not find was not done, if it has followed the log since the write was first asked for: what came into
-/// the log since is here, whether it has been cut off in front or not. If it has not, since it has just been started or has fetched its rows, it says that it does not know. So no id need be kept on disk, nor travel with rows.
+/// A leader's log has every earlier commit, and an entry that it is missing will never be committed. So an unknown write was not applied,
+/// if this member has followed the log since the write was first sent; ids outlive compaction. If it has not (after a restart or a fetch),
+/// it replies that it does not know. Ids therefore need not be stored on disk or sent with rows.
 /// </remarks>
 internal sealed class WriteIds(RaftLog log, TimeProvider time)
 {
     private const int CountMax = 100_000;
 
-    /// <summary>Longer than anybody waits for a write.</summary>
+    /// <summary>How long an id is kept: longer than any caller waits for a write.</summary>
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(20);
 
     private readonly Dictionary<Guid, LogPosition> _positions = [];
@@ -26,23 +25,23 @@ internal sealed class WriteIds(RaftLog log, TimeProvider time)
     private readonly long _started = time.GetTimestamp();
     private LogPosition _last = log.Before;
 
-    /// <summary>Up to here nothing is ever displaced.</summary>
+    /// <summary>Entries up to this index are never replaced.</summary>
     private long _committed = log.Before.Index;
 
-    /// <summary>What came into the log until then may be missing here.</summary>
+    /// <summary>The ids of entries appended up to this time may be missing.</summary>
     private long _gap = long.MinValue;
 
-    /// <summary>Where it is in the log, or was before that was cut off in front; null: nowhere.</summary>
+    /// <summary>Returns the write's log position, even if that entry was compacted; null if the id is unknown.</summary>
     public LogPosition? Find(Guid id)
     {
         Follow();
         return _positions.TryGetValue(id, out var position) ? position : null;
     }
 
-    /// <summary>Whether it would be here if it had been done.</summary>
+    /// <summary>Whether the write's id would be known here if the write had been appended.</summary>
     public bool WouldKnow(in OnceWrite write) => write.Since > _gap && (!write.IsAskedAgain || write.Since > _started);
 
-    /// <summary>Takes in what has come into the log. Before any of it is cut off in front.</summary>
+    /// <summary>Records the ids of new log entries. Must be called before they are compacted.</summary>
     public void Follow()
     {
         if (!log.Has(_last))
@@ -71,7 +70,7 @@ internal sealed class WriteIds(RaftLog log, TimeProvider time)
         }
     }
 
-    /// <summary>Another leader's entries have taken the place of some, or all rows have been fetched and the log begins later.</summary>
+    /// <summary>Forgets entries that another leader replaced, and notes the gap if the log was restarted after a fetch.</summary>
     private void ForgetDisplaced()
     {
         foreach (var (id, position) in _positions)

@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Ranges;
 
 /// <summary>
-/// Follows the ranges of leaderless tables that move between nodes: removes what this node keeps no more, and makes room where it is new before it takes anything. Rows from
-/// an earlier time in which it kept a range must not be there when it does so again: what was deleted meanwhile would come back with them.
+/// Cleans up when ranges of leaderless tables move: deletes the ranges that this node has given up, and clears a new range before the node
+/// accepts writes for it. Rows left from an earlier tenure would resurrect data that was deleted meanwhile.
 /// </summary>
 public sealed class RangeKeeper(
     IMetadataView metadata, Horizons horizons, IStorageEngine engine, IStorageWriter writer, TimeProvider time, ILogger<RangeKeeper> logger) : BackgroundLoop
@@ -26,7 +26,7 @@ public sealed class RangeKeeper(
         var followed = ClusterMetadata.Empty;
         while (true)
         {
-            // A node that is added while ranges are followed begins them anew in the index.
+            // Also compare the nodes: adding one during a cleanup rebuilds the ranges' entries in the horizon index.
             var current = metadata.Current;
             var isFollowed = ReferenceEquals(current.Ring, followed.Ring) && ReferenceEquals(current.Nodes, followed.Nodes);
             if (!isFollowed && current.Ring.Epoch > Epoch.Zero && await TryFollowAsync())
@@ -38,7 +38,7 @@ public sealed class RangeKeeper(
         }
     }
 
-    /// <summary>False: something is left to be done.</summary>
+    /// <summary>Runs one cleanup. Returns false if work remains.</summary>
     private async Task<bool> TryFollowAsync()
     {
         try
@@ -65,7 +65,7 @@ public sealed class RangeKeeper(
         }
         catch (Exception exception) when (exception is IOException or StorageCorruptException or StorageFailedException)
         {
-            // A full disk, most often: what is not open takes nothing meanwhile.
+            // Usually a full disk. Until the retry, ranges that are not open accept no writes.
             ReplicaLog.RangesNotFollowed(logger, exception);
             return false;
         }
@@ -89,7 +89,7 @@ public sealed class RangeKeeper(
 
     private bool IsEmpty(KeyRange range) => engine.HasNoRows(range) && (engine.Format < StorageAreas.AgreementsSince || PartitionStates.IsEmpty(engine, range));
 
-    /// <summary>Rows, and what was agreed on. The leaves are told by the writer, and the entries of indexes go by their own sweep.</summary>
+    /// <summary>Deletes a range's rows and Paxos state. The writer updates the Merkle trees; index entries are swept later.</summary>
     private sealed class RangeRemoval(KeyRange range, Model.Formats.FormatLevel format) : AwaitedWrite
     {
         public override int Bytes => range.Lower.Length + range.Upper.Length;

@@ -9,15 +9,15 @@ using Coterie.Replica.Deletes;
 
 namespace Coterie.Replica.Ranges;
 
-/// <summary>Tells how far this node is with the ranges that it is to keep: their rows, and in the last step what was agreed on in them.</summary>
+/// <summary>Reports this node's progress in receiving moving ranges: their rows and, in the last step, their Paxos state.</summary>
 public sealed class RingProgressHandler(IMetadataView metadata, HorizonIndex horizons) : IRequestHandler
 {
     private long _agreements;
 
-    /// <summary>Whether this node leaves, and keeps hints that others must have first.</summary>
+    /// <summary>Whether this node is leaving and still has hints that it must first pass on.</summary>
     public Func<bool> KeepsForOthers { private get; set; } = static () => false;
 
-    /// <summary>Whatever was accepted in the ranges is at its end, as of this epoch of the ring.</summary>
+    /// <summary>Records that no accepted Paxos proposal is pending in the received ranges, as of this ring epoch.</summary>
     public void AgreementsAreKnown(Epoch ring) => Atomic.Raise(ref _agreements, ring.Value);
 
     public void Handle(in Request request) => request.Reply.Send(ReplyStatus.Ok, Progress().ToBytes());

@@ -5,7 +5,7 @@ namespace Coterie.Replica.Ranges;
 
 internal static class RowsInRange
 {
-    /// <summary>Whether there is nothing to remove: a look at one key.</summary>
+    /// <summary>Whether the range is empty. Reads at most one key.</summary>
     public static bool HasNoRows(this IStorageEngine engine, KeyRange range)
     {
         using var rows = engine.ScanOnce(StorageArea.Data, range.Lower, range.Upper);

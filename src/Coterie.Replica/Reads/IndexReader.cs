@@ -10,15 +10,16 @@ using Coterie.Storage.Cache;
 namespace Coterie.Replica.Reads;
 
 /// <summary>
-/// Reads a token range by an index: it names rows that may have what is looked for, and these are read and tested as all others are. So an answer is the same as that of a replica that looks at every row.
+/// Reads a token range through a secondary index. The index supplies candidate rows, which are read and filtered as usual, so the reply
+/// equals that of a full scan.
 /// </summary>
 internal sealed class IndexReader
 {
-    /// <summary>Rows that one answer looks at.</summary>
+    /// <summary>The most candidate rows examined for one reply.</summary>
     private const int RowsMax = 4_096;
     private const int RowsMin = 64;
 
-    /// <summary>Fewer that were no good are not worth a sweep.</summary>
+    /// <summary>The minimum number of non-matching candidates that justifies a sweep of the index.</summary>
     private const int SuspectRowsMin = 256;
 
     private readonly Page _page;
@@ -37,7 +38,7 @@ internal sealed class IndexReader
         _search = new IndexSearch(engine);
     }
 
-    /// <returns>False: no index answers it, or it is no use; nothing was read.</returns>
+    /// <returns>False if no index applies or is selective enough; nothing was read then.</returns>
     public bool TryRead(in ReadCommandReader command, TableIndexes indexes, IReadOnlyList<RowTest> tests, RowTester tester)
     {
         foreach (var test in tests.OrderByDescending(IndexSearch.IsOfOneValue))
@@ -73,8 +74,8 @@ internal sealed class IndexReader
         _partitionKey.Clear();
     }
 
-    /// <param name="places">The keys of rows without their table, in order.</param>
-    /// <param name="isAll">There are no more.</param>
+    /// <param name="places">The candidate rows' keys without the table id, in order.</param>
+    /// <param name="isAll">True if there are no further candidates.</param>
     private void Read(in ReadCommandReader command, List<byte[]> places, bool isAll)
     {
         var rows = new List<byte[]>();
@@ -98,8 +99,8 @@ internal sealed class IndexReader
         _page.Finish();
     }
 
-    /// <summary>Takes the rows of one partition that the command is about.</summary>
-    /// <param name="last">The entry key of the last one.</param>
+    /// <summary>Collects the next partition's candidate rows that lie in the command's slices.</summary>
+    /// <param name="last">The entry key of the partition's last candidate.</param>
     private Token ReadPartition(in ReadCommandReader command, List<byte[]> places, ref int next, List<byte[]> rows, out byte[] last)
     {
         rows.Clear();
@@ -119,7 +120,7 @@ internal sealed class IndexReader
         return token;
     }
 
-    /// <param name="at">Where the entry key begins.</param>
+    /// <param name="at">The offset at which the entry key begins.</param>
     private Token Split(in ReadCommandReader command, byte[] place, out int at)
     {
         _key.Truncate(0);

@@ -9,13 +9,13 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>Finds in an index the places of rows that may pass a test: the keys of their data without the table, in order.</summary>
+/// <summary>Searches an index for the rows that may pass a filter, and returns their data keys without the table id, in order.</summary>
 internal sealed class IndexSearch(IStorageEngine engine)
 {
-    /// <summary>Of several values the places are not in order, and all are needed first. For more of them it is quicker to look at all rows.</summary>
+    /// <summary>The most matches for several values, which must all be read and sorted. Beyond that, a full scan is faster.</summary>
     private const int UnorderedMax = 16_384;
 
-    /// <summary>Greater than any place.</summary>
+    /// <summary>Sorts after every row key.</summary>
     private static readonly byte[] BehindAll = [.. Enumerable.Repeat(byte.MaxValue, 32)];
 
     private readonly PooledBuffer _lower = new();
@@ -23,12 +23,11 @@ internal sealed class IndexSearch(IStorageEngine engine)
     private readonly PooledBuffer _from = new();
     private readonly PooledBuffer _to = new();
 
-    /// <summary>Its rows are next to each other in an index.</summary>
+    /// <summary>Whether the filter matches a single value, whose rows are adjacent in an index.</summary>
     public static bool IsOfOneValue(RowTest test) => test.Ranges is [{ IsSingle: true }];
 
-    /// <param name="most">So many are enough.</param>
-    /// <param name="isAll">There are no more in the command's range.</param>
-    /// <returns>Null: there are so many that the index is no use.</returns>
+    /// <param name="isAll">True if there are no more matches in the command's range.</param>
+    /// <returns>The keys; null if there are so many that the index does not help.</returns>
     public List<byte[]>? TryFind(in ReadCommandReader command, IndexedColumn index, RowTest test, int most, out bool isAll)
     {
         WriteBounds(command);
@@ -85,7 +84,7 @@ internal sealed class IndexSearch(IStorageEngine engine)
 
         if (range.Upper is { } upper)
         {
-            // Behind all entries of the value, and of those that it is the beginning of.
+            // The bound sorts after all entries of the value, and of values that it is a prefix of.
             index.WriteValue(test.Key.Span, upper.Span, _upper);
             _upper.Write(BehindAll);
         }
@@ -113,7 +112,7 @@ internal sealed class IndexSearch(IStorageEngine engine)
         return true;
     }
 
-    /// <summary>The places from which on and before which the command reads.</summary>
+    /// <summary>Computes the command's inclusive lower and exclusive upper row key, without the table id.</summary>
     private void WriteBounds(in ReadCommandReader command)
     {
         _from.Truncate(0);

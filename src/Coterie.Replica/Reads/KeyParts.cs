@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>The values of key columns, out of the keys of a table's partitions and rows. What it returns is good until it is asked again.</summary>
+/// <summary>Extracts the values of key columns from a table's partition and row keys. A result is valid until the next call.</summary>
 internal sealed class KeyParts(TableSchema table)
 {
     private readonly ArrayBufferWriter<byte> _value = new(64);

@@ -11,12 +11,12 @@ using Coterie.Storage.Cache;
 namespace Coterie.Replica.Reads;
 
 /// <summary>
-/// One answer while it is being put together: what a partition's deletions shadow is left out, and what the horizon allows to be swept; live rows are
-/// counted, and the page ends when it has enough or has cost enough. A partition is begun in the answer when there is something to say of it.
+/// Builds one page of a read reply. It omits shadowed and purgeable data, counts live rows, and ends at the row limit or a cost limit. A
+/// partition is written to the reply only once it has something to report.
 /// </summary>
 /// <remarks>
-/// Invariant: two replicas with equal states write equal bytes under equal horizons, whatever lies under a deletion physically and whatever has been swept, unless the bound on entries
-/// looked at ends the page; then the difference costs a comparison of rows, not a wrong answer.
+/// Invariant: replicas with equal states and horizons produce equal bytes, whatever shadowed data they store or have swept. Only the limit
+/// on scanned entries can break this, which costs a comparison of rows, not a wrong answer.
 /// </remarks>
 internal sealed class Page : IRowSelector
 {
@@ -49,35 +49,36 @@ internal sealed class Page : IRowSelector
     private bool _resumed;
     private bool _opened;
 
-    /// <summary>The encoded answer, after Finish or FinishStopped.</summary>
+    /// <summary>The encoded response, valid after Finish or FinishStopped.</summary>
     public ReadOnlyMemory<byte> Response => _response.Memory[ReadReply.HorizonBytes..];
 
-    /// <summary>The same with the horizon in front.</summary>
+    /// <summary>The encoded response, prefixed with the horizon.</summary>
     public ReadOnlyMemory<byte> Reply => _response.Memory;
 
-    /// <summary>Under what it is put together: what the horizon allows to be swept is left out.</summary>
+    /// <summary>The horizon, time and reply form under which this page is built. Purgeable data is left out.</summary>
     public StretchView View => new(_horizon, _nowSeconds, _isBrief);
 
-    /// <summary>The last row, if it is not in the answer. None: there is nothing to say of it, since it is shadowed, or may be swept. Null: it is in the answer, or would be in another one.</summary>
+    /// <summary>
+    /// The last row, if it was left out as dead; zero if it was shadowed or purgeable. Null if it is in the reply, or only filtered out.
+    /// </summary>
     public DeadRows? LastLeftOut { get; private set; }
 
-    /// <summary>For rows that nothing around them shadows; null: they are needed whole.</summary>
+    /// <summary>Selects the requested columns of rows that no deletion covers; null if whole rows are needed.</summary>
     public IRowSelector? Selector => _columns is not null && _deletion.IsNone && _ranges.Count == 0 ? this : null;
 
-    /// <summary>The partition's header says that it has range tombstones.</summary>
     public bool HasRanges { get; private set; }
 
-    /// <summary>The partition has given all that is wanted of it.</summary>
+    /// <summary>True if the current partition has reached the per-partition row limit.</summary>
     public bool IsPartitionDone => _partitionLive >= _partitionLimit;
 
-    /// <summary>Deletions, and rows in which nothing is alive, that were looked at for it.</summary>
+    /// <summary>The number of range tombstones and dead rows scanned for this page.</summary>
     public int PassedOver => _dead;
 
-    /// <summary>True if nothing more may be added: the place where the last entry stood is where the page stops.</summary>
+    /// <summary>True if the page has reached a limit, and must stop at the last entry.</summary>
     public bool IsFull => _live >= _limit || _scanned >= Limits.PageScannedEntriesMax || _response.Length >= Limits.PageBytesMax;
 
-    /// <param name="isBrief">Dead rows are left out, and a hash stands for them.</param>
-    /// <param name="tester">Rows in which it does not find what it looks for are as if they were not there. Null: all are wanted.</param>
+    /// <param name="isBrief">True to leave out dead rows and represent them by a hash.</param>
+    /// <param name="tester">The row filter; rows that fail it are treated as absent. Null to keep all rows.</param>
     public void Begin(in ReadCommandReader command, FormationTime horizon, bool isBrief, RowTester? tester)
     {
         Clear();
@@ -95,7 +96,7 @@ internal sealed class Page : IRowSelector
         _writer = new ReadResponseWriter(_response);
     }
 
-    /// <param name="resumed">An earlier page has returned rows of it: its static row alone counts for nothing.</param>
+    /// <param name="resumed">True if an earlier page returned rows of this partition, so that its static row alone does not count.</param>
     public void BeginPartition(Token token, ReadOnlySpan<byte> partitionKey, bool resumed)
     {
         _token = token;
@@ -118,7 +119,7 @@ internal sealed class Page : IRowSelector
         _deletion = header.RowDeletion;
     }
 
-    /// <summary>Only the partition's deletion shadows the static row: ranges are ranges of rows.</summary>
+    /// <summary>Adds the static row. Only the partition's deletion shadows it: range tombstones cover clustering rows only.</summary>
     public void Static(ReadOnlySpan<byte> row)
     {
         if (_deletion.IsNone)
@@ -135,7 +136,7 @@ internal sealed class Page : IRowSelector
         }
     }
 
-    /// <summary>A range tombstone. One that overlaps no slice, or that the partition's deletion shadows, has no effect and is left out.</summary>
+    /// <summary>Adds a range tombstone, unless it overlaps no slice or the partition's deletion shadows it.</summary>
     public void Range(in ReadCommandReader command, SliceSet slices, ReadOnlyMemory<byte> entryKey, Deletion deletion)
     {
         EntryKey.ReadRangeTombstone(entryKey.Span, out var start, out var end);
@@ -160,7 +161,7 @@ internal sealed class Page : IRowSelector
         _ranges.Add(new RangeDeletion(entryKey, deletion));
     }
 
-    /// <summary>A row inside a slice, in the order of the read.</summary>
+    /// <summary>Adds a row that lies in a slice. Rows must come in the order of the read.</summary>
     public PageEnd Row(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
     {
         _scanned++;
@@ -183,7 +184,7 @@ internal sealed class Page : IRowSelector
             }
         }
 
-        // A partition that has given all that is wanted of it is done, also where the page is full: the next page must not go on inside it.
+        // The partition limit takes precedence over a full page, so that the next page does not resume inside this partition.
         return _partitionLive >= _partitionLimit ? PageEnd.PartitionLimit : IsFull ? PageEnd.Page : PageEnd.None;
     }
 
@@ -196,22 +197,22 @@ internal sealed class Page : IRowSelector
             return false;
         }
 
-        // Of a row that has grown since it cannot be told by the length whether something is missing.
+        // If the row has grown since, its length does not show whether columns were left out.
         _isCut |= !since.IsEmpty || destination.Length - before < row.Length;
         return true;
     }
 
-    /// <summary>Rows that an earlier read has looked at.</summary>
+    /// <summary>Adds dead rows that an earlier read has scanned to the hash of omitted rows.</summary>
     public void LeaveOut(in DeadRows rows) => _leftOut += rows;
 
-    /// <summary>An entry that was looked at and is not in any slice.</summary>
+    /// <summary>Counts a scanned entry that lies in no slice.</summary>
     public PageEnd Skipped()
     {
         _scanned++;
         return IsFull ? PageEnd.Page : PageEnd.None;
     }
 
-    /// <param name="limited">The partition limit ended it.</param>
+    /// <param name="limited">True if the per-partition limit ended the partition.</param>
     public void EndPartition(bool limited)
     {
         var isWanted = _tester?.HoldsWithoutRows(_partitionKey.Span) != false;
@@ -231,7 +232,7 @@ internal sealed class Page : IRowSelector
         }
     }
 
-    /// <summary>Ends the partition where <see cref="Row"/> has said so. True: the answer, too.</summary>
+    /// <summary>Ends the partition if <see cref="Row"/> returned a limit. Returns true if the page ended too.</summary>
     public bool EndAt(PageEnd end, ReadOnlySpan<byte> entryKey)
     {
         if (end == PageEnd.None)
@@ -248,10 +249,10 @@ internal sealed class Page : IRowSelector
         return end == PageEnd.Page;
     }
 
-    /// <summary>Ends the answer: it has everything that was asked for.</summary>
+    /// <summary>Ends the reply as complete.</summary>
     public void Finish() => _writer.Finish(LeftOut());
 
-    /// <summary>Ends the answer early: it is complete up to this entry of the last partition. Empty: up to that partition's end.</summary>
+    /// <summary>Ends the reply early, complete up to this entry of the last partition, or to its end if the key is empty.</summary>
     public void FinishStopped(ReadOnlySpan<byte> entryKey) => _writer.FinishStopped(_token, _partitionKey.Span, entryKey, LeftOut());
 
     public void Clear()
@@ -268,7 +269,7 @@ internal sealed class Page : IRowSelector
 
     private UInt128? LeftOut() => _leftOut.Count == 0 && !_isCut ? null : _leftOut.Hash;
 
-    /// <summary>Of a row that is alive, what is wanted of it.</summary>
+    /// <summary>Reduces a live row to the requested columns.</summary>
     private ReadOnlySpan<byte> Selected(ReadOnlySpan<byte> row)
     {
         if (_columns is null)
@@ -286,7 +287,7 @@ internal sealed class Page : IRowSelector
         return _selected.Span;
     }
 
-    /// <summary>What the horizon leaves of a row that nothing shadows; empty if that is nothing.</summary>
+    /// <summary>Returns an unshadowed row without its purgeable data; empty if nothing is left.</summary>
     private ReadOnlySpan<byte> WithoutPurgeable(ReadOnlySpan<byte> row)
     {
         if (_horizon == default || RowPurge.OldestPurgeable(row) >= _horizon.Milliseconds)
@@ -299,14 +300,14 @@ internal sealed class Page : IRowSelector
         return _purged.Span;
     }
 
-    /// <summary>What the answer says of a deletion: nothing if it may be purged. Either way it shadows rows.</summary>
+    /// <summary>The deletion as reported in the reply: none if it is purgeable. It shadows rows either way.</summary>
     private Deletion ReportedDeletion(Deletion deletion) => RowPurge.IsPurgeable(deletion, _horizon) ? Deletion.None : deletion;
 
     private void Append(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> whole)
     {
         if (_tester?.Holds(_partitionKey.Span, entryKey, whole) == false)
         {
-            // It is of no use here, and may be alive: who notes where nothing is alive must not take it for dead.
+            // The row fails the filter but may be live, so it must not be cached as dead.
             LastLeftOut = null;
             return;
         }
@@ -363,9 +364,9 @@ internal enum PageEnd : byte
 {
     None = 0,
 
-    /// <summary>This partition has as many live rows as the command wants of each.</summary>
+    /// <summary>The partition has reached the command's per-partition limit of live rows.</summary>
     PartitionLimit,
 
-    /// <summary>So many live rows in all, or as many bytes or looked-at entries as one page may cost.</summary>
+    /// <summary>The page has reached its limit of live rows, bytes or scanned entries.</summary>
     Page,
 }

@@ -9,13 +9,13 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Reads;
 
 /// <summary>
-/// What reads have found out about partitions and the next ones need not find out again: where nothing is alive, and the range tombstones, where there are many. Without it the head of a queue costs what
-/// has been deleted there, and a row what has been deleted beside it, at each read, until it is swept.
+/// A cache of each partition's ranges of dead rows and, if there are many, its range tombstones. Without it, every read of a queue's head,
+/// or of a row among many deletions, would scan all the tombstones until they are swept.
 /// </summary>
 /// <remarks>
-/// Invariants: a stretch stands for what the engine holds, whatever has been committed: a write cuts it before the engine has the write. What a sweep removes changes no stretch that
-/// holds for a later horizon. The range tombstones are hidden while one comes, and forgotten before one goes. A read notes only what nobody was writing when it began, nor has since.
-/// Only a memory of what is in the engine: when it is full some of it goes.
+/// Invariants: a cached range of dead rows always matches the engine, because a write invalidates it before the engine has the write. A
+/// sweep changes no range that is valid under a later horizon. Range tombstones are hidden while one is being added, and dropped before one
+/// is removed. A read caches only data that was not being written when it began, or since. Entries are evicted when the cache is full.
 /// </remarks>
 public sealed class PartitionNotes : IWriteListener
 {
@@ -27,7 +27,7 @@ public sealed class PartitionNotes : IWriteListener
 
     private readonly TrackedLock _lock = new();
 
-    /// <summary>How many batches that the engine has now write to keys of such tokens.</summary>
+    /// <summary>The number of writes in progress in the engine, per stripe of tokens.</summary>
     private readonly int[] _writes = new int[StripeCount];
     private readonly Dictionary<UInt128, Partition> _partitions = [];
     private readonly List<WriteWatch> _watches = [];
@@ -35,10 +35,10 @@ public sealed class PartitionNotes : IWriteListener
     private int _ranges;
     private int _closed;
 
-    /// <summary>Range tombstones that the engine has now, of partitions whose others are known.</summary>
+    /// <summary>The number of range tombstones being written to partitions whose range tombstones are cached.</summary>
     private int _comingRanges;
 
-    /// <summary>For a read of the partition whose keys have this prefix: to be called before it opens its cursor, and ended.</summary>
+    /// <summary>Starts watching writes to a partition. A read calls this before it opens its cursor, and must end the watch.</summary>
     internal WriteWatch Watch(ReadOnlySpan<byte> prefix)
     {
         using (_lock.Enter())
@@ -58,7 +58,7 @@ public sealed class PartitionNotes : IWriteListener
         }
     }
 
-    /// <summary>The partition's stretches, in order, as they are in all that a cursor may see that has been opened since the watch began.</summary>
+    /// <summary>The partition's ranges of dead rows, in order, valid for any cursor opened since the watch began.</summary>
     internal Stretch[] StretchesOf(WriteWatch watch)
     {
         using (_lock.Enter())
@@ -67,7 +67,7 @@ public sealed class PartitionNotes : IWriteListener
         }
     }
 
-    /// <summary>All range tombstones of the partition; null: they are not known.</summary>
+    /// <summary>Returns all range tombstones of the partition; null if they are not cached.</summary>
     internal RangeTree? RangesOf(ReadOnlySpan<byte> prefix)
     {
         using (_lock.Enter())
@@ -76,7 +76,7 @@ public sealed class PartitionNotes : IWriteListener
         }
     }
 
-    /// <summary>Notes a stretch in the place of those that it overlaps, and joins it with its neighbours.</summary>
+    /// <summary>Caches a range of dead rows, replacing those that it overlaps and merging it with its neighbours.</summary>
     internal void Add(WriteWatch watch, Stretch stretch)
     {
         using (_lock.Enter())
@@ -188,7 +188,7 @@ public sealed class PartitionNotes : IWriteListener
         }
     }
 
-    /// <summary>The stretches that a write of this entry does not change; of a silent one the row alone is cut out.</summary>
+    /// <summary>Returns the ranges that survive a write of this entry. One with nothing to report is split around the row.</summary>
     internal static Stretch[] Without(Stretch[] stretches, ReadOnlySpan<byte> entryKey)
     {
         if (entryKey[0] != (byte)EntryKind.Row)
@@ -212,7 +212,7 @@ public sealed class PartitionNotes : IWriteListener
                 rest.Add(stretch with { To = entryKey.ToArray() });
             }
 
-            // A key and what follows it at once: nothing lies between.
+            // Appending a zero byte gives the key's immediate successor.
             byte[] next = [.. entryKey, 0];
             if (!next.AsSpan().SequenceEqual(stretch.To))
             {
@@ -223,7 +223,7 @@ public sealed class PartitionNotes : IWriteListener
         return [.. stretches[..at], .. rest, .. stretches[(at + 1)..]];
     }
 
-    /// <summary>The first of the stretches that begins behind the key.</summary>
+    /// <summary>The index of the first range that begins after the key.</summary>
     internal static int FirstBehind(ReadOnlySpan<Stretch> stretches, ReadOnlySpan<byte> entryKey)
     {
         int low = 0, high = stretches.Length;
@@ -243,14 +243,14 @@ public sealed class PartitionNotes : IWriteListener
         return low;
     }
 
-    /// <summary>Table and token.</summary>
+    /// <summary>The table id and token of a data key, as one number.</summary>
     private static UInt128 PlaceOf(ReadOnlySpan<byte> key) =>
         new(BinaryPrimitives.ReadUInt32BigEndian(key), BinaryPrimitives.ReadUInt64BigEndian(key[sizeof(uint)..]));
 
     // Tokens are hashes already.
     private static int StripeOf(ReadOnlySpan<byte> key) => (int)(BinaryPrimitives.ReadUInt64BigEndian(key[sizeof(uint)..]) % StripeCount);
 
-    /// <summary>So many that the walk over them costs more than each is worth: two neighbours become one. What is still too much is soon found again.</summary>
+    /// <summary>Merges adjacent ranges when there are too many to walk. If too many remain, drops all; reads find them again.</summary>
     private static Stretch[] Fold(Stretch[] stretches)
     {
         var folded = new List<Stretch>(stretches.Length);
@@ -344,7 +344,8 @@ public sealed class PartitionNotes : IWriteListener
     }
 
     /// <summary>
-    /// Whether anything changes by it that may have been noted. What is swept is what there was nothing to say of, and a deletion goes after all that it shadows; a header may only say that there are ranges.
+    /// Whether a write can invalidate cached data. A sweep's removals cannot: they drop only unreported data, and a deletion only after all
+    /// that it shadows. Nor can a header that only flags range tombstones.
     /// </summary>
     private static bool Tells(in StorageBatch.Item item, int prefix) => (EntryKind)item.Key[prefix] switch
     {
@@ -355,7 +356,7 @@ public sealed class PartitionNotes : IWriteListener
 
     private sealed record Partition(byte[] Prefix, Stretch[] Stretches, RangeTree? Ranges)
     {
-        /// <summary>Of range tombstones that the engine has now. While there are any the others are not told.</summary>
+        /// <summary>The number of range tombstones being written. While there are any, the cached ones are not served.</summary>
         public int Coming { get; init; }
     }
 }

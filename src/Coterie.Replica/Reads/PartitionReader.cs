@@ -9,11 +9,12 @@ using Coterie.Storage.Cache;
 namespace Coterie.Replica.Reads;
 
 /// <summary>
-/// Reads one partition into a page: its header (almost never there), its range tombstones if the header says so, its static row if wanted, its rows slice by slice.
+/// Reads one partition into a page: its header (rarely present), its range tombstones if the header flags any, its static row if requested,
+/// and its rows slice by slice.
 /// </summary>
 internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, PartitionNotes notes, Page page, SliceSet slices)
 {
-    /// <summary>Fewer range tombstones are read again each time.</summary>
+    /// <summary>The minimum number of range tombstones worth caching. Fewer are read again each time.</summary>
     private const int NotedRangesMin = 32;
     private const int KeptRangesMax = 1_024;
 
@@ -23,11 +24,10 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Part
     private readonly List<RangeDeletion> _ranges = [];
     private int _prefix;
 
-    /// <summary>An earlier page ended in this partition.</summary>
     private bool _isResumed;
 
-    /// <summary>False if it needs the disk and may not wait for it.</summary>
-    /// <param name="ended">The page ended inside the partition and is finished.</param>
+    /// <summary>Reads the partition. Returns false if that needs the disk but only cached data may be used.</summary>
+    /// <param name="ended">True if the page ended inside the partition and is finished.</param>
     public bool TryRead(in ReadCommandReader command, Token token, ReadOnlySpan<byte> partitionKey, bool cachedOnly, out bool ended)
     {
         ended = false;
@@ -95,7 +95,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Part
             known.AddOverlapping(slices.Start(command, i), slices.End(command, i), _ranges);
         }
 
-        // As they lie in the store; one that overlaps several slices was found for each.
+        // Sort into storage order and skip duplicates: a tombstone that overlaps several slices was found once for each.
         _ranges.Sort(static (left, right) => left.EntryKey.Span.SequenceCompareTo(right.EntryKey.Span));
         for (var i = 0; i < _ranges.Count; i++)
         {
@@ -158,7 +158,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Part
                     return false;
                 }
 
-                // The last row of all that was asked for: what the limit would cut off is nothing.
+                // This is the last requested row, so a limit would cut nothing off.
                 if (i == slices.Count - 1)
                 {
                     break;
@@ -185,7 +185,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Part
         return true;
     }
 
-    /// <summary>Whether any of the slice lies after the point from which the read goes on.</summary>
+    /// <summary>Whether any part of the slice lies beyond the point at which the read resumes.</summary>
     private bool IsAhead(in ReadCommandReader command, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         !_isResumed || (command.Reversed
             ? start.SequenceCompareTo(command.ResumeEntryKey) < 0
@@ -284,7 +284,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Part
         _key.Write(entryKey);
     }
 
-    /// <summary>An upper bound in the partition of <see cref="_key"/>.</summary>
+    /// <summary>Sets the upper bound to an entry key in the partition of <see cref="_key"/>.</summary>
     private void UpperOf(ReadOnlySpan<byte> entryKey)
     {
         _upper.Truncate(0);

@@ -4,11 +4,10 @@ using Coterie.Model.Reads;
 namespace Coterie.Replica.Reads;
 
 /// <summary>
-/// The range tombstones of a partition, so that those over some rows are found without looking at the others: an interval tree that lies in an array, and a few beside it that came since. Immutable.
+/// An immutable interval tree of a partition's range tombstones, to find those that cover given rows without a scan. It is stored in an
+/// array, with a short list of recent additions.
 /// </summary>
-/// <remarks>
-/// Invariant: ordered by start; the middle of each part is the root of a subtree, and knows the greatest end in it.
-/// </remarks>
+/// <remarks>Invariant: nodes are sorted by start. The middle of each subarray is a subtree's root, and stores its greatest end.</remarks>
 internal sealed class RangeTree
 {
     private const int RecentMax = 64;
@@ -16,7 +15,7 @@ internal sealed class RangeTree
     private readonly Node[] _nodes;
     private readonly Node[] _recent = [];
 
-    /// <param name="ranges">With valid keys.</param>
+    /// <param name="ranges">Range tombstones with valid keys.</param>
     public RangeTree(IEnumerable<RangeDeletion> ranges)
     {
         _nodes = [.. ranges.Select(static range => new Node(range))];
@@ -28,7 +27,7 @@ internal sealed class RangeTree
 
     public int Count => _nodes.Length + _recent.Length;
 
-    /// <summary>With one more; null: there is one of the same rows, with which it would have to be merged.</summary>
+    /// <summary>Returns a copy with one more tombstone; null if one with the same bounds exists and would have to be merged.</summary>
     public RangeTree? With(RangeDeletion range)
     {
         var added = new Node(range);
@@ -42,7 +41,7 @@ internal sealed class RangeTree
             : new RangeTree(_nodes.Concat(_recent).Append(added).Select(static node => node.Range));
     }
 
-    /// <summary>Adds those that overlap <c>start ≤ key &lt; end</c>.</summary>
+    /// <summary>Adds the tombstones that overlap <c>start ≤ key &lt; end</c> to the list.</summary>
     public void AddOverlapping(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, List<RangeDeletion> destination)
     {
         Visit(0, _nodes.Length, start, end, destination);

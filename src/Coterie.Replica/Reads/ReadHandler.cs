@@ -16,12 +16,12 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Reads;
 
 /// <summary>
-/// Answers reads with rows or with their digest (hot path). A point read is tried on the thread that received it, from the cache; what
-/// needs the disk goes to the engine's bounded I/O pool, and is refused when that is full.
+/// Answers reads with rows or a digest (hot path). A point read is first tried from the cache on the receiving thread. A read that needs
+/// the disk goes to the engine's bounded I/O pool, and is refused if that is full.
 /// </summary>
 public sealed class ReadHandler : IRequestHandler
 {
-    /// <summary>More gets than this are not done on the thread that receives requests.</summary>
+    /// <summary>The most slices that a read may have to be tried on the receiving thread.</summary>
     private const int InlineSlicesMax = 8;
 
     private readonly IStorageEngine _engine;
@@ -35,10 +35,10 @@ public sealed class ReadHandler : IRequestHandler
     private readonly ILogger _logger;
     private readonly BoundedPool<ReadWork> _pool;
 
-    /// <param name="closed">Null: there are no leader-based tables.</param>
-    /// <param name="indexes">Null: there are none.</param>
-    /// <param name="doubts">Null: replicas agree on nothing.</param>
-    /// <param name="outliers">Null: nobody asks what stands out.</param>
+    /// <param name="closed">Null if there are no leader-based tables.</param>
+    /// <param name="indexes">Null if secondary indexes are not used.</param>
+    /// <param name="doubts">The pending Paxos proposals. Null if Paxos is not used.</param>
+    /// <param name="outliers">Null if outliers are not tracked.</param>
     public ReadHandler(
         IStorageEngine engine,
         RowCache rows,
@@ -106,9 +106,11 @@ public sealed class ReadHandler : IRequestHandler
         }
     }
 
-    /// <summary>A read as a part of something else, whose sender has seen to it that this replica may answer. Null: the disk is needed and may not be waited for.</summary>
-    /// <param name="head">What is to be answered.</param>
-    /// <param name="command">Encoded, of one partition.</param>
+    /// <summary>
+    /// Runs a read within another request, whose caller has checked that this replica may serve it. Returns null if it needs the disk but
+    /// only cached data may be used.
+    /// </summary>
+    /// <param name="command">An encoded single-partition read command.</param>
     internal ReplyStatus? TryRead(ReadRequestHead head, ReadOnlySpan<byte> command, bool cachedOnly, out byte[] answer)
     {
         var work = _pool.Rent();
@@ -119,7 +121,7 @@ public sealed class ReadHandler : IRequestHandler
         return status;
     }
 
-    /// <summary>Asked when the read begins, and so no later than what it finds.</summary>
+    /// <summary>The horizon for a read. It is taken before reading, so it is never newer than the data found.</summary>
     internal FormationTime HorizonOf(in ReadCommandReader command) => command.IsSingle
         ? _horizons.HorizonOf(command.Table, command.Token)
         : _horizons.HorizonOf(command.Table, command.Token, command.EndToken);
@@ -137,14 +139,13 @@ public sealed class ReadHandler : IRequestHandler
         return true;
     }
 
-    /// <param name="passedOver">Deleted rows.</param>
     internal void Answered(in ReadCommandReader command, int passedOver)
     {
         _counters.Reads.Increment();
         _outliers?.Read(command.Table, command.IsSingle ? command.PartitionKey : [], passedOver);
     }
 
-    /// <summary>What a read that failed is answered with; counted and logged with the place that the store names.</summary>
+    /// <summary>Counts and logs a failed read, with the location that the store reports, and returns the reply status.</summary>
     internal ReplyStatus Explain(StorageId table, Exception exception)
     {
         switch (exception)
@@ -165,11 +166,11 @@ public sealed class ReadHandler : IRequestHandler
         return ReplyStatus.Failed;
     }
 
-    /// <summary>The newest timestamp may be that of a row that a brief answer leaves out, and the encoding does not tell what it stands for.</summary>
+    /// <summary>Whether the flags are valid. A brief reply omits rows, so it has no newest timestamp or digest of the encoding.</summary>
     private static bool IsKnown(ReadRequestHead head) => head <= (ReadRequestHead.Digest | ReadRequestHead.WithNewest | ReadRequestHead.ByMeaning)
         || head is ReadRequestHead.Brief or (ReadRequestHead.Brief | ReadRequestHead.Digest | ReadRequestHead.ByMeaning);
 
-    /// <summary>Whether it waits for the end of what is in doubt.</summary>
+    /// <summary>Parks the read if it covers a pending Paxos proposal. Returns true if it did.</summary>
     private bool IsHeld(in Request request, ReadWork work)
     {
         work.Begin(request.Body, request.Reply, request.Deadline);

@@ -10,7 +10,7 @@ using Coterie.Storage.Cache;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>One read on its way to the disk and back. Owned by the handler's pool; in use by one request at a time.</summary>
+/// <summary>A pooled read, from its request to its reply. Used by one request at a time.</summary>
 internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCache rows, PartitionNotes notes, LiveTables tables, IndexKeeper? indexes) : IStorageWork, IHeld
 {
     private readonly ReplicaRead _read = new(engine, rows, notes, tables, indexes);
@@ -26,7 +26,7 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
         _deadline = deadline;
     }
 
-    /// <summary>The pool did not take it: it is as it was before <see cref="Begin"/>.</summary>
+    /// <summary>Undoes <see cref="Begin"/>, because the read was not queued.</summary>
     public void Cancel() => Reset();
 
     public bool GoesOn => false;
@@ -61,7 +61,7 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
         owner.Return(this);
     }
 
-    /// <summary>False if nothing was answered because the disk is needed and may not be waited for.</summary>
+    /// <summary>Reads and replies. Returns false, without replying, if that needs the disk but only cached data may be used.</summary>
     public bool TryAnswer(ReadOnlySpan<byte> body, ReplyTo reply, bool cachedOnly)
     {
         if (TryRead((ReadRequestHead)body[0], body[1..], cachedOnly, out var answer) is not { } status)
@@ -75,8 +75,8 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
         return true;
     }
 
-    /// <summary>Null: the disk is needed and may not be waited for.</summary>
-    /// <param name="answer">Until <see cref="Clear"/>.</param>
+    /// <summary>Runs the read. Returns null if it needs the disk but only cached data may be used.</summary>
+    /// <param name="answer">The reply's body, valid until <see cref="Clear"/>.</param>
     public ReplyStatus? TryRead(ReadRequestHead head, ReadOnlySpan<byte> encoded, bool cachedOnly, out ReadOnlySpan<byte> answer)
     {
         answer = [];
@@ -95,7 +95,7 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
         }
         catch (Exception exception)
         {
-            // The edge of the I/O pool, which no exception may pass: whatever it was, this request has failed and the next has not.
+            // No exception may escape into the I/O pool. Whatever the cause, fail only this request.
             return owner.Explain(new ReadCommandReader(encoded).Table, exception);
         }
     }

@@ -7,7 +7,7 @@ using Coterie.Storage.Cache;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>Reads what a command asks for into a page: one partition, or a token range. Reused; one read at a time.</summary>
+/// <summary>Executes a read command, for one partition or a token range, into a page. Reused, for one read at a time.</summary>
 internal sealed class ReplicaRead
 {
     private readonly Page _page = new();
@@ -17,7 +17,7 @@ internal sealed class ReplicaRead
     private readonly IndexReader? _indexes;
     private readonly LiveTables _tables;
 
-    /// <param name="indexes">Null: there are none.</param>
+    /// <param name="indexes">Null if secondary indexes are not used.</param>
     public ReplicaRead(IStorageEngine engine, RowCache rows, PartitionNotes notes, LiveTables tables, IndexKeeper? indexes)
     {
         _tables = tables;
@@ -26,18 +26,17 @@ internal sealed class ReplicaRead
         _tokenRanges = new TokenRangeReader(engine, _page, _slices, _partitions);
     }
 
-    /// <summary>The encoded answer of the last <see cref="TryRun"/> that was true.</summary>
+    /// <summary>The encoded response of the last successful <see cref="TryRun"/>.</summary>
     public ReadOnlyMemory<byte> Response => _page.Response;
 
-    /// <summary>How many deleted rows it has passed over.</summary>
     public int PassedOver => _page.PassedOver;
 
-    /// <summary>The same with the horizon in front, as it is sent.</summary>
+    /// <summary>The encoded response prefixed with the horizon, as it is sent.</summary>
     public ReadOnlyMemory<byte> Reply => _page.Reply;
 
-    /// <summary>False if it needs the disk and may not wait for it: to be run again where it may.</summary>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
-    /// <exception cref="MalformedDataException">What was written is not what it should be.</exception>
+    /// <summary>Runs the read. Returns false if it needs the disk but only cached data may be used; rerun it on the I/O pool.</summary>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
+    /// <exception cref="MalformedDataException">A stored entry is malformed.</exception>
     /// <exception cref="TombstonesOverwhelmException">Too many range tombstones in one partition.</exception>
     public bool TryRun(ref ReadCommandReader command, FormationTime horizon, bool isBrief, bool cachedOnly)
     {

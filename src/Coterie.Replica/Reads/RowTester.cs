@@ -5,16 +5,18 @@ using Coterie.Model.Types;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>Looks whether rows of one table have what a read wants. What it does not know, such as a column that has just been dropped, it lets pass: the coordinator looks again.</summary>
+/// <summary>
+/// Applies a read's row filters on a replica. A filter that it cannot evaluate, as on a just-dropped column, passes: the coordinator
+/// filters again.
+/// </summary>
 internal sealed class RowTester(TableSchema table, IReadOnlyList<RowTest> tests, long nowSeconds)
 {
     private readonly KeyParts _keys = new(table);
     private readonly ColumnSchema?[] _columns = [.. tests.Select(test => ColumnOf(table, test))];
 
-    /// <summary>Rows that had what was looked for.</summary>
     public int Found { get; private set; }
 
-    /// <summary>Whether a partition is wanted that has no row: only where nothing is asked of rows.</summary>
+    /// <summary>Whether a partition without rows passes. It can only if all filters are on the partition key.</summary>
     public bool HoldsWithoutRows(ReadOnlySpan<byte> partitionKey) => tests.All(static test => test.Kind == ColumnKind.PartitionKey) && Holds(partitionKey, [], []);
 
     public bool Holds(ReadOnlySpan<byte> partitionKey, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
@@ -74,7 +76,7 @@ internal sealed class RowTester(TableSchema table, IReadOnlyList<RowTest> tests,
         _ => true,
     };
 
-    /// <summary>Of a column of one cell.</summary>
+    /// <summary>Applies a filter to the value of a single-cell column.</summary>
     private static bool HoldsInValue(RowTest test, CqlType type, ReadOnlySpan<byte> value)
     {
         if (test.Part == TestedPart.Value || type is not CollectionType collection)

@@ -2,12 +2,12 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>The slices of one command, as places in its bytes, so that they can be walked both ways and searched. Reused from read to read.</summary>
+/// <summary>A read command's slices, as offsets into its bytes, for iteration in both directions and search. Reused across reads.</summary>
 internal sealed class SliceSet
 {
     private readonly List<(Range Start, Range End)> _slices = [];
 
-    /// <summary>Rows in the place of the command's slices, each with what comes right behind it; null: there are none.</summary>
+    /// <summary>Single-row slices that replace the command's slices; null if the command's own are used.</summary>
     private List<(byte[] Start, byte[] End)>? _rows;
 
     public int Count => _rows?.Count ?? _slices.Count;
@@ -21,7 +21,7 @@ internal sealed class SliceSet
         }
     }
 
-    /// <summary>These rows alone, by their entry keys, in order.</summary>
+    /// <summary>Replaces the slices with the given rows, whose entry keys must be in order.</summary>
     public void Load(IEnumerable<byte[]> rows) => _rows = [.. rows.Select(static row => (row, (byte[])[.. row, 0x00]))];
 
     public ReadOnlySpan<byte> Start(in ReadCommandReader command, int index) => _rows is null ? command.Bytes(_slices[index].Start) : _rows[index].Start;

@@ -3,11 +3,11 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>What one scan of a partition's rows knows of stretches in which nothing is alive: which it may skip, and which it finds.</summary>
-/// <remarks>To be made before the cursor, and opened after it: what is skipped must be so in what the cursor sees.</remarks>
+/// <summary>Tracks ranges of dead rows during one scan of a partition: skips the cached ones, and caches new ones.</summary>
+/// <remarks>Create it before the cursor and open it afterwards, so that skipped ranges are valid in the cursor's snapshot.</remarks>
 internal ref struct StretchScan : IDisposable
 {
-    /// <summary>Fewer rows are not worth a note.</summary>
+    /// <summary>The fewest dead rows that are worth caching.</summary>
     private const int RowsMin = 64;
 
     private readonly PartitionNotes _notes;
@@ -18,12 +18,12 @@ internal ref struct StretchScan : IDisposable
     private ReadOnlySpan<byte> _lower;
     private ReadOnlySpan<byte> _upper;
 
-    /// <summary>Where the run of such rows began; null: the last row was alive.</summary>
+    /// <summary>Where the current run of dead rows began; null if the last row was live.</summary>
     private byte[]? _began;
     private DeadRows _dead;
     private int _rows;
 
-    /// <param name="prefix">Of the partition's keys.</param>
+    /// <param name="prefix">The partition's data key prefix.</param>
     public StretchScan(PartitionNotes notes, ReadOnlySpan<byte> prefix, in StretchView view, bool isReversed)
     {
         _notes = notes;
@@ -32,7 +32,7 @@ internal ref struct StretchScan : IDisposable
         _watch = notes.Watch(prefix);
     }
 
-    /// <summary>The scan is of the rows with <c>lower ≤ entry key &lt; upper</c>.</summary>
+    /// <summary>Starts a scan of the rows with <c>lower ≤ entry key &lt; upper</c>.</summary>
     public void Open(ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
         _known = _notes.StretchesOf(_watch);
@@ -41,7 +41,7 @@ internal ref struct StretchScan : IDisposable
         _began = (_isReversed ? upper : lower).ToArray();
     }
 
-    /// <summary>True: the row and those behind it are known, and the cursor has been told to go on behind them.</summary>
+    /// <summary>If the row is in a cached range of dead rows, moves the cursor past that range and returns true.</summary>
     public bool TrySkip(ReadOnlySpan<byte> entryKey, IStorageCursor cursor, out DeadRows skipped)
     {
         skipped = default;
@@ -64,8 +64,8 @@ internal ref struct StretchScan : IDisposable
         return true;
     }
 
-    /// <summary>After each row that was looked at.</summary>
-    /// <param name="leftOut">What the answer leaves out of it; null: nothing.</param>
+    /// <summary>Records a scanned row.</summary>
+    /// <param name="leftOut">What the reply omitted of the row as dead; null if the row is not known to be dead.</param>
     public void Row(ReadOnlySpan<byte> entryKey, in DeadRows? leftOut)
     {
         if (leftOut is not { } dead)
@@ -74,7 +74,7 @@ internal ref struct StretchScan : IDisposable
             return;
         }
 
-        // A long silent run stays one, which a write does not end.
+        // End a long silent run here, so that it stays a silent range, which a write only splits.
         if (dead.Count > 0 && _dead.Count == 0 && _rows >= RowsMin)
         {
             EndAt(Bound(entryKey, after: _isReversed));
@@ -92,17 +92,17 @@ internal ref struct StretchScan : IDisposable
         }
     }
 
-    /// <summary>The page is full, and this was its last row.</summary>
+    /// <summary>Ends the scan after this row, because the page is full.</summary>
     public void EndBehind(ReadOnlySpan<byte> entryKey) => EndAt(Bound(entryKey, after: !_isReversed));
 
-    /// <summary>There are no more rows.</summary>
+    /// <summary>Ends the scan at the end of the slice.</summary>
     public void End() => EndAt((_isReversed ? _lower : _upper).ToArray());
 
     public readonly void Dispose() => _notes.End(_watch);
 
     private static byte[] Bound(ReadOnlySpan<byte> entryKey, bool after) => after ? [.. entryKey, 0] : entryKey.ToArray();
 
-    /// <summary>One that stands for rows outside of the scan says too much.</summary>
+    /// <summary>Whether a cached range is valid for this scan. Unless silent, it must not include rows outside the scan.</summary>
     private readonly bool IsUsable(int at) => _known[at].HoldsFor(_view)
         && (_known[at].IsSilent || (_known[at].From.AsSpan().SequenceCompareTo(_lower) >= 0 && _known[at].To.AsSpan().SequenceCompareTo(_upper) <= 0));
 

@@ -8,7 +8,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>Reads a token range into a page: one walk over the table's keys. Only the partition in which an earlier page stopped is read by itself.</summary>
+/// <summary>Reads a token range into a page with one table scan. A partition resumed from an earlier page is read separately.</summary>
 internal sealed class TokenRangeReader(IStorageEngine engine, Page page, SliceSet slices, PartitionReader partitions)
 {
     /// <summary>Sorts after every entry of a partition, whose first byte is a kind.</summary>
@@ -63,7 +63,7 @@ internal sealed class TokenRangeReader(IStorageEngine engine, Page page, SliceSe
         _partitionKey.Clear();
     }
 
-    /// <summary>Walks from <see cref="_key"/>. True if the walk must go on after a partition that was cut short; then <see cref="_key"/> is there.</summary>
+    /// <summary>Scans from <see cref="_key"/>. Returns true if a partition was cut short and the scan must resume at that key.</summary>
     private bool WalkFrom(in ReadCommandReader command)
     {
         _upper.Truncate(0);

@@ -1,4 +1,4 @@
 namespace Coterie.Replica.Reads;
 
-/// <summary>The range tombstones of one partition are more than a page may hold, and a page cannot end between them.</summary>
+/// <summary>A partition has more range tombstones than fit in a page, and a page cannot end between them.</summary>
 internal sealed class TombstonesOverwhelmException(string message) : Exception(message);

@@ -2,11 +2,12 @@ using Coterie.Model.Keys;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>What is written to a partition while it is read: that, the read may not note. Owned by <see cref="PartitionNotes"/>, under its lock.</summary>
-/// <param name="prefix">Of the partition's keys.</param>
-/// <param name="place">Table and token.</param>
-/// <param name="isQuiet">When the read began nobody was writing to the partition.</param>
-/// <param name="stretches">Those that were known then.</param>
+/// <summary>
+/// Records writes to a partition during a read, so that the read caches nothing stale. Guarded by the lock of <see cref="PartitionNotes"/>.
+/// </summary>
+/// <param name="prefix">The partition's data key prefix.</param>
+/// <param name="isQuiet">True if no write to the partition was in progress when the read began.</param>
+/// <param name="stretches">The ranges of dead rows that were cached at that time.</param>
 internal sealed class WriteWatch(byte[] prefix, UInt128 place, bool isQuiet, Stretch[] stretches)
 {
     private const int KeysMax = 1_024;
@@ -18,7 +19,7 @@ internal sealed class WriteWatch(byte[] prefix, UInt128 place, bool isQuiet, Str
 
     public UInt128 Place { get; } = place;
 
-    /// <summary>Those of them to which nothing has been written since.</summary>
+    /// <summary>The cached ranges of dead rows that have not been written to since the read began.</summary>
     public Stretch[] Stretches { get; private set; } = stretches;
 
     public bool MayNoteRanges => _mayNote && !_keys.Exists(static key => IsOfRanges(key));
@@ -40,7 +41,7 @@ internal sealed class WriteWatch(byte[] prefix, UInt128 place, bool isQuiet, Str
         }
     }
 
-    /// <summary>Much has gone at once.</summary>
+    /// <summary>Invalidates everything, because a whole key range was deleted.</summary>
     public void Void()
     {
         _mayNote = false;

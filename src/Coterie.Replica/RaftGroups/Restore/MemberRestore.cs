@@ -6,16 +6,16 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.RaftGroups.Restore;
 
 /// <summary>
-/// What a member does that lacks rows, or that has lost its disk: fetches all rows of the group, and finds out when it may count again. Until both are done
-/// its reads are refused. Guarded by the member's lock; what waits for others runs beside it.
+/// Restores a Raft member that is missing rows or has lost its disk: fetches all of the group's rows, and finds out when it may count
+/// toward quorums again. Reads are refused until both are done. Guarded by the member's lock; network waits run outside it.
 /// </summary>
 /// <remarks>
-/// That rows are missing is on the disk before the first of them is removed, and until the last has come. Which entries were given out to be applied before
-/// the removal is known, and the source must have applied those: whatever comes later is applied here too.
+/// A marker on disk says that rows are missing, from before the first is removed until the last has arrived. The source must have applied
+/// every entry that was handed out here before the removal; later entries are applied here too.
 /// </remarks>
 internal sealed class MemberRestore : IAsyncDisposable
 {
-    /// <summary>Ticks until a fetch that came to nothing is tried again, and until members that did not answer are asked again.</summary>
+    /// <summary>The ticks to wait before retrying a failed fetch, or asking unresponsive members again.</summary>
     private const int PauseTicks = 10;
 
     private readonly MemberContext _member;
@@ -39,8 +39,8 @@ internal sealed class MemberRestore : IAsyncDisposable
     private Task _asking = Task.CompletedTask;
     private Task _ending = Task.CompletedTask;
 
-    /// <param name="needsRows">A fetch was under way when the node stopped.</param>
-    /// <param name="restored">Under the lock: does what follows from it that all rows are here.</param>
+    /// <param name="needsRows">True if a fetch was in progress when the node stopped.</param>
+    /// <param name="restored">Called under the lock when all rows have arrived.</param>
     public MemberRestore(MemberContext member, GroupStateMachine state, bool needsRows, Action restored)
     {
         _member = member;
@@ -55,17 +55,17 @@ internal sealed class MemberRestore : IAsyncDisposable
         SetClosed();
     }
 
-    /// <summary>The log begins anew, on the disk and then in memory: meanwhile nothing else of it is written.</summary>
+    /// <summary>True while the log is being restarted, on disk and then in memory. No other log write may start meanwhile.</summary>
     public bool IsRestarting { get; private set; }
 
-    /// <summary>What the member lacks is not in the leader's log any more: all rows are wanted, as of the position or later.</summary>
+    /// <summary>Schedules a fetch of all rows as of the snapshot's position or later, as the leader's log is compacted.</summary>
     public void Want(RaftFetch fetch)
     {
         (_member.NeedsRows, _source, _position, _membership, _ticksToFetch) = (true, _member.NodeAt(fetch.From) ?? _parts.Self, fetch.Position, fetch.Membership, 0);
         SetClosed();
     }
 
-    /// <param name="isLogIdle">No term or vote is on its way to the disk.</param>
+    /// <param name="isLogIdle">True if no write of a term or vote is pending.</param>
     public void Tick(bool isLogIdle)
     {
         if (_fetched is { } fetched && _fetching.IsCompleted && (isLogIdle || fetched.Position is null))
@@ -117,7 +117,7 @@ internal sealed class MemberRestore : IAsyncDisposable
         _fetching = FetchAsync(new RowsFetch(_parts, _group, source, least), removal, position);
     }
 
-    /// <summary>The leader, if it is not this member; or whoever has not been asked for longest.</summary>
+    /// <summary>Picks the node to fetch from: the leader if that is another node, else the other members in turn.</summary>
     private NodeId? SourceOf(LogPosition? position)
     {
         if (position is not null)
@@ -153,7 +153,7 @@ internal sealed class MemberRestore : IAsyncDisposable
         }
     }
 
-    /// <summary>All rows have come. Begun under the lock.</summary>
+    /// <summary>Finishes a fetch after all rows have arrived. Must be started under the lock.</summary>
     private async Task EndFetchAsync(LogPosition? position, long stamp)
     {
         var end = RestoreWrite.End(_store, position, _membership, position is { } restart && _core.Log.Has(restart), stamp);
@@ -176,7 +176,7 @@ internal sealed class MemberRestore : IAsyncDisposable
         }
     }
 
-    /// <summary>The leader offers its state again, if the member still needs it; if not, the rows are needed all the same.</summary>
+    /// <summary>Schedules a retry of a failed fetch. The rows are needed whether or not the leader offers its snapshot again.</summary>
     private void Failed(LogPosition? position)
     {
         if (_position == position)
@@ -225,11 +225,11 @@ internal sealed class MemberRestore : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
-    /// <summary>The record that says that this member has lost its disk goes, together with the state that makes up for it. Again if there is no room.</summary>
+    /// <summary>Durably ends the passive state, together with the term and vote that make it safe. Retried if the write fails.</summary>
     private async Task EndAsync()
     {
         var end = RestoreWrite.EndPassive(_store, new HardState(_core.Term, _core.Vote), _parts.LastLoss);

@@ -7,12 +7,11 @@ using Coterie.Model.Ids;
 namespace Coterie.Replica.RaftGroups.Restore;
 
 /// <summary>
-/// What a member that has lost its disk finds out before it counts again. Whatever it had promised was in a term that another member knows, since a
-/// candidate keeps its own term before it asks for votes: so all others are asked. What it had acknowledged may have been committed by its acknowledgement:
-/// so it waits until it has what the leader has committed, where its acknowledgements do not count any more.
+/// Finds out when a Raft member that lost its disk may count toward quorums again. It asks all other members for their terms: any vote that
+/// it forgot was in a term that one of them knows, since a candidate stores its term before it requests votes. Its lost acknowledgements
+/// may have committed entries, so it then waits until it has all that the leader committed before discarding them.
 /// </summary>
-/// <param name="parts">Of the node.</param>
-/// <param name="group">As it is now: its members may change meanwhile.</param>
+/// <param name="group">Returns the current group, whose members may change meanwhile.</param>
 internal sealed class PassiveReturn(GroupParts parts, Func<ReplicaGroup> group)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
@@ -20,19 +19,18 @@ internal sealed class PassiveReturn(GroupParts parts, Func<ReplicaGroup> group)
 
     public bool HasAskedAll => Others.All(_terms.ContainsKey);
 
-    /// <summary>Of those who have answered.</summary>
     public long HighestTerm => _terms.Count == 0 ? 0 : _terms.Values.Max();
 
-    /// <summary>Entries up to here must be applied; null: not known yet.</summary>
+    /// <summary>The index up to which entries must be applied; null if not known yet.</summary>
     public long? Committed { get; private set; }
 
-    /// <summary>Nobody has ever led, so nothing has ever been promised.</summary>
+    /// <summary>True if no member has ever led, so that no promise can have been made.</summary>
     public bool NothingEver => HasAskedAll && HighestTerm == 0;
 
-    /// <summary>Who will not come back can do nothing any more with what it was promised.</summary>
+    /// <summary>The members to ask. A node that is gone for good cannot use a promise, so it is left out.</summary>
     private IEnumerable<NodeId> Others => group().Nodes.Where(node => node != parts.Self && !group().Gone.Contains(node));
 
-    /// <summary>One round of questions: to those who have not answered yet, and then to the leader.</summary>
+    /// <summary>Runs one round of requests: to the members that have not replied yet or, once all have, to the leader.</summary>
     public async Task AskAsync(NodeId? leader, CancellationToken cancellationToken)
     {
         if (HasAskedAll)

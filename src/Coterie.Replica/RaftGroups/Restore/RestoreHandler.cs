@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 
-/// <summary>Answers members that lack what the logs do not hold any more, or that have lost their disks: with pages of rows, and with this member's term.</summary>
+/// <summary>Serves Raft members that are behind the compacted log or lost their disks: pages of rows, and this member's term.</summary>
 public sealed class RestoreHandler(GroupMembers members, GroupTables tables, ClosedGroups closed, IStorageEngine engine, ReplicaCounters counters, ILogger<RestoreHandler> logger) : IRequestHandler
 {
     private const int PageBytesMax = 512 * 1024;
@@ -25,7 +25,7 @@ public sealed class RestoreHandler(GroupMembers members, GroupTables tables, Clo
                 return;
             }
 
-            // What is asked for now may be later than what is asked about, never earlier: so it is looked at first.
+            // Check the applied index before reading, so that the rows may be newer than requested but never older.
             var asked = RowsRequest.Read(request.Body);
             if (StampFor(asked, request.Epoch) is not { } stamp)
             {
@@ -55,7 +55,7 @@ public sealed class RestoreHandler(GroupMembers members, GroupTables tables, Clo
         }
         else
         {
-            // Not heard of the group yet.
+            // This node does not know the group yet.
             request.Reply.Send(ReplyStatus.Stale, []);
         }
     }
@@ -70,14 +70,14 @@ public sealed class RestoreHandler(GroupMembers members, GroupTables tables, Clo
         }
         catch (Exception exception)
         {
-            // The edge of the I/O pool, which no exception may pass.
+            // No exception may escape into the I/O pool.
             counters.Corrupt.Increment();
             ReplicaLog.TreeNotAnswered(logger, Verb.GroupRows, exception);
             reply.Send(ReplyStatus.Failed, []);
             return;
         }
 
-        // A member that began to fetch them itself while the page was read has removed rows.
+        // Check again: if this member began its own fetch while the page was read, it has removed rows.
         if (StampFor(asked, placed) is null)
         {
             reply.Send(ReplyStatus.Stale, []);
@@ -91,11 +91,11 @@ public sealed class RestoreHandler(GroupMembers members, GroupTables tables, Clo
         reply.Send(ReplyStatus.Ok, body.WrittenSpan);
     }
 
-    /// <summary>The greatest stamp of the rows, if they are all here, and the asker means the same ones; else null.</summary>
+    /// <summary>The rows' highest timestamp; null unless they are all here and the requester means the same ranges.</summary>
     private long? StampFor(in RowsRequest asked, Epoch placed) =>
         tables.HasPartsAsOf(asked.Group, placed) && !tables.PartsToCome(asked.Group).Exists(part => closed.Contains(part.Id)) ? members.Find(asked.Group)?.Source.StampIfApplied(asked.Least) : null;
 
-    /// <summary>The key to go on at; null: that was all.</summary>
+    /// <summary>Reads a page of rows. Returns the key to continue from, or null after the last page.</summary>
     private byte[]? ReadPage(in RowsRequest asked, ArrayBufferWriter<byte> entries)
     {
         foreach (var range in tables.ScopeOf(asked.Group).Ranges)

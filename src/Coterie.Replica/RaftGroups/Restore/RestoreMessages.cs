@@ -5,9 +5,9 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 
-/// <summary>A page of a group's rows is asked for.</summary>
-/// <param name="Least">The rows must have everything up to this index of the log.</param>
-/// <param name="From">The key to begin at; empty: the first.</param>
+/// <summary>A request for one page of a Raft group's rows.</summary>
+/// <param name="Least">The rows must include all entries up to this log index.</param>
+/// <param name="From">The key to start at; empty for the first page.</param>
 internal readonly record struct RowsRequest(GroupId Group, long Least, byte[] From)
 {
     public byte[] ToBytes()
@@ -19,7 +19,7 @@ internal readonly record struct RowsRequest(GroupId Group, long Least, byte[] Fr
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <exception cref="MalformedDataException">Not such a request.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid request.</exception>
     public static RowsRequest Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -29,9 +29,8 @@ internal readonly record struct RowsRequest(GroupId Group, long Least, byte[] Fr
     }
 }
 
-/// <summary>What a member says of itself to one that has lost its disk.</summary>
-/// <param name="Term">The latest it has seen.</param>
-/// <param name="Committed">If it leads, knows all that is committed, and has heard that the asker counts for nothing: as far as entries are committed. Else -1.</param>
+/// <summary>A Raft member's reply to a member that has lost its disk.</summary>
+/// <param name="Committed">The commit index, if the sender leads, knows all commits and has seen the requester passive; else -1.</param>
 internal readonly record struct TermReply(long Term, long Committed)
 {
     public const long NotLeading = -1;
@@ -44,7 +43,7 @@ internal readonly record struct TermReply(long Term, long Committed)
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid reply.</exception>
     public static TermReply Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

@@ -3,15 +3,15 @@ using Coterie.Raft;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 
-/// <summary>What a member tells others that lack rows, or have lost their disks.</summary>
+/// <summary>Provides this member's term and progress to members that are missing rows or have lost their disks.</summary>
 internal sealed class RestoreSource(MemberContext member, GroupStateMachine state)
 {
     private readonly bool[] _heardPassive = new bool[Membership.MembersMax];
 
-    /// <summary>Under the lock: a reply to what the leader has sent, which says whether who sent it counts.</summary>
+    /// <summary>Records from a follower's reply whether it is passive. The caller must hold the lock.</summary>
     public void Heard(RaftMessage message) => _heardPassive[message.From] = message.IsPassive;
 
-    /// <summary>To one that has lost its disk.</summary>
+    /// <summary>Builds the reply to a member that has lost its disk, and discards that member's acknowledgements.</summary>
     public TermReply TermFor(NodeId asker)
     {
         using (member.Gate.Enter())
@@ -23,13 +23,13 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
                 core.Forget(index);
             }
 
-            // Only who has heard that the asker counts for nothing commits without its acknowledgements, even if some that are older come late.
+            // Only a leader that has seen the requester passive commits without its acknowledgements, even if old ones arrive late.
             var leads = index >= 0 && _heardPassive[index] && core is { Role: RaftRole.Leader, KnowsCommitted: true };
             return new TermReply(core.Term, leads ? core.Log.Committed : TermReply.NotLeading);
         }
     }
 
-    /// <summary>The greatest stamp of what is here, if all rows up to the index are; else null.</summary>
+    /// <summary>The highest timestamp here, if all rows are present and applied up to the index; otherwise null.</summary>
     public long? StampIfApplied(long index)
     {
         using (member.Gate.Enter())

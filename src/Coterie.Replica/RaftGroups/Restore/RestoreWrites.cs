@@ -6,14 +6,14 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 
-/// <summary>A step of a restore, or of a sweep, on its way to the disk, awaited.</summary>
+/// <summary>An awaited write for one step of a restore or a sweep.</summary>
 internal sealed class RestoreWrite(int bytes, Action<StorageBatch> append) : AwaitedWrite
 {
     public override int Bytes => bytes;
 
-    /// <param name="entries">Valid.</param>
-    /// <param name="oldest">No deletion in them was formed before.</param>
-    /// <param name="isWanted">Asked on the writer loop; false: nothing is written.</param>
+    /// <param name="entries">Validated rows, encoded as an entry list.</param>
+    /// <param name="oldest">No tombstone in the rows was created before this time.</param>
+    /// <param name="isWanted">Checked on the writer loop. If it returns false, nothing is written.</param>
     public static RestoreWrite Rows(byte[] entries, long oldest, Func<bool> isWanted) => new(entries.Length, batch =>
     {
         if (!isWanted())
@@ -29,14 +29,14 @@ internal sealed class RestoreWrite(int bytes, Action<StorageBatch> append) : Awa
         }
     });
 
-    /// <summary>All rows are here.</summary>
+    /// <summary>Records that all rows have been fetched.</summary>
     public static RestoreWrite End(GroupStore store, LogPosition? restart, Membership? membership, bool keepsEntries, long stamp) =>
         new(64, batch => store.EndFetch(batch, restart, membership, keepsEntries, stamp));
 
-    /// <summary>The member counts again.</summary>
+    /// <summary>Records that the member counts toward quorums again.</summary>
     public static RestoreWrite EndPassive(GroupStore store, HardState state, long lastLoss) => new(64, batch => store.EndPassive(batch, state, lastLoss));
 
-    /// <summary>What is applied is not applied again.</summary>
+    /// <summary>Records the applied index, so that a restart does not apply those entries again.</summary>
     public static RestoreWrite Mark(GroupStore store, SweepPermit permit) => new(64, batch => store.MarkApplied(batch, permit.Index, permit.Stamp));
 
     public override void AppendTo(StorageBatch batch) => append(batch);

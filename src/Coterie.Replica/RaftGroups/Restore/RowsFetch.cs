@@ -12,15 +12,15 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.RaftGroups.Restore;
 
 /// <summary>
-/// One attempt to bring all rows of a group from another member: page after page, each durable before the next is asked for. The pages are read one after
-/// another while entries are applied there and here; that they mix does no harm, since rows are joins and an entry applied twice changes nothing.
+/// One attempt to fetch all of a Raft group's rows from another member. Each page is durable before the next is requested. Both nodes keep
+/// applying entries meanwhile, which is harmless, because rows are merged and applying an entry is idempotent.
 /// </summary>
 internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, long least)
 {
     private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(5);
 
-    /// <param name="removal">Enqueued already: nothing that is applied from now on may be removed.</param>
-    /// <returns>The greatest stamp of what the rows include; null: it came to nothing.</returns>
+    /// <param name="removal">The removal of the old rows. It must already be queued, so that it removes nothing applied later.</param>
+    /// <returns>The highest timestamp that the rows include; null if the fetch failed.</returns>
     public async Task<long?> RunAsync(RowsRemoval removal, CancellationToken cancellationToken)
     {
         try
@@ -68,7 +68,7 @@ internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, 
         return stamp;
     }
 
-    /// <summary>False: one of the parts has begun, and what this brings of it would be older than what it has.</summary>
+    /// <summary>Returns false if a split-off group has started, since its fetched rows would be older than its own.</summary>
     private bool IsWanted(GroupScope scope) => parts.GroupTables.HasPartsAsOf(group, scope.Epoch);
 
     private (long Stamp, byte[] Next, RestoreWrite? Rows) Read(GroupScope scope, byte[] body)
@@ -77,7 +77,7 @@ internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, 
         var stamp = reader.ReadInt64();
         var next = reader.ReadBlock(Limits.DataKeyBytesMax, "key").ToArray();
 
-        // With their length, so that a page which ends too early, even behind a row, is none.
+        // The rows are length-prefixed, so that a truncated page is rejected even if it ends at a row boundary.
         var entries = reader.ReadBlock(Limits.PeerFrameBytesMax, "rows").ToArray();
         reader.ExpectEnd("a page of rows");
         reader = new ByteReader(entries);
@@ -94,7 +94,7 @@ internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, 
 
             if (parts.GroupTables.GroupOf(table, token) is not { } keeper || !scope.Groups.Contains(keeper))
             {
-                // Dropped meanwhile, or not heard of yet: the next attempt finds out.
+                // The table was dropped meanwhile or is not known here yet. The next attempt will tell.
                 throw new MalformedDataException($"a row of table {table}, which is none of the group's as far as is known here");
             }
 

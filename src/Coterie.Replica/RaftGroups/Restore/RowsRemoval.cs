@@ -4,28 +4,29 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.RaftGroups.Restore;
 
 /// <summary>
-/// The rows of a group go from this node, in one with what is kept of it from then on. Which rows those are is looked up on the writer loop: what was enqueued before went by the same metadata, or by earlier ones.
+/// Deletes a Raft group's rows from this node, atomically with a change of its stored state. The ranges are looked up on the writer loop,
+/// so that all writes queued earlier used the same or older metadata.
 /// </summary>
-/// <param name="mark">Says what is kept. False: there is nothing to do any more.</param>
+/// <param name="mark">Writes the change of the stored state. Returns false if the removal is not needed any more.</param>
 internal sealed class RowsRemoval(GroupParts parts, GroupStore store, Func<StorageBatch, bool> mark) : AwaitedWrite
 {
     public override int Bytes => 1024;
 
     public override bool MayUseReserve => true;
 
-    /// <summary>What has gone, once this is durable. Null: nothing, since a part of the ranges has begun for itself here, and this node has not heard that it has elsewhere.</summary>
+    /// <summary>The removed ranges, once durable. Null if a split-off group has started here but not yet in the metadata.</summary>
     public GroupScope? Removed { get; private set; }
 
-    /// <summary>The rows are to be fetched, and that is kept: a crash in the middle begins anew.</summary>
+    /// <summary>Removes the rows before a fetch, and records the fetch, so that it restarts after a crash.</summary>
     public static RowsRemoval ToFetch(GroupParts parts, GroupStore store) => new(parts, store, batch =>
     {
         store.BeginFetch(batch);
         return true;
     });
 
-    /// <summary>The node gets a seat: whatever it had of the group, from another one or by chance, goes.</summary>
-    /// <param name="isSeated">It has the seat by now.</param>
-    /// <param name="needsRows">They are fetched whatever the log says.</param>
+    /// <summary>Records this node's new member id, and removes any data that it had for the group from before.</summary>
+    /// <param name="isSeated">Whether the node has taken the member id meanwhile.</param>
+    /// <param name="needsRows">True to fetch the rows regardless of the log.</param>
     public static RowsRemoval ToTakeSeat(GroupParts parts, GroupStore store, int seat, Func<bool> isSeated, bool needsRows) => new(parts, store, batch =>
     {
         if (isSeated())
@@ -42,7 +43,7 @@ internal sealed class RowsRemoval(GroupParts parts, GroupStore store, Func<Stora
         return true;
     });
 
-    /// <summary>The node has left the group.</summary>
+    /// <summary>Removes the rows and state of a group that this node has left.</summary>
     public static RowsRemoval ToLeave(GroupParts parts, GroupStore store) => new(parts, store, batch =>
     {
         store.Forget(batch);
