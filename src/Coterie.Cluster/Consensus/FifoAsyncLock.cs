@@ -3,8 +3,8 @@ using Coterie.Model.Threading;
 namespace Coterie.Cluster.Consensus;
 
 /// <summary>
-/// One at a time, in the order in which they came; who waits may give up. A semaphore or a channel that waits with a token gives up through
-/// the thread pool, where the simulator has lost it.
+/// An async lock that admits waiters in arrival order and lets them cancel. A semaphore or a channel would cancel a wait through the thread
+/// pool, which the simulator cannot control.
 /// </summary>
 public sealed class FifoAsyncLock
 {
@@ -12,8 +12,8 @@ public sealed class FifoAsyncLock
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private bool _taken;
 
-    /// <summary>Completes when it is the caller's turn, who must end it with <see cref="Leave"/>.</summary>
-    /// <exception cref="OperationCanceledException">The caller gave up first, and has no turn to end.</exception>
+    /// <summary>Completes when the caller holds the lock. The caller must release it with <see cref="Leave"/>.</summary>
+    /// <exception cref="OperationCanceledException">The wait was cancelled; the caller does not hold the lock.</exception>
     public async Task EnterAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -40,7 +40,7 @@ public sealed class FifoAsyncLock
         {
             while (_waiting.TryDequeue(out var next))
             {
-                // One that has given up is passed over.
+                // Skip waiters that have cancelled.
                 if (next.TrySetResult())
                 {
                     return;

@@ -10,7 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Drops;
 
 /// <summary>
-/// Lets go of what was dropped or truncated when its time is over, and of all of it when a disk runs full. Every node looks: the first member that lives sees to the time, and each to its own disk.
+/// Permanently deletes dropped or truncated data when its retention ends, or all of it when a disk is nearly full. The first live member
+/// checks retention; every node checks its own disk.
 /// </summary>
 /// <param name="isRunningFull">Whether this node's disk has little room left.</param>
 public sealed partial class DropKeeper(

@@ -2,9 +2,9 @@ namespace Coterie.Cluster.Drops;
 
 public sealed record DropOptions
 {
-    /// <summary>How long what was dropped or truncated can come back.</summary>
+    /// <summary>How long dropped or truncated data can be restored.</summary>
     public TimeSpan KeepFor { get; init; } = TimeSpan.FromDays(1);
 
-    /// <summary>How often it is looked whether that is over, or the disk needs the room.</summary>
+    /// <summary>How often to check whether retention has ended or the disk is nearly full.</summary>
     public TimeSpan LookInterval { get; init; } = TimeSpan.FromSeconds(5);
 }

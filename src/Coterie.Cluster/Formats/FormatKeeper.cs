@@ -10,22 +10,22 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Formats;
 
 /// <summary>
-/// Raises the cluster's format level: by itself when all members have been able to read the next one for a while, at once when an operator says so, and before the
-/// node serves where the cluster is below what its program still writes. See docs/decisions/0011-format-levels.md.
+/// Raises the cluster's format level: automatically once all members have supported the next level for a while, immediately on an
+/// operator's command, and at startup if the level is older than this program can write. See docs/decisions/0011-format-levels.md.
 /// </summary>
 public sealed partial class FormatKeeper(
     NodeId self, IMetadataView metadata, IMetadataChanger changer, Messenger messenger, FormatOptions options, TimeProvider time, ILogger<FormatKeeper> logger)
     : BackgroundLoop
 {
-    /// <summary>How often it is looked whether all members are there.</summary>
+    /// <summary>How often to check whether all members are connected.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan MeetTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>The members' programs as this node knows them now.</summary>
+    /// <summary>The format levels that the members support, as currently known to this node.</summary>
     public FormatOutlook Outlook() => OutlookOf(metadata.Current.FormatLevel, metadata.Current.Nodes.Keys);
 
-    /// <summary>The level of a cluster that these nodes form.</summary>
+    /// <summary>The initial format level for a new cluster of these nodes.</summary>
     public FormatLevel LevelOfNew(IEnumerable<NodeId> nodes)
     {
         var outlook = OutlookOf(options.Program.LeastWritten, nodes);
@@ -33,7 +33,8 @@ public sealed partial class FormatKeeper(
     }
 
     /// <summary>
-    /// A cluster that was stopped as a whole may be started with a program that no longer writes the cluster's level: its members go up before they serve anybody.
+    /// Raises the level to the oldest one that this program writes, before clients are served. This is needed when a whole cluster is
+    /// stopped and restarted with a much newer program.
     /// </summary>
     public async Task RaiseToWrittenAsync(CancellationToken cancellationToken)
     {
@@ -43,8 +44,8 @@ public sealed partial class FormatKeeper(
         }
     }
 
-    /// <summary>By an operator. The outcome in words if it was not done; null: the cluster uses the next level.</summary>
-    /// <param name="withoutAbsent">Members that are not there do not hold it up.</param>
+    /// <summary>Raises the level on an operator's command. Returns null on success, otherwise the reason for the failure.</summary>
+    /// <param name="withoutAbsent">Whether to proceed even if some members are unreachable.</param>
     public async Task<string?> RaiseAsync(bool withoutAbsent, CancellationToken cancellationToken)
     {
         await MeetAllAsync(cancellationToken);
@@ -60,7 +61,8 @@ public sealed partial class FormatKeeper(
         var absent = outlook.Absent.Select(member => NameOf(member.Node)).ToList();
         if (absent.Count > 0 && !withoutAbsent)
         {
-            return $"{string.Join(", ", absent)} cannot be asked which formats it reads. Start it, or raise the level without it: it will then be refused until it runs a version that reads level {outlook.Next}.";
+            return $"{string.Join(", ", absent)} cannot be asked which formats it reads. Start it, or raise the level without it: "
+                + $"it will then be refused until it runs a version that reads level {outlook.Next}.";
         }
 
         try
@@ -94,7 +96,7 @@ public sealed partial class FormatKeeper(
                 continue;
             }
 
-            // The first of the members proposes, to spare rivalry: all are there.
+            // Only the first member proposes, to avoid contention. All members are up at this point.
             readySince ??= time.GetTimestamp();
             if (time.GetElapsedTime(readySince.Value) >= options.RaiseAfter && isFirst)
             {
@@ -103,7 +105,9 @@ public sealed partial class FormatKeeper(
         }
     }
 
-    /// <summary>Members say what they read when they are connected to. In a large cluster most are not: this node says something to each of them.</summary>
+    /// <summary>
+    /// Contacts every unconnected member. Members report their format level on connecting, and in a large cluster most are not connected.
+    /// </summary>
     private async Task MeetAllAsync(CancellationToken cancellationToken)
     {
         if (!WatchPlan.IsOfEverybody(metadata.Current))

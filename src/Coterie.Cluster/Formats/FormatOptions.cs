@@ -2,15 +2,17 @@ using Coterie.Model.Formats;
 
 namespace Coterie.Cluster.Formats;
 
-/// <summary>What a node reads, and when the cluster's format level rises.</summary>
+/// <summary>Configures which format level a node supports, and when the cluster's level rises.</summary>
 public sealed record FormatOptions
 {
-    /// <summary>The program's own level: the greatest that it reads. It writes and speaks this one and the one before.</summary>
+    /// <summary>The highest format level that this program reads. It writes and sends this level and the previous one.</summary>
     public FormatLevel Program { get; init; } = FormatLevel.Newest;
 
-    /// <summary>The level does not rise by itself as long as any member says so. An operator may raise it all the same.</summary>
+    /// <summary>If any member sets this, the level does not rise automatically. An operator can still raise it.</summary>
     public bool Hold { get; init; }
 
-    /// <summary>For how long all members must have been there, and able to read the next level, before it rises by itself: time to go back to the program before.</summary>
+    /// <summary>
+    /// How long all members must be up and support the next level before it rises automatically. This leaves time for a rollback.
+    /// </summary>
     public TimeSpan RaiseAfter { get; init; } = TimeSpan.FromMinutes(10);
 }

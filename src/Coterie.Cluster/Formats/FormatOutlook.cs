@@ -4,15 +4,15 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Formats;
 
-/// <summary>What this node knows of a member's program.</summary>
-/// <param name="Reads">The greatest level that it reads; null: it is not connected.</param>
-/// <param name="Holds">Its operator does not want the level to rise by itself.</param>
+/// <summary>A member's format support, as known to this node.</summary>
+/// <param name="Reads">The highest level that the member reads; null if it is not connected.</param>
+/// <param name="Holds">Whether the member is configured to block automatic level upgrades.</param>
 public sealed record MemberFormat(NodeId Node, FormatLevel? Reads, bool Holds);
 
-/// <summary>Whether the cluster's format level can rise, and why not. Pure.</summary>
-/// <param name="Level">What the cluster uses.</param>
-/// <param name="Next">What it could use: the greatest that every connected member reads. Not less than <paramref name="Level"/>.</param>
-/// <param name="Members">All of them.</param>
+/// <summary>Computes whether the cluster's format level can rise and, if not, why.</summary>
+/// <param name="Level">The cluster's current level.</param>
+/// <param name="Next">The highest level that every connected member reads; at least <paramref name="Level"/>.</param>
+/// <param name="Members">All members, connected or not.</param>
 public sealed record FormatOutlook(FormatLevel Level, FormatLevel Next, ImmutableArray<MemberFormat> Members)
 {
     public static FormatOutlook Of(FormatLevel level, IEnumerable<MemberFormat> members)
@@ -24,9 +24,9 @@ public sealed record FormatOutlook(FormatLevel Level, FormatLevel Next, Immutabl
 
     public bool CanRise => Next > Level;
 
-    /// <summary>Members of which it is not known what they read. One that comes back with too old a program is refused.</summary>
+    /// <summary>Members whose supported level is unknown. One that returns with too old a program is refused.</summary>
     public IEnumerable<MemberFormat> Absent => Members.Where(static member => member.Reads is null);
 
-    /// <summary>Nobody is asked: all are there and able, and none holds it back.</summary>
+    /// <summary>Whether the level can rise automatically: all members are connected, support it, and none blocks it.</summary>
     public bool RisesByItself => CanRise && Members.All(static member => member.Reads is not null && !member.Holds);
 }

@@ -3,20 +3,20 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Membership;
 
 /// <summary>
-/// How far this node's wall clock is from those of the others, by their heartbeats: from the median of all clocks, its own among them, so that one that is off is blamed
-/// alone. With two nodes nobody knows whose it is, and each is off by half. Says so in the log. Not thread-safe.
+/// Tracks and logs this node's wall-clock offset, measured by heartbeats. The reference is the median of all clocks, including its own, so
+/// only a wrong clock is blamed. With two nodes, each reports half of the difference. Not thread-safe.
 /// </summary>
 internal sealed class ClockOffset(ILogger logger)
 {
-    /// <summary>More than clocks that are kept by NTP ever are.</summary>
+    /// <summary>Larger than any offset between clocks synchronized by NTP.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Positive: this clock is ahead.</summary>
+    /// <summary>Positive if this node's clock is ahead.</summary>
     public TimeSpan Value { get; private set; }
 
     public bool IsOff { get; private set; }
 
-    /// <param name="others">By how much each of the others that are alive is ahead of this one.</param>
+    /// <param name="others">How far each live peer's clock is ahead of this node's.</param>
     public void Update(IEnumerable<TimeSpan> others)
     {
         Value = -Median([.. others.Append(TimeSpan.Zero).Order()]);

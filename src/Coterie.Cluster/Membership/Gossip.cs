@@ -5,8 +5,9 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Membership;
 
 /// <summary>
-/// Carries <see cref="Hearsay"/> between the members of a large cluster: at each heartbeat this node and one of those that it watches, in turn, tell each other all that they
-/// know. Who finds that a member does not answer says so at once to all that it watches: they ask that member themselves, and whoever finds the same passes it on.
+/// Spreads <see cref="Hearsay"/> in a large cluster. At each heartbeat, this node swaps its whole table with one watched peer, round robin.
+/// A node that finds a member silent notifies all its watched peers at once; each probes that member, and forwards the report if it finds
+/// the same.
 /// </summary>
 internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequestHandler, IReplySink
 {
@@ -18,10 +19,10 @@ internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequ
 
     public Hearsay Heard { get; } = new(parts.Self);
 
-    /// <summary>A message that waited for longer makes what it tells of seem younger than it is.</summary>
+    /// <summary>The message timeout is short, because a delayed message makes the ages in it seem more recent than they are.</summary>
     private TimeSpan Timeout => parts.Options.HeartbeatInterval * 2;
 
-    /// <param name="peers">Those that this node asks.</param>
+    /// <param name="peers">The peers to which this node sends heartbeats.</param>
     public void Exchange(ReadOnlySpan<Peer> peers)
     {
         for (var i = 0; i < peers.Length; i++)
@@ -35,7 +36,7 @@ internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequ
         }
     }
 
-    /// <summary>This node has found that the member does not answer.</summary>
+    /// <summary>Notifies the live watched peers that a member does not reply.</summary>
     public void TellSilent(NodeId silent, ReadOnlySpan<Peer> peers)
     {
         Span<byte> body = stackalloc byte[SilentBytes];
@@ -59,7 +60,7 @@ internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequ
         }
         else if (request.Body is [TableKind, ..])
         {
-            // The answer first: it is to say what this node knew, not what it has just been told.
+            // Reply before merging, so that the reply holds this node's own knowledge and does not echo the request.
             request.Reply.Send(ReplyStatus.Ok, Table());
             Join(request.Body[1..]);
         }

@@ -9,19 +9,20 @@ using Coterie.Model.Time;
 namespace Coterie.Cluster.Membership;
 
 /// <summary>
-/// What the members of a large cluster tell each other of all members: how long ago somebody last had an answer of each, and how far each has the metadata. Two tables are
-/// joined by what is newest, in any order and any number of times. Nobody vouches for itself: who cannot be asked is not alive.
+/// The gossip table of a large cluster: for each member, how long ago any node last had a reply from it, and its metadata epoch. Tables
+/// merge by taking the newest values, in any order and any number of times. A node never reports itself alive: only its replies to others
+/// count.
 /// </summary>
 /// <remarks>
-/// Ages travel, not times: no clock is compared with another. Each is rounded up on its way, by more than a message takes, so nothing grows younger by being passed on.
-/// A table is understood by who has the same members; while the metadata is on its way some are not, and are left unread.
+/// Tables carry ages instead of times, so clocks are never compared. Each hop rounds an age up by more than the transit time, so forwarding
+/// never makes it younger. A table with a different member list, as happens while metadata propagates, is ignored.
 /// </remarks>
 internal sealed class Hearsay(NodeId self)
 {
     public const int HeaderBytes = 3 * sizeof(long);
     public const int BytesPerMember = 2;
 
-    /// <summary>As bytes: what is older, or further behind, than can be said; and what is not known.</summary>
+    /// <summary>Special byte values: the cap for an age or an epoch lag, and the marker for unknown.</summary>
     private const int MostSaid = 254;
     private const byte Unknown = 255;
 
@@ -35,7 +36,7 @@ internal sealed class Hearsay(NodeId self)
     private long[] _epochs = [];
     private Said[] _said = [];
 
-    /// <summary>The members of this metadata from now on; what is known of those that stay is kept.</summary>
+    /// <summary>Switches to the member list of this metadata, preserving the entries of the members that remain.</summary>
     public void Follow(ClusterMetadata metadata)
     {
         using (_lock.Enter())
@@ -57,7 +58,7 @@ internal sealed class Hearsay(NodeId self)
         }
     }
 
-    /// <summary>When somebody last had an answer of the member, as far as was heard here; null: nothing was.</summary>
+    /// <summary>When any node last had a reply from the member, according to gossip; null if unknown.</summary>
     public TimeSpan? LastAnswerOf(NodeId member)
     {
         using (_lock.Enter())
@@ -66,8 +67,8 @@ internal sealed class Hearsay(NodeId self)
         }
     }
 
-    /// <summary>The members of whom something else is to be said than at the last call: that somebody has had an answer lately, or that nobody has.</summary>
-    /// <param name="ageMax">How old the last answer may be.</param>
+    /// <summary>Returns the members whose state (replied recently, or silent) has changed since the last call.</summary>
+    /// <param name="ageMax">The maximum age of a reply that counts as recent.</param>
     public List<NodeId> Changed(TimeSpan now, TimeSpan ageMax)
     {
         var changed = new List<int>();
@@ -87,7 +88,7 @@ internal sealed class Hearsay(NodeId self)
         }
     }
 
-    /// <summary>How far the member has the metadata, at least; null: nothing was heard of it.</summary>
+    /// <summary>A lower bound on the member's metadata epoch; null if unknown.</summary>
     public Epoch? EpochOf(NodeId member)
     {
         using (_lock.Enter())
@@ -96,7 +97,7 @@ internal sealed class Hearsay(NodeId self)
         }
     }
 
-    /// <summary>This node has had an answer.</summary>
+    /// <summary>Records that this node received a reply from the member.</summary>
     public void Answered(NodeId member, TimeSpan now)
     {
         using (_lock.Enter())
@@ -108,7 +109,7 @@ internal sealed class Hearsay(NodeId self)
         }
     }
 
-    /// <summary>This node was away for so long: what it did not hear meanwhile is nobody's fault.</summary>
+    /// <summary>Discounts a pause of this node, so that it does not count as silence of the members.</summary>
     public void DiscountPause(TimeSpan pause)
     {
         using (_lock.Enter())
@@ -120,8 +121,8 @@ internal sealed class Hearsay(NodeId self)
         }
     }
 
-    /// <param name="epoch">How far this node has the metadata.</param>
-    /// <param name="stampCeiling">Above all stamps that this node knows to be acknowledged.</param>
+    /// <param name="epoch">This node's metadata epoch.</param>
+    /// <param name="stampCeiling">An upper bound on all timestamps that this node knows to be acknowledged.</param>
     public byte[] ToBytes(TimeSpan now, Epoch epoch, WriteTimestamp stampCeiling)
     {
         using (_lock.Enter())
@@ -147,9 +148,11 @@ internal sealed class Hearsay(NodeId self)
         }
     }
 
-    /// <summary>Takes over what another knows better.</summary>
-    /// <returns>True: something that cannot wait for the next round. A member was heard of for the first time, or has got further with the metadata.</returns>
-    /// <exception cref="MalformedDataException">It is no table.</exception>
+    /// <summary>Merges another node's table, taking its newer entries.</summary>
+    /// <returns>
+    /// True if the change cannot wait for the next round: a member was reported for the first time, or its epoch advanced.
+    /// </returns>
+    /// <exception cref="MalformedDataException">The bytes are not a gossip table.</exception>
     public bool Join(ReadOnlySpan<byte> bytes, TimeSpan now, out WriteTimestamp stampCeiling)
     {
         if (bytes.Length < HeaderBytes || (bytes.Length - HeaderBytes) % BytesPerMember != 0)
@@ -177,7 +180,7 @@ internal sealed class Hearsay(NodeId self)
                     _heard[place] = heard;
                 }
 
-                // Further behind than can be said is as good as not known.
+                // A lag at the cap is treated as unknown.
                 if (lags[place] < MostSaid && epoch - lags[place] is var has && has > _epochs[place])
                 {
                     isNews = true;

@@ -4,15 +4,17 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Membership;
 
-/// <summary>What a heartbeat and its answer carry besides the frame's epoch, each 8 bytes, big endian (docs/formats.md).</summary>
+/// <summary>The body of a heartbeat or its reply: 8-byte big-endian fields. The epoch is in the frame (docs/formats.md).</summary>
 /// <param name="Latest">The sender's hybrid clock.</param>
-/// <param name="WallClock">Microseconds since the Unix epoch when it was sent; null: the sender is of a version that does not say.</param>
-/// <param name="StampCeiling">Above all stamps of nodes' clocks that the sender has acknowledged; 0 from a version that does not say.</param>
+/// <param name="WallClock">The send time in microseconds since the Unix epoch; null if the sender's version omits it.</param>
+/// <param name="StampCeiling">
+/// An upper bound on all node-assigned timestamps that the sender has acknowledged; 0 if its version omits it.
+/// </param>
 internal readonly record struct HeartbeatBody(WriteTimestamp Latest, long? WallClock, WriteTimestamp StampCeiling)
 {
     public const int Bytes = 3 * sizeof(long);
 
-    /// <summary>Of the version that says only the first.</summary>
+    /// <summary>The size of the older format, which has only the first field.</summary>
     public const int LeastBytes = sizeof(long);
 
     public void Write(Span<byte> destination)

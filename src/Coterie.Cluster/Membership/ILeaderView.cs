@@ -2,12 +2,14 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Membership;
 
-/// <summary>Who leads the groups that this node is a member of, as far as it has heard.</summary>
+/// <summary>This node's view of the leaders of the Raft groups that it belongs to.</summary>
 public interface ILeaderView
 {
-    /// <summary>Null: there is an election, this node has not heard of its end, or it is no member.</summary>
+    /// <summary>Returns null during an election, if this node has not learned the result, or if it is not a member.</summary>
     NodeId? LeaderOf(GroupId group);
 
-    /// <summary>This node is a member that gives up its seat. The group's log drops it before the metadata do, and from then on it hears of no election.</summary>
+    /// <summary>
+    /// Whether this node is leaving the Raft group. The Raft log removes it before the metadata does; after that it learns of no elections.
+    /// </summary>
     bool IsLeaving(GroupId group) => false;
 }

@@ -2,7 +2,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Membership;
 
-/// <summary>What failure detection sees of connections, and may do with them.</summary>
+/// <summary>The connection events and controls that failure detection uses.</summary>
 public interface IPeerLinks
 {
     /// <summary>An established connection to the peer has broken.</summary>
@@ -14,9 +14,11 @@ public interface IPeerLinks
     /// <summary>A request to the peer was not answered in time, or no connection could be made for it.</summary>
     event Action<NodeId>? Unanswered;
 
-    /// <summary>Bytes of frames so large that heartbeats wait behind them, to the peer and of its answers. Rises as long as they move.</summary>
+    /// <summary>
+    /// Counts the bytes transferred, to and from the peer, of frames large enough to delay heartbeats. Rises while they make progress.
+    /// </summary>
     long LargeBytesTo(NodeId peer);
 
-    /// <summary>Breaks what is open to the peer, so that the next request connects anew.</summary>
+    /// <summary>Closes the open connections to the peer, so that the next request reconnects.</summary>
     void Abort(NodeId peer);
 }

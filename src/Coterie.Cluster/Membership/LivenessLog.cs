@@ -14,7 +14,10 @@ internal static partial class LivenessLog
     [LoggerMessage(LogLevel.Warning, "This node was paused for {Pause}; that time does not count against its peers.")]
     public static partial void OwnPause(ILogger logger, TimeSpan pause);
 
-    [LoggerMessage(LogLevel.Warning, "This node's clock is {Seconds:0.0} s {Where} those of the others: correct it. Until then, data expires at the wrong time, and writes that this node timestamps may take longer.")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "This node's clock is {Seconds:0.0} s {Where} those of the others: correct it. "
+        + "Until then, data expires at the wrong time, and writes that this node timestamps may take longer.")]
     public static partial void ClockIsOff(ILogger logger, double seconds, string where);
 
     [LoggerMessage(LogLevel.Information, "This node's clock agrees with those of the others again.")]

@@ -10,16 +10,16 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Membership;
 
 /// <summary>
-/// The shell around failure detection: sends heartbeats to the members that this node watches, looks at suspicion, tells who listens.
-/// Also carries the hybrid clock between nodes: each heartbeat and each answer has its sender's.
+/// Runs failure detection: sends heartbeats to the watched members, evaluates suspicion and notifies listeners. Every heartbeat and reply
+/// also carries its sender's hybrid clock.
 /// </summary>
 /// <remarks>
-/// A pass sends heartbeats to all that are due about now, and as long as everybody answers the next pass is for the next heartbeats. While somebody is silent there are
-/// passes several times a second, so that a conviction is no later for it: none is due before its silence has outlasted a heartbeat.
-/// In a large cluster a node watches a few (<see cref="WatchPlan"/>) and hears of the others (<see cref="Gossip"/>). What it hears is a reason to ask, and no verdict: nobody is
-/// held to be dead that this node has not asked itself.
-/// The members follow the metadata. Changes are raised in the order in which they happened, one at a time, under no lock: a listener may ask
-/// anything here. Register it for <see cref="Verb.Heartbeat"/>, and <see cref="Hearsay"/> for its own verb.
+/// Each timer pass sends the heartbeats that are due or nearly due. While all peers reply, passes run only for heartbeats. Once a peer has
+/// been silent for longer than a heartbeat, they run several times a second, so that its conviction is not delayed.
+/// In a large cluster a node watches a few members (<see cref="WatchPlan"/>) and learns of the rest by <see cref="Gossip"/>. Gossip only
+/// triggers a probe: this node never convicts a member that it has not probed itself.
+/// The member list follows the metadata. Events are raised in order, one at a time and under no lock, so listeners may call back. Register
+/// this object for <see cref="Verb.Heartbeat"/>, and <see cref="Hearsay"/> for its own verb.
 /// </remarks>
 public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposable
 {
@@ -33,7 +33,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     private Dictionary<NodeId, Peer> _peers = [];
     private Peer[] _asked = [];
 
-    // Held to be dead, and not asked: until somebody has an answer.
+    // Peers considered dead, which are not probed until gossip reports a reply from them.
     private Peer[] _gone = [];
     private volatile bool _watchesAll = true;
     private TimeSpan _nextExchange;
@@ -58,16 +58,16 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     public ProgressMark Progress { get; } = new("the failure detector");
 
-    /// <summary>The greatest that peers have said of the stamps that they acknowledged; see <see cref="HeartbeatBody"/>.</summary>
+    /// <summary>The highest bound on acknowledged timestamps that any peer has reported; see <see cref="HeartbeatBody"/>.</summary>
     public WriteTimestamp StampCeiling => new(Volatile.Read(ref _stampCeiling));
 
-    /// <summary>How far this node's wall clock is ahead of those of the others; negative: behind.</summary>
+    /// <summary>How far this node's wall clock is ahead of its peers' clocks; negative if it is behind.</summary>
     public TimeSpan ClockOffset => _clockOffset.Value;
 
-    /// <summary>It is so far off that the log says so.</summary>
+    /// <summary>Whether the clock offset is large enough to be logged as a warning.</summary>
     public bool ClockIsOff => _clockOffset.IsOff;
 
-    /// <summary>Answers <see cref="Verb.Hearsay"/>.</summary>
+    /// <summary>The handler for <see cref="Verb.Hearsay"/>.</summary>
     public IRequestHandler Hearsay => _gossip;
 
     internal WriteTimestamp KnownStampCeiling => new(Math.Max(StampCeiling.Microseconds, _parts.StampCeiling().Microseconds));
@@ -96,10 +96,12 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         return Find(node) is { IsAlive: true };
     }
 
-    /// <summary>Completes when the first heartbeat to every member has been answered or has failed: opinions are worth something from then on.</summary>
+    /// <summary>
+    /// Completes when every member's first heartbeat has been answered or has failed. Liveness is meaningful only after that.
+    /// </summary>
     public async Task FirstRoundAsync(CancellationToken cancellationToken)
     {
-        // Awaited, not given to WaitAsync: a source that continues asynchronously hands combinators to the thread pool.
+        // Await directly instead of using WaitAsync: with asynchronous continuations, combinators run on the thread pool.
         using var cancelled = cancellationToken.Register(() => _firstRound.TrySetCanceled(cancellationToken));
         await _firstRound.Task;
     }
@@ -110,7 +112,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         return [.. Volatile.Read(ref _peers).Values.Select(peer => peer.Snapshot(now, peer.IsAsked ? null : _gossip.Heard.LastAnswerOf(peer.Id)))];
     }
 
-    /// <summary>A peer's heartbeat: answered with this node's clock. It does not make the peer alive, but is a reason to ask it.</summary>
+    /// <summary>Replies to a peer's heartbeat with this node's clock. An incoming heartbeat does not mark the peer as alive.</summary>
     public void Handle(in Request request)
     {
         Observe(HeartbeatBody.Read(request.Body));
@@ -137,7 +139,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         Atomic.Raise(ref _stampCeiling, heard.StampCeiling.Microseconds);
     }
 
-    /// <summary>How far the member has the metadata, as others say; null: nobody has, or this node hears from all members themselves.</summary>
+    /// <summary>The member's metadata epoch according to gossip; null if unknown, or if this node watches all members directly.</summary>
     public Epoch? EpochOf(NodeId member) => _watchesAll ? null : _gossip.Heard.EpochOf(member);
 
     internal void Answered(NodeId peer, TimeSpan now)
@@ -148,7 +150,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>Another has found that the member does not answer.</summary>
+    /// <summary>Handles another node's report that the member does not reply.</summary>
     internal void OnToldSilent(NodeId member)
     {
         if (Find(member) is { IsAlive: true } peer)
@@ -157,7 +159,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>Another has told all that it knows.</summary>
+    /// <summary>Called after another node's gossip table has been merged.</summary>
     internal void OnHearsay(WriteTimestamp stampCeiling, bool isNews)
     {
         Atomic.Raise(ref _stampCeiling, stampCeiling.Microseconds);
@@ -170,10 +172,10 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 
     /// <summary>How far a peer's wall clock is ahead of this one.</summary>
-    /// <param name="wallClock">As it was answered.</param>
+    /// <param name="wallClock">The peer's wall clock, from its reply.</param>
     internal TimeSpan AheadOfThis(long wallClock, TimeSpan roundTrip) => TimeSpan.FromMicroseconds(wallClock - _parts.Time.Microseconds()) + (roundTrip / 2);
 
-    /// <summary>What follows from an answer, decided under the peer's lock and done outside it.</summary>
+    /// <summary>Applies the effects of a heartbeat's outcome, which were decided under the peer's lock, outside that lock.</summary>
     internal void After(Peer peer, bool revived, bool convicted, bool again)
     {
         if (revived)
@@ -182,7 +184,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             RaiseChanged(peer.Id, true);
             if (!_watchesAll)
             {
-                // It may know what this node, or it itself, has missed.
+                // Gossip soon: either node may have missed updates.
                 Hurry(exchange: true);
             }
         }
@@ -191,7 +193,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             LivenessLog.Dead(_parts.Logger, peer.Id, "it cannot be reached");
             Convicted(peer);
 
-            // Its process is gone. A connection that has nothing to send would not notice, and what waits for an answer on it would wait in vain.
+            // The peer's process is gone. An idle connection would not notice, and its pending requests would wait for nothing.
             _parts.Links.Abort(peer.Id);
         }
 
@@ -211,7 +213,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>One pass; the next is set at its end, so passes never overlap.</summary>
+    /// <summary>Runs one pass and then schedules the next, so passes never overlap.</summary>
     private void OnTimer()
     {
         Progress.Step();
@@ -231,7 +233,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>Under the lock.</summary>
+    /// <summary>Schedules the next pass. The caller must hold the lock.</summary>
     private void PassAfter(TimeSpan pause)
     {
         _nextPass = Now + pause;
@@ -283,7 +285,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
                 _parts.Links.Abort(peer.Id);
             }
 
-            // One that is almost due goes now: it saves a pass of its own.
+            // Send a nearly due heartbeat at once, to save a separate pass.
             if (now >= peer.NextHeartbeat - _parts.Options.CheckInterval)
             {
                 peer.NextHeartbeat = now + _parts.Time.UntilNext(_parts.Options.HeartbeatInterval);
@@ -302,7 +304,10 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _clockOffset.Update(peers.Select(static peer => peer.ClockIsAheadBy).OfType<TimeSpan>());
     }
 
-    /// <summary>While megabytes move between the two, an answer that waits behind them is no silence. Of a peer that is gone, or that does not hear this node, they move no further than buffers reach.</summary>
+    /// <summary>
+    /// Does not count a reply delayed behind a large transfer as silence. If the peer is dead or unreachable, the transfer stalls once the
+    /// buffers are full.
+    /// </summary>
     private void DiscountLarge(Peer peer, TimeSpan now)
     {
         var bytes = _parts.Links.LargeBytesTo(peer.Id);
@@ -323,7 +328,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _parts.Messenger.Send(peer.Id, Verb.Heartbeat, body, _parts.Options.HeartbeatTimeout, peer, peer.NextSlot(Now));
     }
 
-    /// <summary>A connection was lost: find out now rather than at the next heartbeat.</summary>
+    /// <summary>Probes the peer as soon as its connection is lost, without waiting for the next heartbeat.</summary>
     private void OnLinkLost(NodeId node)
     {
         if (Find(node) is { } peer && !_stopped && (peer.IsAsked || !Ask(peer, TimeSpan.Zero)))
@@ -332,7 +337,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>A connection has come: the same. Whoever is alive and not asked has no need to be.</summary>
+    /// <summary>Probes a peer as soon as it connects, unless it is already considered alive and is not being probed.</summary>
     private void OnGreeted(NodeId node)
     {
         if (Find(node) is { } peer && !_stopped && (peer.IsAsked || (!peer.IsAlive && !Ask(peer, TimeSpan.Zero))))
@@ -349,8 +354,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>There is a reason to doubt what this node has heard of the peer: it finds out by itself.</summary>
-    /// <returns>False: it is at it.</returns>
+    /// <summary>Starts probing a peer directly, because its known state is suspect.</summary>
+    /// <returns>False if the peer is already being probed.</returns>
     private bool Ask(Peer peer, TimeSpan silence)
     {
         using (_lock.Enter())
@@ -370,7 +375,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         return true;
     }
 
-    /// <summary>What was heard of the members that are not asked, and whether there is still a reason to ask those that are.</summary>
+    /// <summary>Applies gossip to the members that are not being probed, and ends the probes that are no longer needed.</summary>
     private void LookAtHearsay(TimeSpan now)
     {
         foreach (var member in _gossip.Heard.Changed(now, _parts.Options.HearsayMax))
@@ -415,7 +420,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>The next pass is not to wait for the next heartbeats. One that is under way sees at its end what there is to do.</summary>
+    /// <summary>Brings the next pass forward. A pass that is already running picks up the work when it ends.</summary>
     private void Hurry(bool exchange)
     {
         using (_lock.Enter())
@@ -443,8 +448,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 
     /// <summary>
-    /// Drivers wait after each change of the schema until all nodes are known to have it. So each says so at once, by the epoch that every message has. That is no
-    /// heartbeat as others are: after many changes in a row the detector would expect them as often for ever.
+    /// Announces this node's epoch, which every message carries, at once: after a schema change, drivers wait until all nodes are known to
+    /// have it. The replies bypass the failure detector, or after a burst of changes it would expect that rate permanently.
     /// </summary>
     private void TellAll()
     {
@@ -490,7 +495,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             Volatile.Write(ref _gone, [.. peers.Values.Where(static peer => !peer.IsAsked && !peer.IsAlive)]);
             if (hasNew && !_isPassing)
             {
-                // They are not to wait for the others' next heartbeats. A pass that is under way sees them at its end.
+                // New peers should not wait for the next heartbeat round. A running pass picks them up when it ends.
                 PassAfter(_parts.Options.CheckInterval);
             }
 
@@ -504,8 +509,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     private Peer? Find(NodeId node) => Volatile.Read(ref _peers).GetValueOrDefault(node);
 
     /// <summary>
-    /// Queues the change. Unless another caller is raising events already, this one raises all that are queued: listeners hear them in order, and no lock is
-    /// held while they run.
+    /// Queues the change and, unless another caller is already doing so, raises all queued events. Listeners receive them in order, with no
+    /// lock held.
     /// </summary>
     private void RaiseChanged(NodeId node, bool alive)
     {
@@ -544,7 +549,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 }
 
-/// <summary>What <see cref="LivenessMonitor"/> is made of.</summary>
+/// <summary>The dependencies of <see cref="LivenessMonitor"/>.</summary>
 public sealed record LivenessParts
 {
     public required NodeId Self { get; init; }
@@ -557,7 +562,7 @@ public sealed record LivenessParts
 
     public required HybridClock Clock { get; init; }
 
-    /// <summary>Above all stamps of nodes' clocks that this node has acknowledged.</summary>
+    /// <summary>Returns an upper bound on all node-assigned timestamps that this node has acknowledged.</summary>
     public Func<WriteTimestamp> StampCeiling { get; init; } = static () => default;
 
     public required TimeProvider Time { get; init; }
@@ -567,7 +572,7 @@ public sealed record LivenessParts
     public FailureDetectionOptions Options { get; init; } = new();
 }
 
-/// <summary>What this node knows of one peer now, for <c>status</c> and metrics.</summary>
-/// <param name="Phi">Suspicion; convicted from the threshold on.</param>
-/// <param name="RoundTrip">Of the last answered heartbeat; null: none was answered yet.</param>
+/// <summary>A snapshot of one peer's health, for <c>status</c> and metrics.</summary>
+/// <param name="Phi">The suspicion level; the peer is convicted when it reaches the threshold.</param>
+/// <param name="RoundTrip">The round-trip time of the last answered heartbeat; null if there was none.</param>
 public sealed record PeerHealth(NodeId Node, bool IsAlive, double Phi, TimeSpan Silence, TimeSpan? RoundTrip);

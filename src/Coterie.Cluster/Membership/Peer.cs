@@ -5,12 +5,12 @@ using Coterie.Model.Threading;
 namespace Coterie.Cluster.Membership;
 
 /// <summary>
-/// One peer of <see cref="LivenessMonitor"/>: its opinion behind a lock, and the place where answers to its heartbeats arrive. The slot of a
-/// heartbeat is its number: the millisecond in which it was sent, for the round trip, or the next after the one before it.
+/// The state of one peer in <see cref="LivenessMonitor"/>, guarded by a lock; also receives its heartbeat replies. A heartbeat's slot is
+/// its sequence number: the send time in milliseconds (which gives the round-trip time), or the previous number plus one.
 /// </summary>
 /// <remarks>
-/// A peer that is asked gets heartbeats, and the opinion follows from their answers. In a large cluster most are not: such a peer is what it was when it was asked last, or
-/// alive as soon as others have heard of it.
+/// A probed peer is sent heartbeats, and its replies determine its state. In a large cluster most peers are not probed: they retain their
+/// last state, or become alive when gossip first reports them.
 /// </remarks>
 internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOptions options) : IReplySink
 {
@@ -30,19 +30,19 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <summary>Read by every request; written under the lock.</summary>
     public bool IsAlive => _isAlive;
 
-    /// <summary>It is one of those that this node always asks.</summary>
+    /// <summary>Whether this node always probes the peer.</summary>
     public bool IsWatched { get; set; }
 
-    /// <summary>This node sends it heartbeats now.</summary>
+    /// <summary>Whether this node currently sends the peer heartbeats.</summary>
     public bool IsAsked => _isAsked;
 
-    /// <summary>Used by the loop alone.</summary>
+    /// <summary>When the next heartbeat is due. Used only by the monitor's loop.</summary>
     public TimeSpan NextHeartbeat { get; set; }
 
-    /// <summary>What has been moved behind which heartbeats wait, at the last pass. Used by the loop alone.</summary>
+    /// <summary>The byte count of large transfers, which delay heartbeats, at the last pass. Used only by the monitor's loop.</summary>
     public long LargeBytes { get; set; }
 
-    /// <summary>True once the first heartbeat has been answered or has failed, or others have told of it.</summary>
+    /// <summary>True once the first heartbeat has been answered or has failed, or gossip has reported the peer.</summary>
     public bool HeardOfOnce
     {
         get
@@ -54,7 +54,9 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>Its wall clock, of this node's, at the last answer; null: it is not alive, or does not say.</summary>
+    /// <summary>
+    /// How far the peer's wall clock was ahead of this node's at its last reply; null if it is dead or does not report its clock.
+    /// </summary>
     public TimeSpan? ClockIsAheadBy
     {
         get
@@ -76,9 +78,9 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>From now on the opinion follows from heartbeats.</summary>
-    /// <param name="silence">For how long others have had no answer, if it is alive for all that this node knows.</param>
-    /// <returns>False: it is asked already.</returns>
+    /// <summary>Starts probing the peer, so that heartbeats determine its state.</summary>
+    /// <param name="silence">How long other nodes have had no reply. Applies only if the peer is considered alive.</param>
+    /// <returns>False if the peer is already being probed.</returns>
     public bool Ask(TimeSpan now, TimeSpan silence)
     {
         using (_lock.Enter())
@@ -88,7 +90,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
                 return false;
             }
 
-            // One that was dead is asked until it answers; one that was alive, for as long as there may be something wrong with it.
+            // A dead peer is probed until it replies; a live one for as long as it is suspect.
             (_isAsked, _askedUntil, NextHeartbeat) = (true, _isAlive ? now + options.AskFor : now, default);
             if (_isAlive)
             {
@@ -99,8 +101,10 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>Ends the asking, if there is no doubt left: it has answered for a while, or nobody has had an answer since this node had none.</summary>
-    /// <param name="heard">When somebody last had one.</param>
+    /// <summary>
+    /// Stops probing if the state is clear: the peer has replied for a while, or no node has had a reply since it was convicted here.
+    /// </summary>
+    /// <param name="heard">When any node last had a reply from the peer.</param>
     public bool TryRest(TimeSpan now, TimeSpan? heard)
     {
         using (_lock.Enter())
@@ -118,8 +122,8 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>What others say of a peer that this node does not ask.</summary>
-    /// <param name="heard">When somebody last had an answer.</param>
+    /// <summary>Processes gossip about a peer that this node does not probe.</summary>
+    /// <param name="heard">When any node last had a reply from the peer.</param>
     public HearsayAdvice Told(TimeSpan now, TimeSpan heard)
     {
         using (_lock.Enter())
@@ -187,7 +191,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         owner.After(this, revived, convicted, again);
     }
 
-    /// <summary>True: convicted for its silence.</summary>
+    /// <summary>Returns true if this check convicts the peer for its silence.</summary>
     public bool Check(TimeSpan now, out bool abort)
     {
         using (_lock.Enter())
@@ -199,7 +203,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>It is held to be alive, and has left more than a heartbeat without an answer.</summary>
+    /// <summary>Whether the peer is considered alive but has not replied for longer than a heartbeat interval.</summary>
     public bool IsSilent(TimeSpan now)
     {
         using (_lock.Enter())
@@ -216,7 +220,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <param name="heard">When others last had an answer, of a peer that this node does not ask.</param>
+    /// <param name="heard">For a peer that this node does not probe, when other nodes last had a reply from it.</param>
     public PeerHealth Snapshot(TimeSpan now, TimeSpan? heard)
     {
         using (_lock.Enter())
@@ -227,7 +231,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>Under the lock.</summary>
+    /// <summary>Publishes the detector's verdict. The caller must hold the lock.</summary>
     private void Follow(TimeSpan now)
     {
         if (_isAlive && !_opinion.IsAlive)
@@ -238,22 +242,22 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         _isAlive = _opinion.IsAlive;
     }
 
-    /// <summary>Somebody has had an answer after this node had none, by more than what is told may be wrong.</summary>
+    /// <summary>Whether another node has recently had a reply since the conviction here, by a margin larger than gossip's error.</summary>
     private bool IsBack(TimeSpan now, TimeSpan? heard) => heard > _deadSince + options.HeartbeatInterval && now - heard < options.HearsayMax;
 
-    /// <summary>Modulo 2^32.</summary>
+    /// <summary>The time in milliseconds, modulo 2^32.</summary>
     private static int Millisecond(TimeSpan now) => unchecked((int)(long)now.TotalMilliseconds);
 }
 
-/// <summary>What to do about a peer of which others tell.</summary>
+/// <summary>The action to take after gossip about a peer.</summary>
 internal enum HearsayAdvice
 {
-    /// <summary>Nothing: it is no news.</summary>
+    /// <summary>No action: the gossip contains nothing new.</summary>
     None,
 
-    /// <summary>It was never heard of here, and is now held to be alive.</summary>
+    /// <summary>The peer was unknown here and is considered alive from this report.</summary>
     Believed,
 
-    /// <summary>What others say is not what this node thinks: it is to find out by itself.</summary>
+    /// <summary>The gossip contradicts this node's view, so it must probe the peer.</summary>
     Ask,
 }

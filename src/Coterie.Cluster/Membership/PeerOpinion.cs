@@ -3,25 +3,25 @@ namespace Coterie.Cluster.Membership;
 /// <summary>What to do about a peer that could not be reached.</summary>
 public enum UnreachableAdvice
 {
-    /// <summary>Nothing: the opinion has not changed.</summary>
+    /// <summary>No action: the peer's state has not changed.</summary>
     None,
 
     /// <summary>The connection may only have been reset: try once more, now.</summary>
     TryAgain,
 
-    /// <summary>It is now held to be dead.</summary>
+    /// <summary>The peer is considered dead.</summary>
     Convicted,
 }
 
 /// <summary>
-/// This node's opinion of one peer: pure, fed with what became of the heartbeats sent to it. Only <em>answers</em> to our heartbeats are
-/// evidence of life. What the peer sends by itself is not: in a one-way cut it still arrives, and a node that cannot be asked is of no use
-/// to a coordinator. So either direction being cut convicts, and it does so on both sides.
+/// This node's liveness verdict on one peer, computed without I/O from the outcomes of its heartbeats. Only <em>replies</em> count as
+/// evidence of life. The peer's own messages do not: they still arrive in a one-way partition, and a node that cannot be reached is useless
+/// to a coordinator. So a cut in either direction convicts, on both sides.
 /// </summary>
 /// <remarks>
-/// Two ways to be convicted: silence (phi), and a connection that is refused twice at once (a killed process is known dead in milliseconds).
-/// Back to life: one answer if nothing was ever known, else several in a row.
-/// A peer of which nothing was ever heard is not alive: a write must not wait for it.
+/// A peer is convicted by silence (phi), or by two connection failures in a row, which detects a killed process in milliseconds. A new peer
+/// becomes alive after one reply, a convicted one after several in a row. A peer that has never replied is not alive, so that writes do not
+/// wait for it.
 /// </remarks>
 public sealed class PeerOpinion(FailureDetectionOptions options)
 {
@@ -37,7 +37,7 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
 
     public TimeSpan Silence(TimeSpan now) => _detector.Silence(now);
 
-    /// <summary>A heartbeat was answered. True: the peer is now alive and was not.</summary>
+    /// <summary>Records a heartbeat reply. Returns true if it makes the peer alive.</summary>
     public bool Answered(TimeSpan now)
     {
         var needed = _detector.HasHeard ? options.AnswersToRevive : 1;
@@ -53,7 +53,9 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
         return true;
     }
 
-    /// <summary>Others have had an answer then, and this node has not asked: it is alive until this node finds otherwise.</summary>
+    /// <summary>
+    /// Marks the peer alive because other nodes had a reply from it at the given time, until this node's own probes show otherwise.
+    /// </summary>
     public void Believe(TimeSpan heard)
     {
         IsAlive = true;
@@ -61,12 +63,13 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
         _detector.Believe(heard);
     }
 
-    /// <summary>A heartbeat was given up. Phi says what that means; only the row of answers is broken.</summary>
+    /// <summary>Records a heartbeat timeout. This only resets the count of consecutive replies; phi decides on conviction.</summary>
     public void Missed() => _answersInARow = 0;
 
     /// <summary>
-    /// There is no connection, and none could be made; or the one there was broke under the heartbeat. Heartbeats are numbered as they are sent, modulo 2^32.
-    /// A connection that breaks takes all the heartbeats in flight on it with it: that is one event, so only one that was sent after it counts as the second.
+    /// Records that no connection could be made, or that it broke during the heartbeat. Heartbeats are numbered in send order, modulo 2^32.
+    /// A broken connection fails all heartbeats in flight, which is one event, so only a heartbeat sent after it counts as a second
+    /// failure.
     /// </summary>
     public UnreachableAdvice Unreachable(int heartbeat, int latest)
     {
@@ -88,7 +91,7 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
         return UnreachableAdvice.Convicted;
     }
 
-    /// <summary>Time has passed. True: the peer has been silent for too long, and is now held to be dead.</summary>
+    /// <summary>Evaluates phi. Returns true if this call convicts the peer for being silent too long.</summary>
     public bool Convicts(TimeSpan now)
     {
         if (!IsAlive || _detector.Phi(now) < options.PhiThreshold)
@@ -101,7 +104,9 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
         return true;
     }
 
-    /// <summary>True from time to time while a peer that once answered is silent: its connections may be half open, and should be made anew.</summary>
+    /// <summary>
+    /// Returns true periodically while a peer that once replied is silent: its connections may be half open and should be reopened.
+    /// </summary>
     public bool WantsNewConnection(TimeSpan now)
     {
         if (IsAlive || _detector.Silence(now) < options.AbortAfter || now - _lastAbort < options.AbortAfter)

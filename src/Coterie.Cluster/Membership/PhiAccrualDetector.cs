@@ -1,21 +1,21 @@
 namespace Coterie.Cluster.Membership;
 
 /// <summary>
-/// How suspicious the silence of one peer is, as a number that grows with it: phi = −log10 of the probability that a heartbeat would come
-/// still later than now, going by the intervals seen so far. After Hayashibara, Défago, Yared and Katayama, "The φ accrual failure
-/// detector" (2004). Pure: time comes in as an argument, as the time since any fixed moment.
+/// The phi accrual failure detector for one peer (Hayashibara, Défago, Yared and Katayama, "The φ accrual failure detector", 2004). Phi is
+/// −log10 of the probability, given past intervals, that a heartbeat arrives even later than now. It reads no clock: the caller passes the
+/// time since any fixed moment.
 /// </summary>
 /// <remarks>
-/// Intervals are taken as normally distributed; the tail is the logistic approximation of Bowling et al. (2009), here in its
-/// logarithm so that it does not underflow. Two things differ from the paper: the deviation has a floor (a very regular network would make
-/// the detector hysterical), and before intervals are known the expected one stands in.
-/// Invariant: the sums are over exactly the intervals in the window (whole milliseconds, so they are exact).
+/// Intervals are assumed to be normally distributed. The tail uses the logistic approximation of Bowling et al. (2009), in log form to
+/// avoid underflow. Unlike in the paper, the deviation has a lower bound (a very regular network would make the detector oversensitive),
+/// and the expected interval is used until real ones are known. Invariant: the sums cover exactly the intervals in the window (whole
+/// milliseconds, so they are exact).
 /// </remarks>
 public sealed class PhiAccrualDetector(FailureDetectionOptions options)
 {
     private const int WindowIntervals = 100;
 
-    // Made when the first is known: of most members of a large cluster none ever is.
+    // Allocated lazily: in a large cluster, most members never have an interval recorded.
     private int[]? _intervals;
     private int _count;
     private int _next;
@@ -23,7 +23,7 @@ public sealed class PhiAccrualDetector(FailureDetectionOptions options)
     private long _sumOfSquares;
     private TimeSpan? _last;
 
-    /// <summary>Whether anything was ever heard of the peer. Without it there is nothing to go by, and no suspicion.</summary>
+    /// <summary>Whether the peer has ever been seen. Until then, phi is 0.</summary>
     public bool HasHeard => _last is not null;
 
     public void Heartbeat(TimeSpan now)
@@ -37,14 +37,14 @@ public sealed class PhiAccrualDetector(FailureDetectionOptions options)
         _last = now;
     }
 
-    /// <summary>Others have heard of the peer then: silence counts from there. What intervals there were before says nothing of those to come.</summary>
+    /// <summary>Counts silence from the time at which other nodes had a reply, and discards the recorded intervals as outdated.</summary>
     public void Believe(TimeSpan heard)
     {
         _last = heard;
         (_count, _next, _sum, _sumOfSquares) = (0, 0, 0, 0);
     }
 
-    /// <summary>This node was away for so long: what it did not hear meanwhile is nobody's fault.</summary>
+    /// <summary>Discounts a pause of this node, so that it does not count as the peer's silence.</summary>
     public void DiscountPause(TimeSpan pause)
     {
         if (_last is { } last)
@@ -55,7 +55,7 @@ public sealed class PhiAccrualDetector(FailureDetectionOptions options)
 
     public TimeSpan Silence(TimeSpan now) => _last is { } last && now > last ? now - last : TimeSpan.Zero;
 
-    /// <summary>0 is no suspicion; each whole number more makes the silence ten times less likely to be chance.</summary>
+    /// <summary>The suspicion level: 0 is none, and each increase by 1 makes the silence ten times less likely to be chance.</summary>
     public double Phi(TimeSpan now)
     {
         if (_last is null)
@@ -63,7 +63,7 @@ public sealed class PhiAccrualDetector(FailureDetectionOptions options)
             return 0;
         }
 
-        // The expected interval counts as one that was seen, so that the first few heartbeats do not decide alone.
+        // The expected interval counts as one sample, so that the first few heartbeats do not dominate.
         var expected = options.HeartbeatInterval.TotalMilliseconds;
         var count = _count + 1;
         var mean = (_sum + expected) / count;

@@ -7,26 +7,27 @@ using Coterie.Model.Metadata;
 namespace Coterie.Cluster.Membership;
 
 /// <summary>
-/// Who watches whom. In a small cluster everybody watches everybody. In a large one the members stand in a few circles, each time in another order, and each watches the
-/// next one in every circle: so each is watched by as many as there are circles, and all follows from the metadata. Pure.
+/// Computes from the metadata which members each node monitors. In a small cluster, every node watches all others. In a large one, the
+/// members are arranged in several differently ordered circles, and each watches its successor in each circle, so it has one watcher per
+/// circle.
 /// </summary>
 /// <remarks>
-/// The order is by a hash of the ids, so a member that comes or goes changes little for the others. In every second circle data centres or racks take turns: no member is
-/// watched only by those that go down with it.
+/// The order is by a hash of the ids, so a membership change affects few other members. Every second circle interleaves data centres or
+/// racks, so that no member is watched only by nodes that fail with it.
 /// </remarks>
 internal static class WatchPlan
 {
-    /// <summary>Up to so many members everybody watches everybody.</summary>
+    /// <summary>The largest cluster in which every member watches all others.</summary>
     public const int EverybodyMax = 32;
 
     public const int Circles = 8;
 
-    /// <summary>Members below it do not know <see cref="Transport.Verb.Hearsay"/>.</summary>
+    /// <summary>The first format level that supports <see cref="Transport.Verb.Hearsay"/>.</summary>
     public static FormatLevel FirstLevel { get; } = new(7);
 
     public static bool IsOfEverybody(ClusterMetadata metadata) => metadata.Nodes.Count <= EverybodyMax || metadata.FormatLevel < FirstLevel;
 
-    /// <summary>Whom this member watches.</summary>
+    /// <summary>The members that the given member watches.</summary>
     public static HashSet<NodeId> Of(ClusterMetadata metadata, NodeId self)
     {
         if (IsOfEverybody(metadata) || !metadata.Nodes.ContainsKey(self))
@@ -57,7 +58,9 @@ internal static class WatchPlan
         return (next ?? least).Node;
     }
 
-    /// <summary>The j-th of a group's s members stands at (j + ½) / s of the circle: so groups take turns, however large each is.</summary>
+    /// <summary>
+    /// Places the j-th of a data centre's or rack's s members at (j + ½) / s of the circle, which interleaves them whatever their sizes.
+    /// </summary>
     private static List<Place> Places(ClusterMetadata metadata, int circle)
     {
         var places = new List<Place>(metadata.Nodes.Count);

@@ -7,14 +7,16 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Sees to it that the metadata has this node's addresses. A member is known by its id, and may be started at others than before: it makes sure that nobody else
-/// answers as that member, and has the change decided, before it serves anybody. See <c>docs/decisions/0015-addresses.md</c>.
+/// Updates this node's addresses in the metadata. A member is identified by its id and may restart at new addresses. Before serving
+/// clients, it checks that no other node replies under that id, and commits the change. See <c>docs/decisions/0015-addresses.md</c>.
 /// </summary>
 public sealed class AddressKeeper : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>For how long a refusal may be one that passes: the member whose address this was is about to get another, or this node is behind.</summary>
+    /// <summary>
+    /// How long a refusal is treated as transient: the address's previous owner may be about to move, or this node may be behind.
+    /// </summary>
     private static readonly TimeSpan RefusedMax = TimeSpan.FromSeconds(15);
 
     private readonly FormationSettings _settings;
@@ -28,8 +30,8 @@ public sealed class AddressKeeper : IAsyncDisposable
     private readonly TrackedLock _gate = new();
     private Task _following = Task.CompletedTask;
 
-    /// <param name="catchUp">Gets what a peer has shown to know of the metadata before this node.</param>
-    /// <param name="fail">Stops the node: another has taken its place while it ran.</param>
+    /// <param name="catchUp">Fetches newer metadata that a peer is known to have.</param>
+    /// <param name="fail">Stops the node if another node takes its place while it runs.</param>
     public AddressKeeper(
         FormationSettings settings,
         MetadataService metadata,
@@ -48,13 +50,13 @@ public sealed class AddressKeeper : IAsyncDisposable
         _logger = logger;
     }
 
-    /// <summary>The metadata has this node where it is, or does not know it.</summary>
+    /// <summary>Whether the metadata has this node's current addresses, or does not list the node at all.</summary>
     public bool IsSettled => Known is not { } known || Self(known).Equals(known);
 
     private NodeInfo? Known => _metadata.Current.Nodes.GetValueOrDefault(_settings.Self.Id);
 
-    /// <summary>Completes when the metadata has this node's addresses: at once if it does. Waits for a majority of the voters as long as it takes.</summary>
-    /// <exception cref="FormationException">The member that this node would be answers elsewhere, or the cluster refuses the addresses.</exception>
+    /// <summary>Completes when the metadata has this node's addresses. Waits indefinitely for a majority of the voters.</summary>
+    /// <exception cref="FormationException">Another node replies under this member's id, or the cluster refuses the addresses.</exception>
     public async Task SettleAsync(CancellationToken cancellationToken)
     {
         long? refusedSince = null;
@@ -91,7 +93,7 @@ public sealed class AddressKeeper : IAsyncDisposable
     }
 
     /// <summary>
-    /// From now on the metadata is corrected whenever it comes to say something else of this node, as by a change that an earlier start of it has proposed.
+    /// Starts correcting the metadata whenever it gets wrong addresses for this node, for example from a proposal made before a restart.
     /// </summary>
     public void Start()
     {
@@ -134,7 +136,7 @@ public sealed class AddressKeeper : IAsyncDisposable
 
     private async Task FollowAsync()
     {
-        // Elsewhere than in the call that tells of the new metadata, and not under the gate.
+        // Leave the metadata change callback and the lock first.
         await Task.Yield();
         try
         {
@@ -146,11 +148,11 @@ public sealed class AddressKeeper : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
-    /// <returns>How many others are there.</returns>
+    /// <returns>The number of other nodes reached.</returns>
     private async Task<int> CheckAloneAsync(CancellationToken cancellationToken)
     {
         var self = _settings.Self;
@@ -159,7 +161,9 @@ public sealed class AddressKeeper : IAsyncDisposable
         return there is null ? reached : throw new FormationException(Twin(self.Id, there, self.PeerAddress));
     }
 
-    /// <returns>Why the metadata does not have the addresses yet, if so, and whether that is an answer of the cluster's and not the lack of one.</returns>
+    /// <returns>
+    /// Why the addresses were not updated (null on success), and whether the cluster refused them as opposed to not replying.
+    /// </returns>
     private async Task<(string? Problem, bool IsRefusal)> TryChangeAsync(int reached, CancellationToken cancellationToken)
     {
         var metadata = _metadata.Current;
@@ -195,7 +199,7 @@ public sealed class AddressKeeper : IAsyncDisposable
         }
     }
 
-    /// <summary>What is known of this node, with the addresses that it has now.</summary>
+    /// <summary>Returns this node's metadata record with its current addresses.</summary>
     private NodeInfo Self(NodeInfo known) => known with
     {
         PeerAddress = _settings.Self.PeerAddress,

@@ -9,7 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Takes new nodes into a cluster that is there. Whoever is asked, by a node that knows nobody yet, has it decided that the node is a member, and gives it the metadata. From format level 7 on.
+/// Admits new nodes to an existing cluster. The contacted member commits the addition and replies with the metadata. Requires format level
+/// 7.
 /// </summary>
 /// <remarks>Register it for <see cref="Verb.Join"/>.</remarks>
 public sealed class Admission(MetadataService metadata, MemberSearch search, ILogger<Admission> logger) : IRequestHandler
@@ -25,7 +26,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
             var replaced = reader.ReadString(ProblemBytesMax, "the node that is replaced");
             reader.ExpectEnd("the request to join");
 
-            // Ends in bounded time, whatever happens, and answers.
+            // The task always finishes in bounded time and sends a reply.
             _ = AnswerAsync(node, replaced, request.Reply);
         }
         catch (MalformedDataException problem)
@@ -35,7 +36,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         }
     }
 
-    /// <param name="replaced">The node whose place it takes, by its id or an address; empty: none.</param>
+    /// <param name="replaced">The id or address of the node to replace; empty for none.</param>
     internal static byte[] Encode(NodeInfo node, string replaced)
     {
         var body = new System.Buffers.ArrayBufferWriter<byte>();
@@ -44,8 +45,10 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         return body.WrittenSpan.ToArray();
     }
 
-    /// <summary>The metadata of the cluster that has taken the node in; or why it has not, and whether it never will, as the node is configured.</summary>
-    /// <exception cref="MalformedDataException">Not such an answer.</exception>
+    /// <summary>
+    /// Decodes a join reply: the cluster's metadata, or the reason for the refusal and whether it is permanent for this configuration.
+    /// </summary>
+    /// <exception cref="MalformedDataException">The reply is malformed.</exception>
     internal static (ClusterMetadata? Metadata, string Problem, bool IsFinal) Read(ReadOnlySpan<byte> answer)
     {
         if (MetadataMessages.ReadSnapshot(answer) is { } metadata)
@@ -70,7 +73,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
             (var gone, problem, isFinal) = await ReplacedAsync(node, replaced);
             if (problem is null && MetadataTransition.Apply(metadata.Current, new AddNode(node, gone)) is { Changed: false, Refusal: ChangeRefusal.None })
             {
-                // It has been taken in and asks again. Deciding that once more would use up an epoch.
+                // A retry from a node that was already admitted. Committing it again would waste an epoch.
                 reply.Send(ReplyStatus.Ok, MetadataMessages.Snapshot(metadata.Current));
                 return;
             }
@@ -99,20 +102,29 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         reply.Send(ReplyStatus.Ok, body.WrittenSpan);
     }
 
-    /// <summary>The member whose place the node takes, or why it cannot; neither: it comes in addition, or has been taken in already and asks again, because the answer was lost.</summary>
-    /// <exception cref="MetadataUnavailableException">This node knows no such member, and cannot find out whether it is behind.</exception>
+    /// <summary>
+    /// Finds the member to replace, or the reason why it cannot be replaced. Returns neither if the node replaces no member, or was already
+    /// admitted and is retrying after a lost reply.
+    /// </summary>
+    /// <exception cref="MetadataUnavailableException">
+    /// This node knows no such member and cannot check whether its metadata is stale.
+    /// </exception>
     private async Task<(NodeId? Gone, string? Problem, bool IsFinal)> ReplacedAsync(NodeInfo node, string named)
     {
         if (named.Length > 0 && !metadata.Current.Nodes.ContainsKey(node.Id) && metadata.Current.MemberNamed(named) is null)
         {
-            // This node may be behind, and a final refusal ends the new one. An entry that changes nothing is decided after all earlier ones, so this node then knows those.
+            // This node may be behind, and a final refusal stops the joining node. Commit a no-op entry first, to learn all earlier
+            // entries.
             await metadata.ChangeAsync(new KeepNode(default), CancellationToken.None);
         }
 
         var current = metadata.Current;
         return named.Length == 0 || current.Nodes.ContainsKey(node.Id) ? (null, null, false)
             : current.MemberNamed(named) is not { } gone
-                ? (null, $"the cluster has no node {named} that could be replaced; its nodes are {string.Join(", ", current.Nodes.Values.Select(static member => $"{member.CqlAddress} ({member.Id})"))}", true)
+                ? (null,
+                    $"the cluster has no node {named} that could be replaced; its nodes are "
+                    + $"{string.Join(", ", current.Nodes.Values.Select(static member => $"{member.CqlAddress} ({member.Id})"))}",
+                    true)
             : await search.AnswersAnyoneAsync(gone.Id, CancellationToken.None) ? (null, $"{gone.CqlAddress} is alive and cannot be replaced: let this node join, then have that one leave", false)
             : (gone.Id, null, false);
     }

@@ -7,9 +7,11 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Who decides on a change: a majority of the voters; or, where there is none any more, all members that remain.</summary>
-/// <param name="Epoch">The one that is voted on.</param>
-/// <param name="Quorum">How many of them must agree.</param>
+/// <summary>
+/// The nodes that decide a metadata change: a majority of the voters or, if that majority is lost, all remaining members.
+/// </summary>
+/// <param name="Epoch">The epoch being voted on.</param>
+/// <param name="Quorum">How many of the nodes must agree.</param>
 internal readonly record struct Electorate(Epoch Epoch, ImmutableArray<IPEndPoint> Voters, int Quorum)
 {
     public static Electorate Of(ClusterMetadata last, MetadataChange change)

@@ -8,21 +8,23 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// The shell of <see cref="Proposer"/> for one epoch: sends what it wants sent to the voters, and gives it their replies. Every message
-/// gets exactly one reply from the messenger, at the latest a timeout, so an attempt always ends.
+/// Drives a <see cref="Proposer"/> for one epoch: sends its messages to the voters and feeds it their replies. The messenger delivers
+/// exactly one reply or timeout per message, so every attempt ends.
 /// </summary>
 /// <param name="offering">Called before voters are asked to accept a value.</param>
 internal sealed class EpochDecision(IMessenger messenger, Epoch epoch, ImmutableArray<IPEndPoint> voters, Proposer proposer, Action offering)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many voters have answered in the last attempt, whatever they said.</summary>
+    /// <summary>How many voters replied in the last attempt, whether they granted or refused.</summary>
     public int Answered { get; private set; }
 
-    /// <summary>A voter that knows the epoch to be decided already, and how far it is.</summary>
+    /// <summary>A voter that reported the epoch as already decided, and that voter's current epoch.</summary>
     public (IPEndPoint Voter, Epoch Epoch)? Ahead { get; private set; }
 
-    /// <summary>One attempt, with one ballot. Gives the decided entry, which may be someone else's, or null: try again after a pause.</summary>
+    /// <summary>
+    /// Runs one ballot. Returns the decided entry, which may be another proposer's, or null if the caller should retry after a pause.
+    /// </summary>
     public async Task<ReadOnlyMemory<byte>?> AttemptAsync(CancellationToken cancellationToken)
     {
         var output = proposer.Begin();
@@ -44,7 +46,8 @@ internal sealed class EpochDecision(IMessenger messenger, Epoch epoch, Immutable
             }
         }
 
-        // The cast matters: a bare null would become an empty memory, by way of an array, and a failed attempt a decided entry of no bytes.
+        // The cast matters: a bare null would convert through an array to an empty memory, making a failed attempt look like an empty
+        // decided entry.
         return output == ProposerOutput.Decided ? proposer.Value : (ReadOnlyMemory<byte>?)null;
     }
 
@@ -96,7 +99,7 @@ internal sealed class EpochDecision(IMessenger messenger, Epoch epoch, Immutable
 
         if (given.Accepted > Ballot.None)
         {
-            // It may have to be proposed: it must be something that every node can read.
+            // Validate the value: this node may have to propose it, and every node must be able to read it.
             LogEntry.Read(given.Value.Span);
         }
 

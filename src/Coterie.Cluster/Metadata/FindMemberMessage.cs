@@ -7,9 +7,12 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Body of a FindMember: does this member answer anywhere but here? The answer's body is a list of no address, or of one. Described in <c>docs/formats.md</c>.</summary>
-/// <param name="Here">Where the node listens that asks, or that another asks for.</param>
-/// <param name="AsksOthers">Whoever is asked is to look where it knows the member to be; else it answers for itself alone.</param>
+/// <summary>
+/// Asks whether a member is running at an address other than the given one. The reply is a list of zero or one addresses. Format:
+/// <c>docs/formats.md</c>.
+/// </summary>
+/// <param name="Here">The address of the node on whose behalf the request is made.</param>
+/// <param name="AsksOthers">If true, the receiver also probes the member's known address; otherwise it replies only for itself.</param>
 internal sealed record FindMemberMessage(NodeId Member, IPEndPoint Here, bool AsksOthers) : IWritable
 {
     private const int LeastAddressBytes = 7;
@@ -21,7 +24,7 @@ internal sealed record FindMemberMessage(NodeId Member, IPEndPoint Here, bool As
         destination.WriteBoolean(AsksOthers);
     }
 
-    /// <exception cref="MalformedDataException">Not what <see cref="Write"/> wrote.</exception>
+    /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Write"/>.</exception>
     public static FindMemberMessage Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);
@@ -42,7 +45,7 @@ internal sealed record FindMemberMessage(NodeId Member, IPEndPoint Here, bool As
         return writer.WrittenSpan.ToArray();
     }
 
-    /// <exception cref="MalformedDataException">Not an answer.</exception>
+    /// <exception cref="MalformedDataException">The reply is malformed.</exception>
     public static IPEndPoint? ReadAnswer(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);

@@ -12,24 +12,29 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Makes a cluster of nodes that were given the same list: greets all of them until all have answered, then has one entry decided that
-/// names them, their tokens and a random cluster id. Any of them may propose it; consensus sees to it that only one is decided. A
-/// node that has the entry already, from its store or from a peer, has nothing to do. Where one has been a member of a cluster before, none is formed.
+/// Bootstraps a cluster from nodes that share an initial list. Sends hellos until all have replied, then commits one entry with the nodes,
+/// their tokens and a random cluster id. Any node may propose it; Paxos decides only one. A node that already has the entry, from its store
+/// or a peer, does nothing. No cluster is created if any node has been a member of one before.
 /// </summary>
 public sealed class Formation : IRequestHandler
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>It takes a change of the metadata.</summary>
+    /// <summary>Long enough for the metadata change that a join requires.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>Longer in a large cluster, in proportion: whoever votes is greeted by all.</summary>
+    /// <summary>
+    /// The pause between rounds of hellos. It grows in proportion to a large cluster's size, because every node contacts the voters.
+    /// </summary>
     private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How often a node that waits for an operator says so.</summary>
+    /// <summary>How often a node logs that it is waiting for an operator.</summary>
     private static readonly TimeSpan FormerReportPause = TimeSpan.FromSeconds(30);
 
-    /// <summary>The first of the list proposes at once and the others only if it has not: not for safety, but to spare rivalry.</summary>
+    /// <summary>
+    /// The first listed node proposes at once; the others wait this long per list position. This only reduces contention and is not needed
+    /// for safety.
+    /// </summary>
     private static readonly TimeSpan ProposalStagger = TimeSpan.FromMilliseconds(300);
 
     private readonly FormationSettings _settings;
@@ -45,7 +50,7 @@ public sealed class Formation : IRequestHandler
     private int _round;
     private long? _formerReported;
 
-    /// <param name="random">For pauses; used here alone.</param>
+    /// <param name="random">Randomizes pauses. Must not be shared.</param>
     public Formation(
         FormationSettings settings,
         MetadataService metadata,
@@ -68,7 +73,7 @@ public sealed class Formation : IRequestHandler
         _logger = logger;
     }
 
-    /// <summary>What this node was last told, or last waited for; null: nothing yet.</summary>
+    /// <summary>The latest reason why this node has not joined yet; null if there is none so far.</summary>
     public string? Obstacle { get; private set; }
 
     /// <summary>Answers <see cref="Verb.Hello"/>.</summary>
@@ -87,8 +92,10 @@ public sealed class Formation : IRequestHandler
     }
 
     /// <summary>Completes when the cluster is formed and this node is a member of it.</summary>
-    /// <exception cref="FormationException">It never will be, as configured.</exception>
-    /// <exception cref="LostIdentityException">It is one already, and has lost its store: it must start again as that.</exception>
+    /// <exception cref="FormationException">The node can never join with its current configuration.</exception>
+    /// <exception cref="LostIdentityException">
+    /// The node is already a member but has lost its store; it must restart under that identity.
+    /// </exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (!_metadata.Current.IsFormed)
@@ -135,7 +142,8 @@ public sealed class Formation : IRequestHandler
         var member = answers.FirstOrDefault(answer => answer.Hello.ClusterId != ClusterId.None);
         if (member.Hello is not null)
         {
-            // It was decided while this node was away; unless the cluster was formed without it, and has taken it in since, or is to.
+            // The cluster exists. Catch up if it was bootstrapped while this node was away; if it was bootstrapped without this node, join
+            // it.
             if (_settings.Joins || !await _metadata.CatchUpFromAsync(member.Address, cancellationToken))
             {
                 await TryJoinAsync(member.Address, cancellationToken);
@@ -160,8 +168,8 @@ public sealed class Formation : IRequestHandler
         }
     }
 
-    /// <summary>Asks a member to have this node taken in.</summary>
-    /// <exception cref="FormationException">It never will be, as configured.</exception>
+    /// <summary>Asks a member to admit this node.</summary>
+    /// <exception cref="FormationException">The node can never join with its current configuration.</exception>
     private async Task TryJoinAsync(IPEndPoint member, CancellationToken cancellationToken)
     {
         var reply = await _messenger.AskAsync(member, Verb.Join, Admission.Encode(_settings.Self with { Tokens = [] }, _settings.Replaces), JoinTimeout, cancellationToken);
@@ -282,7 +290,7 @@ public sealed class Formation : IRequestHandler
         }
     }
 
-    /// <summary>Waits so long, or until the cluster is formed.</summary>
+    /// <summary>Waits for the given time, or until the cluster is bootstrapped.</summary>
     private async Task PauseAsync(TimeSpan pause, Task formed, CancellationToken cancellationToken)
     {
         try
@@ -295,7 +303,9 @@ public sealed class Formation : IRequestHandler
         }
     }
 
-    /// <summary>The same task for <c>WaitAsync</c>: a source that continues asynchronously hands combinators to the thread pool.</summary>
+    /// <summary>
+    /// Wraps a task for <c>WaitAsync</c>: on a source with asynchronous continuations, combinators would run on the thread pool.
+    /// </summary>
     private static async Task AwaitedAsync(Task task) => await task;
 
     private static void ThrowIfAny(List<string> problems)

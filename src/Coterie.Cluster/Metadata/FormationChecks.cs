@@ -5,10 +5,10 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>What formation makes of the answers to its hellos. Pure. All problems are told at once.</summary>
+/// <summary>Validates the hello replies received during bootstrap. Does no I/O, and reports all problems at once.</summary>
 internal static class FormationChecks
 {
-    /// <summary>Problems that no waiting will solve, among this node and those that have answered.</summary>
+    /// <summary>Finds the configuration errors, in this node and those that replied, that waiting cannot resolve.</summary>
     public static List<string> Problems(FormationSettings settings, IReadOnlyList<(IPEndPoint Address, HelloMessage Hello)> answers)
     {
         var problems = new List<string>();
@@ -27,7 +27,7 @@ internal static class FormationChecks
                 problems.Add($"The node at {address} calls itself {hello.Node.PeerAddress}: the initial list must name it as it names itself.");
             }
 
-            // A list is for forming a cluster: one that is there may have members at other addresses by now.
+            // The initial list matters only for bootstrap: members of an existing cluster may have changed their addresses.
             if (!settings.Joins && hello.ClusterId == Model.Ids.ClusterId.None && hello.InitialList != settings.ListHash)
             {
                 problems.Add($"{address} was started with a different initial list from this node: all nodes need the same list, in the same order.");
@@ -49,8 +49,8 @@ internal static class FormationChecks
     }
 
     /// <summary>
-    /// The member that this node was before it lost its store: a cluster knows one at its peer address. Whether that one answers elsewhere, at an address that the
-    /// cluster does not have yet, is to be asked. Null: none.
+    /// Returns this node's id from before it lost its store, if a cluster lists a member at its peer address; otherwise null. The caller
+    /// must still check whether that member is running at a new address that the cluster does not know yet.
     /// </summary>
     public static NodeId? LostIdentity(IReadOnlyList<(IPEndPoint Address, HelloMessage Hello)> answers)
     {
@@ -66,8 +66,8 @@ internal static class FormationChecks
     }
 
     /// <summary>
-    /// Those that have been members of a cluster and lost their stores, this node among them. One is enough that no cluster is formed: there was one, with data
-    /// that its members may still hold or that an operator may restore, and a new one under its name and addresses would take its place without a word.
+    /// Returns the nodes, possibly including this one, that were cluster members and lost their stores. Any such node prevents bootstrap: a
+    /// new cluster would silently replace the old one, whose data may still be on its members or be restored by an operator.
     /// </summary>
     public static List<IPEndPoint> FormerMembers(FormationSettings settings, IReadOnlyList<(IPEndPoint Address, HelloMessage Hello)> answers) =>
     [
@@ -76,8 +76,8 @@ internal static class FormationChecks
     ];
 
     /// <summary>
-    /// What the cluster knows this node as and what it is now must be the same, but for its addresses, which <see cref="AddressKeeper"/> has changed, and its rack, for which
-    /// <see cref="Ring.RingKeeper"/> has its rows moved.
+    /// Checks that this node's configuration matches its metadata record. Only the addresses (updated by <see cref="AddressKeeper"/>) and
+    /// the rack (for which <see cref="Ring.RingKeeper"/> moves the data) may differ.
     /// </summary>
     public static List<string> MembershipProblems(FormationSettings settings, ClusterMetadata metadata)
     {

@@ -8,29 +8,29 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>What formation starts from: the same on every node, but for <paramref name="Self"/>.</summary>
+/// <summary>The bootstrap settings, identical on every node except for <paramref name="Self"/>.</summary>
 /// <param name="Self">This node as it is configured, without tokens.</param>
 /// <param name="ClusterName">The name that drivers see.</param>
-/// <param name="InitialNodes">The peer addresses of all first members, in the same order on every node.</param>
+/// <param name="InitialNodes">The peer addresses of all initial members, in the same order on every node.</param>
 public sealed record FormationSettings(NodeInfo Self, string ClusterName, ImmutableArray<IPEndPoint> InitialNodes)
 {
     /// <summary>
-    /// This node has been a member of a cluster, and has lost its store: there is, or was, a cluster with its data. It joins that again, and forms no other.
+    /// Whether this node was a cluster member and lost its store. If so, it only rejoins that cluster and never bootstraps another.
     /// </summary>
     public bool HasBeenMember { get; init; }
 
-    /// <summary>This node is not one of those that form a cluster: it joins the one that the others are members of.</summary>
+    /// <summary>Whether this node joins an existing cluster instead of bootstrapping one.</summary>
     public bool Joins { get; init; }
 
-    /// <summary>The id or an address of a node that is gone for good, whose place this one takes as it joins; empty: none.</summary>
+    /// <summary>The id or address of a permanently lost node that this one replaces when it joins; empty for none.</summary>
     public string Replaces { get; init; } = "";
 
-    /// <summary>Who votes on the first entry.</summary>
+    /// <summary>The nodes that vote on the first metadata entry.</summary>
     public ImmutableArray<IPEndPoint> InitialVoters => [.. InitialNodes.Take(Limits.VotersMax)];
 
     /// <summary>
-    /// Whom this node greets. The voters of a large cluster greet all, and only they propose that it is formed; the others greet the voters, and in each round one more, in
-    /// case no voter answers any longer.
+    /// The nodes to send a hello to in this round. In a large cluster, only the voters contact all nodes and propose the bootstrap; the
+    /// others contact the voters plus one more node per round, in case no voter replies any more.
     /// </summary>
     internal ImmutableArray<IPEndPoint> Greeted(int round)
     {
@@ -41,7 +41,7 @@ public sealed record FormationSettings(NodeInfo Self, string ClusterName, Immuta
         return greeted.Remove(Self.PeerAddress);
     }
 
-    /// <summary>A hash of the list in its order, by which nodes see that they were given the same.</summary>
+    /// <summary>An order-sensitive hash of the initial list, which nodes compare to check that their lists match.</summary>
     internal Guid ListHash
     {
         get
@@ -56,7 +56,7 @@ public sealed record FormationSettings(NodeInfo Self, string ClusterName, Immuta
         }
     }
 
-    /// <summary>What is wrong with the list itself.</summary>
+    /// <summary>Validates the initial list.</summary>
     internal IEnumerable<string> Problems()
     {
         if (InitialNodes.Length > Limits.NodesMax)

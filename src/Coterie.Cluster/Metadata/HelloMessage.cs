@@ -7,15 +7,14 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Body of a Hello and of its answer: who a node is, before there is metadata that says so. Both directions say the same. Described in
-/// <c>docs/formats.md</c>.
+/// The body of a Hello request or reply, which identifies a node before there is metadata. Format: <c>docs/formats.md</c>.
 /// </summary>
-/// <param name="Node">Without tokens: formation gives them.</param>
-/// <param name="ClusterId">None: not formed yet.</param>
-/// <param name="InitialList">A hash of the initial list in its order.</param>
-/// <param name="KnowsReceiver">In an answer: the receiver is a member of the cluster that the sender belongs to.</param>
-/// <param name="MemberThere">In an answer: the member that the sender knows at the receiver's peer address; null: none.</param>
-/// <param name="HasBeenMember">The sender belongs to no cluster, but has been a member of one, and has lost its store.</param>
+/// <param name="Node">The sender, without tokens; bootstrap assigns them.</param>
+/// <param name="ClusterId">None if the sender's cluster is not bootstrapped yet.</param>
+/// <param name="InitialList">An order-sensitive hash of the initial list.</param>
+/// <param name="KnowsReceiver">In a reply: whether the receiver is a member of the sender's cluster.</param>
+/// <param name="MemberThere">In a reply: the member that the sender knows at the receiver's peer address; null if there is none.</param>
+/// <param name="HasBeenMember">Whether the sender was a cluster member and has lost its store.</param>
 internal sealed record HelloMessage(
     NodeInfo Node, ClusterId ClusterId, string ClusterName, Guid InitialList, bool KnowsReceiver, NodeId? MemberThere = null, bool HasBeenMember = false) : IWritable
 {
@@ -34,7 +33,7 @@ internal sealed record HelloMessage(
         destination.WriteBoolean(HasBeenMember);
     }
 
-    /// <exception cref="MalformedDataException">Not what <see cref="Write"/> wrote.</exception>
+    /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Write"/>.</exception>
     public static HelloMessage Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);

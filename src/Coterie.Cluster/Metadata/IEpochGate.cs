@@ -3,25 +3,27 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// What the transport asks before it hands a request on: messages carry the sender's epoch, and a node that is behind catches up from
-/// the sender first, so that CREATE TABLE and then a write through another node always works.
+/// Lets the transport delay a request until this node has caught up to the sender's epoch, which every message carries. So a write through
+/// one node always works after CREATE TABLE through another.
 /// </summary>
 /// <remarks>
-/// Not for <c>Hello</c>, <c>Heartbeat</c> and the four <c>Metadata*</c> verbs: those are how a node that is behind learns, and go to their
-/// handlers whatever epoch they carry (a heartbeat may start a catch-up, but never waits for it).
+/// <c>Hello</c>, <c>Heartbeat</c> and the four <c>Metadata*</c> verbs bypass the gate, because a lagging node catches up through them. A
+/// heartbeat may start a catch-up but never waits for it.
 /// </remarks>
 public interface IEpochGate
 {
-    /// <summary>This node's epoch. Reading it never waits and never allocates. Only rises.</summary>
+    /// <summary>This node's epoch, which only rises. Reading it never blocks or allocates.</summary>
     Epoch Current { get; }
 
-    /// <summary>Requests to replicas that were sent by an earlier epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
+    /// <summary>
+    /// Replica requests sent under an earlier epoch than this are refused (<see cref="Model.Ring.RingState.LeastPlaced"/>).
+    /// </summary>
     Epoch LeastPlaced => Epoch.Zero;
 
     /// <summary>
-    /// Pulls the entries that are missing from <paramref name="from"/> (or, if it does not answer, from any peer). Completes when
-    /// <see cref="Current"/> ≥ <paramref name="target"/>, or when that could not be had in time: the caller looks at
-    /// <see cref="Current"/> again. Never throws for the state of the network. Concurrent calls share one pull.
+    /// Pulls missing entries from <paramref name="from"/>, or from any peer if it does not reply. Completes when <see cref="Current"/> ≥
+    /// <paramref name="target"/> or on timeout, so the caller must check <see cref="Current"/> again. Never throws for network failures.
+    /// Concurrent calls share one pull.
     /// </summary>
     ValueTask CatchUpAsync(NodeId from, Epoch target);
 }

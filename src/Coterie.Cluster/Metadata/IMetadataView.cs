@@ -2,28 +2,28 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>The cluster metadata as this node has it now. Reading it never waits and never allocates.</summary>
+/// <summary>This node's current copy of the cluster metadata. Reading it never blocks or allocates.</summary>
 public interface IMetadataView
 {
     ClusterMetadata Current { get; }
 
-    /// <summary>Raised after a new epoch has been applied, in order, with the value before and the value after. Handlers must be short.</summary>
+    /// <summary>Raised in order after each new epoch is applied, with the old and the new metadata. Handlers must be short.</summary>
     event Action<ClusterMetadata, ClusterMetadata>? Changed;
 }
 
-/// <summary>Changes the metadata by agreement among the voters. Any node may call it; there is no leader.</summary>
+/// <summary>Changes the metadata by Paxos among the voters. Any node may call it; there is no leader.</summary>
 public interface IMetadataChanger
 {
     /// <summary>
-    /// Decides the change, applies it here, tells everyone, and waits until all live nodes hold it (or 5 s have passed: then
-    /// <see cref="ChangeResult.Warning"/> names who does not).
+    /// Commits the change, applies it locally, announces it, and waits up to 5 s for all live nodes to apply it.
+    /// <see cref="ChangeResult.Warning"/> names those that have not.
     /// </summary>
     /// <exception cref="MetadataUnavailableException">No majority of voters answered in time. The change may still be decided later.</exception>
     Task<ChangeResult> ChangeAsync(MetadataChange change, CancellationToken cancellationToken);
 }
 
-/// <summary>How a change ended: its outcome when applied at its epoch, and a warning for the client if not all live nodes hold it yet.</summary>
+/// <summary>The outcome of a metadata change, with a warning for the client if some live nodes have not applied it yet.</summary>
 public sealed record ChangeResult(ChangeOutcome Outcome, string? Warning);
 
-/// <summary>The voters of the metadata log could not be asked: fewer than a majority of them answer.</summary>
+/// <summary>Thrown when a majority of the metadata log's voters cannot be reached.</summary>
 public sealed class MetadataUnavailableException(string message) : Exception(message);

@@ -6,8 +6,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// What consensus decides for an epoch: a change, and a random id by which its proposer knows it again when someone else has finished
-/// the decision. Without it a proposer whose change was decided behind its back would propose it once more.
+/// The value that Paxos decides for an epoch: a change and a random id. The id lets the proposer recognize its entry when another node
+/// completes the decision; otherwise it would propose the change again.
 /// </summary>
 internal readonly record struct LogEntry(Guid Id, MetadataChange Change) : IWritable
 {
@@ -17,7 +17,7 @@ internal readonly record struct LogEntry(Guid Id, MetadataChange Change) : IWrit
         destination.Write(MetadataCodec.Encode(Change));
     }
 
-    /// <exception cref="MalformedDataException">Not what <see cref="Write"/> wrote.</exception>
+    /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Write"/>.</exception>
     public static LogEntry Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);

@@ -8,22 +8,26 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Finds out whether a member answers elsewhere, before a node takes up its identity with an empty store, or its place at a new address: two nodes with one id would
-/// count as one replica, and a write that a quorum has acknowledged could be missed by the next. A node cannot talk to one of its own identity, so it asks the others.
-/// Also before a member is removed for good.
+/// Checks whether a member is running elsewhere, before a node assumes its id with an empty store or at a new address, and before it is
+/// removed permanently. Two nodes with one id would count as one replica, so a quorum could miss an acknowledged write. A node cannot
+/// connect to one with its own id, so it asks the other nodes to check.
 /// </summary>
-/// <remarks>Register it for <see cref="Verb.FindMember"/>. Members of an older program do not know the question: among them nobody has moved.</remarks>
-/// <param name="told">Where a member has said last that it listens.</param>
+/// <remarks>
+/// Register it for <see cref="Verb.FindMember"/>. Older versions do not support the verb, but cannot change addresses either.
+/// </remarks>
+/// <param name="told">Returns the address that a member last announced.</param>
 public sealed class MemberSearch(
     MetadataIdentity self, IMetadataView metadata, IMessenger messenger, Func<NodeId, IPEndPoint?> told, ILogger<MemberSearch> logger) : IRequestHandler
 {
-    /// <summary>Of whoever was asked to look; it waits half as long itself.</summary>
+    /// <summary>The timeout for a node that is asked to search. That node waits half as long for its own probes.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Who is busy may be silent for one.</summary>
+    /// <summary>Several rounds are tried, because a busy member may miss one.</summary>
     private const int RoundsOfSilence = 3;
 
-    /// <summary>Whether the member answers this node or any other: who is not reached from here may be alive, and have what nobody else has.</summary>
+    /// <summary>
+    /// Whether the member replies to any node. A member unreachable from here may still be alive and hold the only copy of some data.
+    /// </summary>
     public async Task<bool> AnswersAnyoneAsync(NodeId member, CancellationToken cancellationToken)
     {
         var members = metadata.Current.Nodes.Values.Select(static node => node.PeerAddress).ToList();
@@ -38,7 +42,9 @@ public sealed class MemberSearch(
         return false;
     }
 
-    /// <returns>Where the member answers, if not at this node's address, and how many of those asked are there: also who does not know the question.</returns>
+    /// <returns>
+    /// The member's address if it is running elsewhere, and how many nodes replied, including those that do not support the verb.
+    /// </returns>
     public async Task<(IPEndPoint? There, int Reached)> FindElsewhereAsync(NodeId member, IEnumerable<IPEndPoint> nodes, CancellationToken cancellationToken)
     {
         var body = new FindMemberMessage(member, self.PeerAddress, AsksOthers: true).ToBytes();
@@ -68,7 +74,7 @@ public sealed class MemberSearch(
         }
     }
 
-    /// <summary>Asks whoever is where the member was last known to be.</summary>
+    /// <summary>Probes the member's last known addresses.</summary>
     private void Look(FindMemberMessage wanted, ReplyTo reply)
     {
         IPEndPoint?[] known = [metadata.Current.Nodes.GetValueOrDefault(wanted.Member)?.PeerAddress, told(wanted.Member)];
@@ -97,7 +103,7 @@ public sealed class MemberSearch(
         }
     }
 
-    /// <summary>Passes on the first place where the member answers, or that there is none.</summary>
+    /// <summary>Replies with the first address at which the member is found, or with none.</summary>
     private sealed class Answers(MemberSearch search, ReplyTo reply, IPEndPoint here, int places) : IReplySink
     {
         private int _awaited = places;

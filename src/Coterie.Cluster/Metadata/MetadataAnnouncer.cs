@@ -6,8 +6,8 @@ using Coterie.Model.Metadata;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Tells every node of a decided entry, and waits until all live ones have applied it: then CREATE TABLE on one node and a write
-/// through another just works. Nobody is waited for that this node takes for dead; and nobody longer than five seconds.
+/// Sends a decided entry to every node and waits until all live ones have applied it, so that a write through any node works right after
+/// CREATE TABLE. Waits at most five seconds, and not for nodes considered dead.
 /// </summary>
 internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness, TimeProvider time)
 {
@@ -15,8 +15,11 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A warning that names who has not applied it, or null.</summary>
-    /// <param name="takesAway">Somebody may do less from now on. Who is taken for dead may only be cut off, and let them do as before: it is named, too.</param>
+    /// <summary>Returns a warning that names the nodes that have not applied the entry, or null.</summary>
+    /// <param name="takesAway">
+    /// Whether the change revokes permissions. If so, the warning also names dead nodes: they may only be partitioned, and still grant the
+    /// old permissions.
+    /// </param>
     public async Task<string?> AnnounceAsync(Epoch epoch, byte[] entry, List<NodeInfo> nodes, bool takesAway, CancellationToken cancellationToken)
     {
         var body = MetadataMessages.Commit(epoch, entry);
@@ -25,7 +28,10 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
         var told = await Task.WhenAll(nodes.Select(node => TellAsync(node, epoch, body, either.Token)));
         var late = Named(Answer.Late);
         var absent = takesAway ? Named(Answer.Absent) : "";
-        return late.Length > 0 ? $"The change is made, but not all live nodes have applied it yet: {late}. They will, before they take part in anything that needs it.{(absent.Length > 0 ? $" These nodes do not answer, and have not heard of it either: {absent}." : "")}"
+        return late.Length > 0
+            ? $"The change is made, but not all live nodes have applied it yet: {late}. "
+                + "They will, before they take part in anything that needs it."
+                + (absent.Length > 0 ? $" These nodes do not answer, and have not heard of it either: {absent}." : "")
             : absent.Length > 0 ? $"The change is made, but these nodes do not answer, and have not heard of it: {absent}. A node that is only cut off keeps using the old metadata until it is back."
             : null;
 
@@ -40,7 +46,7 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
             {
                 if (!liveness.IsAlive(node.Id))
                 {
-                    // Sent all the same, in case the opinion is wrong; not awaited.
+                    // Send anyway in case the failure detector is wrong, but do not wait.
                     messenger.Send(node.Id, Verb.MetadataCommit, body, AnswerTimeout, new ReplyQueue(1), 0);
                     return Answer.Absent;
                 }
@@ -64,10 +70,10 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
     {
         Applied,
 
-        /// <summary>It lives, and has not said so in time.</summary>
+        /// <summary>The node is alive but did not confirm in time.</summary>
         Late,
 
-        /// <summary>It is taken for dead, so there is no point in waiting for it.</summary>
+        /// <summary>The node is considered dead and was not waited for.</summary>
         Absent,
     }
 }

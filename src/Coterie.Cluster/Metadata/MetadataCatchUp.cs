@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Brings this node's log up to another's. Whoever asks while a pull runs waits for that one.</summary>
+/// <summary>Pulls missing metadata log entries from other nodes. Concurrent callers share one pull.</summary>
 internal sealed class MetadataCatchUp(
     MetadataLog log, IMessenger messenger, MetadataIdentity self, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
@@ -17,10 +17,12 @@ internal sealed class MetadataCatchUp(
     private readonly TrackedLock _starting = new();
     private Task? _running;
 
-    /// <summary>Pulls from the node, else from any other, until this node is at the target. Returns in any case after a bounded time.</summary>
+    /// <summary>
+    /// Pulls from the given node, then from any other, until this node reaches the target epoch. Always returns in bounded time.
+    /// </summary>
     public async ValueTask ToAsync(NodeId from, Epoch target)
     {
-        // The pull that runs may have been started for less: then once more for oneself.
+        // A running pull may have a lower target, so allow a second attempt.
         for (var attempt = 0; attempt < 2 && log.Current.Epoch < target && !stopping.IsCancellationRequested; attempt++)
         {
             TaskCompletionSource? mine = null;
@@ -57,11 +59,13 @@ internal sealed class MetadataCatchUp(
         }
     }
 
-    /// <summary>Pulls all that the node at this address has. False: it did not answer, or not with entries that follow on.</summary>
+    /// <summary>
+    /// Pulls all entries from the node at this address. Returns false if it did not reply or its entries could not be applied.
+    /// </summary>
     public Task<bool> FromAsync(IPEndPoint from, CancellationToken cancellationToken) =>
         PullAsync((body, token) => new VotersByIdentity(messenger, log.Current).AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), cancellationToken);
 
-    /// <summary>Waits for the pull that runs, after <c>stopping</c> has been cancelled.</summary>
+    /// <summary>Waits for the running pull. Call after <c>stopping</c> has been cancelled.</summary>
     public Task StoppedAsync()
     {
         using (_starting.Enter())
@@ -93,7 +97,7 @@ internal sealed class MetadataCatchUp(
         }
         catch (OperationCanceledException)
         {
-            // Whoever asked sees by the epoch that it is not there yet.
+            // The caller detects the failure by checking the epoch.
         }
     }
 

@@ -4,14 +4,15 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Who this node is to the metadata log: its identity, and the address at which it listens for peers.</summary>
+/// <summary>This node's identity in the metadata log: its id and its peer address.</summary>
 public sealed record MetadataIdentity(NodeId Id, IPEndPoint PeerAddress)
 {
-    /// <summary>What the metadata calls this node, among the voters too: where it was when it was last changed, or formed.</summary>
+    /// <summary>This node's address as recorded in the metadata and its voter list, which may differ from the current one.</summary>
     internal IPEndPoint NameIn(ClusterMetadata metadata) => metadata.Nodes.GetValueOrDefault(Id)?.PeerAddress ?? PeerAddress;
 
     /// <summary>
-    /// At a new address it votes as before. But not while there may be members that know voters by address alone: one of them could take it for another voter.
+    /// Whether this node may vote. It may at a new address too, unless the format level allows members that identify voters only by address
+    /// and could mistake it for another voter.
     /// </summary>
     internal bool IsVoter(ClusterMetadata metadata)
     {

@@ -10,12 +10,13 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// The entries that this node knows to be decided, and the metadata that they add up to. An entry is durable before it is applied, so
-/// what this node has shown to anyone it still knows after a crash.
+/// The metadata log entries known to be decided, and the metadata that results from them. An entry is durable before it is applied, so
+/// visible metadata survives a crash.
 /// </summary>
 /// <remarks>
-/// Invariants: the store holds the entries from <see cref="_firstKept"/> to <c>Current.Epoch</c> without a gap, and a snapshot of an epoch before or among them if
-/// that is not the first; <see cref="Current"/> is what they give when applied in order. One entry is learned at a time.
+/// Invariants: the store holds every entry from <see cref="_firstKept"/> to <c>Current.Epoch</c>. If earlier entries were dropped, it also
+/// holds a snapshot from just before or within that span. <see cref="Current"/> is the result of applying them in order. Entries are
+/// learned one at a time.
 /// </remarks>
 internal sealed class MetadataLog : IMetadataView, IDisposable
 {
@@ -27,14 +28,14 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
     private volatile ClusterMetadata _current;
     private volatile AwaitedEntry? _awaited;
 
-    /// <summary>Changed by who has the turn.</summary>
+    /// <summary>The oldest entry still stored. Written only under <c>_turn</c>.</summary>
     private Epoch _firstKept = Epoch.Zero.Next;
 
-    /// <summary>The entry for which the store was last made to have a later format level. Changed by who prepares.</summary>
+    /// <summary>The epoch for which the store was last prepared for a higher format level. Written only under <c>_preparing</c>.</summary>
     private Epoch _prepared;
 
-    /// <param name="self">This node: a cluster that is formed without it is none of its business.</param>
-    /// <param name="beforeFormation">The value at epoch 0: nothing but the voters of the first entry.</param>
+    /// <param name="self">This node's id. A bootstrap entry that does not include it is ignored.</param>
+    /// <param name="beforeFormation">The metadata at epoch 0, which contains only the voters of the first entry.</param>
     /// <exception cref="MalformedDataException">An entry in the store is damaged; the message names it.</exception>
     public MetadataLog(NodeId self, IMetadataStore store, ClusterMetadata beforeFormation, MetadataLogOptions options)
     {
@@ -67,23 +68,25 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed;
 
-    /// <summary>This node must stop: two different entries for one epoch, so that agreement is broken, or a format that its program cannot read.</summary>
+    /// <summary>
+    /// Raised when the node must stop, for example if one epoch has two different entries or the format level is unreadable.
+    /// </summary>
     public event Action<Exception>? Broken;
 
-    /// <summary>The decided entry of an epoch, or null: not known here, or not kept any more.</summary>
+    /// <summary>The decided entry of an epoch; null if it is unknown here or has been truncated.</summary>
     public byte[]? Entry(Epoch epoch) => _store.Get($"log/{epoch}");
 
-    /// <summary>From now on looks out for the entry with this id, whoever brings it. One at a time.</summary>
+    /// <summary>Starts watching for the entry with this id, whichever node delivers it. Only one entry is watched at a time.</summary>
     public AwaitedEntry Await(Guid id) => _awaited = new AwaitedEntry(id);
 
     public void Forget(AwaitedEntry awaited) => Interlocked.CompareExchange(ref _awaited, null, awaited);
 
     /// <summary>
-    /// Takes a decided entry: makes it durable, applies it, tells who listens. An epoch that is applied already is left alone; false if
-    /// the entries between are missing, or form a cluster without this node.
+    /// Makes a decided entry durable, applies it and notifies listeners. Does nothing for an epoch already applied. Returns false if
+    /// earlier entries are missing, or if the entry bootstraps a cluster without this node.
     /// </summary>
-    /// <exception cref="MalformedDataException">Not an entry; nothing was done.</exception>
-    /// <exception cref="IOException">It could not be made durable; nothing was applied.</exception>
+    /// <exception cref="MalformedDataException">The entry is malformed; nothing was changed.</exception>
+    /// <exception cref="IOException">The entry could not be made durable; nothing was applied.</exception>
     public async Task<bool> LearnAsync(Epoch epoch, ReadOnlyMemory<byte> encoded)
     {
         var entry = LogEntry.Read(encoded.Span);
@@ -98,7 +101,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
 
             if (entry.Change is TakeOver taking && !taking.Gone.Contains(_self) && (epoch == TakeOver.VotedAfter(_current.Epoch) || epoch == taking.EpochAfter(_current.Epoch.Next)))
             {
-                // Nobody has the entries between, so what it gives is kept in its place.
+                // A takeover skips epochs that have no entries, so store a snapshot of its result instead.
                 var after = MetadataTransition.Apply(_current, entry.Change).Metadata;
                 await ReplaceAsync(new MetadataSnapshot(after.Epoch.Next, after), _current.Epoch.Next);
                 Apply(entry);
@@ -123,9 +126,10 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
     }
 
     /// <summary>
-    /// Takes the metadata of a later epoch whose entries nobody keeps any more. False: it is not later, or of a cluster without this node.
+    /// Installs a snapshot of a later epoch whose entries are unavailable. Returns false if it is not later, or its cluster does not
+    /// include this node.
     /// </summary>
-    /// <exception cref="IOException">It could not be made durable; nothing was applied.</exception>
+    /// <exception cref="IOException">The snapshot could not be made durable; nothing was applied.</exception>
     public async Task<bool> JumpAsync(ClusterMetadata metadata)
     {
         await _turn.WaitAsync();
@@ -157,8 +161,10 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         }
     }
 
-    /// <summary>Called before an entry is stored, decided or not: the store must be of the level that the entry belongs to.</summary>
-    /// <exception cref="IOException">The store could not be made so.</exception>
+    /// <summary>
+    /// Raises the store to the format level that a change needs. Must be called before the entry is stored, decided or not.
+    /// </summary>
+    /// <exception cref="IOException">The store could not be prepared.</exception>
     public Task PrepareFor(MetadataChange change) => change switch
     {
         RaiseFormatLevel raise => PrepareAsync(raise.Level),
@@ -172,12 +178,17 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         _preparing.Dispose();
     }
 
-    /// <summary>Before a restart this node has accepted an entry that belongs to a later level, and nobody knows yet whether it is decided.</summary>
+    /// <summary>
+    /// Whether, before a restart, this node accepted an entry that raises the format level and whose outcome is still unknown.
+    /// </summary>
     private bool HasAcceptedLaterLevel(Epoch epoch) =>
         DurableAcceptor.Load(_store, InstanceKey.Of(epoch)) is { Value.IsEmpty: false } state
         && LogEntry.Read(state.Value.Span).Change is RaiseFormatLevel or FormCluster;
 
-    /// <summary>Who was left behind when others took over goes at once: it may know of changes that they have never heard of.</summary>
+    /// <summary>
+    /// Whether the later metadata excludes this node. After a takeover it must leave at once: it may know changes that the others never
+    /// saw.
+    /// </summary>
     private bool HasGone(ClusterMetadata later, Epoch before) =>
         !later.Nodes.ContainsKey(_self) || (later.Ring.Gone.Contains(_self) && TakeOver.IsBetween(before, later.Epoch));
 
@@ -222,7 +233,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         Changed?.Invoke(before, outcome.Metadata);
     }
 
-    /// <summary>Once in a while: a program of before level 1 would look for the first entry, so the log stays whole until then.</summary>
+    /// <summary>Truncates the log from time to time, but not at format level 0, where programs expect to find the first entry.</summary>
     private async Task TryShortenAsync()
     {
         var current = _current;
@@ -237,13 +248,13 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         }
         catch (IOException)
         {
-            // Nothing is lost by a log that is longer: the next entry tries again.
+            // A longer log is harmless; the next entry retries.
         }
     }
 
-    /// <summary>The snapshot takes the place of the entries before the first that it keeps, and of what was voted on them, as one write.</summary>
-    /// <param name="snapshot">To be kept.</param>
-    /// <param name="last">Behind this epoch there is nothing.</param>
+    /// <summary>Atomically stores the snapshot and deletes the entries that it replaces, along with their acceptor state.</summary>
+    /// <param name="snapshot">The snapshot to store.</param>
+    /// <param name="last">The last epoch for which anything may be stored.</param>
     private async Task ReplaceAsync(MetadataSnapshot snapshot, Epoch last)
     {
         var dropped = new List<string>();
@@ -267,7 +278,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         }
     }
 
-    /// <summary>An entry that this node has proposed. Its outcome is there as soon as it has been applied, whoever had it decided.</summary>
+    /// <summary>An entry that this node proposed. Its outcome is set when it is applied, whichever node completed the decision.</summary>
     public sealed class AwaitedEntry(Guid id)
     {
         private volatile ChangeOutcome? _outcome;
@@ -283,11 +294,11 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         }
 
         /// <summary>
-        /// It may have been among entries that this node has jumped over. It must not be proposed again: a TRUNCATE would run twice.
+        /// Whether the entry may be among those skipped by a snapshot. If so, it must not be proposed again: a TRUNCATE would run twice.
         /// </summary>
         public bool IsUnknown => _isUnknown;
 
-        /// <summary>A voter may accept it from now on, and someone else have it decided.</summary>
+        /// <summary>Records that a voter may have accepted the entry, so that another proposer could get it decided.</summary>
         public void Offer() => _wasOffered = true;
 
         public void PassOver() => _isUnknown |= _wasOffered;

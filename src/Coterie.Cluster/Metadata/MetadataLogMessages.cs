@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>What this folder writes to the log of the process.</summary>
+/// <summary>Log messages of the metadata components.</summary>
 internal static partial class MetadataLogMessages
 {
     [LoggerMessage(1, LogLevel.Warning, "Catching up from epoch {Epoch} of the metadata failed: {Problem}")]
@@ -12,7 +12,9 @@ internal static partial class MetadataLogMessages
     [LoggerMessage(10, LogLevel.Information, "This node was so far behind that it has taken a snapshot of the metadata, of epoch {Epoch}")]
     public static partial void SnapshotTaken(this ILogger logger, long epoch);
 
-    [LoggerMessage(13, LogLevel.Error, "Some members have taken over, as if this node and most others were gone for good, and are at epoch {Epoch} of their own metadata. This node does not follow them: stop them, and have them join again with empty data directories")]
+    [LoggerMessage(13, LogLevel.Error,
+        "Some members have taken over, as if this node and most others were gone for good, and are at epoch {Epoch} of their own "
+        + "metadata. This node does not follow them: stop them, and have them join again with empty data directories")]
     public static partial void StaysBehind(this ILogger logger, long epoch);
 
     [LoggerMessage(2, LogLevel.Warning, "A request about the metadata log from {Node} was refused: {Problem}")]
@@ -36,7 +38,10 @@ internal static partial class MetadataLogMessages
     [LoggerMessage(8, LogLevel.Warning, "This voter had lost its store, and with it its promises: it abstains from the epochs up to {Epoch}")]
     public static partial void Recalled(this ILogger logger, long epoch);
 
-    [LoggerMessage(9, LogLevel.Warning, "No cluster is formed: {Former} have been members of one and have lost their stores. This node waits for a member that still has its store. If there is none, restore a store where one was set aside (store.corrupt-*), or give up what was in it and start those nodes with --FormNewCluster=true")]
+    [LoggerMessage(9, LogLevel.Warning,
+        "No cluster is formed: {Former} have been members of one and have lost their stores. This node waits for a member that still "
+        + "has its store. If there is none, restore a store where one was set aside (store.corrupt-*), or give up what was in it "
+        + "and start those nodes with --FormNewCluster=true")]
     public static partial void FormsNoCluster(this ILogger logger, string former);
 
     [LoggerMessage(11, LogLevel.Information, "The cluster has the new addresses of this node, {Node}: peers {Peer}, CQL {Cql}, admin {Admin}")]

@@ -12,15 +12,15 @@ internal static class MetadataMessages
 {
     private const byte Version = 1;
 
-    /// <summary>Of an answer to a pull that holds a snapshot in the place of entries. Since format level 1.</summary>
+    /// <summary>The version byte of a pull reply that holds a snapshot instead of entries. Since format level 1.</summary>
     private const byte SnapshotVersion = 2;
 
     public enum AnswerKind : byte
     {
-        /// <summary>The acceptor's own answer.</summary>
+        /// <summary>An ordinary acceptor reply.</summary>
         Acceptor = 0,
 
-        /// <summary>The epoch is decided already: the entry, and how far the one asked is.</summary>
+        /// <summary>The epoch is already decided. The reply holds its entry and the replier's current epoch.</summary>
         Decided = 1,
     }
 
@@ -86,7 +86,7 @@ internal static class MetadataMessages
         return writer.WrittenSpan.ToArray();
     }
 
-    /// <summary>The acceptor's answer, or null and the decided entry.</summary>
+    /// <summary>Decodes a prepare reply. Returns null and sets the decided entry if the epoch is already decided.</summary>
     public static PrepareReply? ReadPrepareAnswer(ReadOnlySpan<byte> source, out Epoch current, out byte[] decided)
     {
         var reader = Open(source, out current);
@@ -104,7 +104,7 @@ internal static class MetadataMessages
         return new PrepareReply(ballot, granted, promised, accepted, value);
     }
 
-    /// <summary>The acceptor's answer, or null and the decided entry.</summary>
+    /// <summary>Decodes an accept reply. Returns null and sets the decided entry if the epoch is already decided.</summary>
     public static AcceptReply? ReadAcceptAnswer(ReadOnlySpan<byte> source, out Epoch current, out byte[] decided)
     {
         var reader = Open(source, out current);
@@ -135,7 +135,7 @@ internal static class MetadataMessages
         return (epoch, entry);
     }
 
-    /// <summary>Just an epoch: the first entry wanted by a pull, or how far the answerer of a commit is.</summary>
+    /// <summary>Encodes a bare epoch: the first entry that a pull requests, or the replier's epoch after a commit.</summary>
     public static byte[] JustEpoch(Epoch epoch) => Begin(epoch).WrittenSpan.ToArray();
 
     public static Epoch ReadJustEpoch(ReadOnlySpan<byte> source)
@@ -144,7 +144,9 @@ internal static class MetadataMessages
         return epoch;
     }
 
-    /// <summary>The answer to a pull: how far the answerer is, and entries from the one wanted on, as many as fit, at least one if there is one.</summary>
+    /// <summary>
+    /// Encodes a pull reply: the replier's epoch and as many entries as fit, from the requested one on (at least one, if any exists).
+    /// </summary>
     public static byte[] Entries(Epoch current, List<byte[]> entries)
     {
         var writer = Begin(current);
@@ -171,7 +173,7 @@ internal static class MetadataMessages
         return (current, entries);
     }
 
-    /// <summary>The answer to a pull for entries that are not kept any more: what they add up to.</summary>
+    /// <summary>Encodes a snapshot as the reply to a pull for entries that have been truncated.</summary>
     public static byte[] Snapshot(ClusterMetadata metadata)
     {
         var writer = new ArrayBufferWriter<byte>();
@@ -180,7 +182,7 @@ internal static class MetadataMessages
         return writer.WrittenSpan.ToArray();
     }
 
-    /// <summary>The snapshot, if the answer to a pull is one; else null.</summary>
+    /// <summary>Decodes a pull reply that is a snapshot; returns null for any other reply.</summary>
     public static ClusterMetadata? ReadSnapshot(ReadOnlySpan<byte> source) =>
         source.Length > 0 && source[0] == SnapshotVersion ? MetadataCodec.DecodeMetadata(source[1..]) : null;
 

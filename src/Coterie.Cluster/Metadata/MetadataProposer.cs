@@ -10,13 +10,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Has changes of the metadata decided: one at a time, each as the next entry of the log, by Paxos among the voters.</summary>
+/// <summary>Proposes metadata changes one at a time, each as the next log entry, by Paxos among the voters.</summary>
 /// <remarks>
-/// A proposer that loses an epoch to another applies the other's entry and proposes for the next one, after a random pause. It goes
-/// on to epoch e + 1 only after it has applied e, and every applied entry is compared with its own by id; so a change is never
-/// decided twice, and never reported as refused because of its own success, even when someone else finished its decision.
+/// A proposer that loses an epoch applies the winning entry and proposes for the next epoch after a random pause. It moves to epoch e + 1
+/// only after applying e, and compares every applied entry's id with its own. So a change is never decided twice, nor reported as refused
+/// because of its own success, even if another node completed its decision.
 /// </remarks>
-/// <param name="random">For pauses; used by this proposer alone.</param>
+/// <param name="random">Randomizes pauses. Must not be shared.</param>
 internal sealed class MetadataProposer(
     NodeId self, MetadataLog log, MetadataCatchUp catchUp, IMessenger messenger, TimeProvider time, Random random, IdSource ids, ILogger logger, CancellationToken stopping)
 {
@@ -27,10 +27,10 @@ internal sealed class MetadataProposer(
     private readonly FifoAsyncLock _turn = new();
     private (Epoch Epoch, long Round) _tried;
 
-    /// <summary>Once nothing is being proposed any more. Nothing is afterwards.</summary>
+    /// <summary>Completes when no proposal is in progress, and blocks all later ones.</summary>
     public Task StoppedAsync() => _turn.EnterAsync(CancellationToken.None);
 
-    /// <returns>What came of it, and the entry; null: nothing was decided for it.</returns>
+    /// <returns>The outcome and the log entry. The entry is null if the change was refused without being decided.</returns>
     /// <exception cref="MetadataUnavailableException">No majority of the voters has agreed in time.</exception>
     public async Task<(ChangeOutcome Outcome, byte[]? Entry)> DecideAsync(MetadataChange change, CancellationToken cancellationToken)
     {
@@ -80,7 +80,7 @@ internal sealed class MetadataProposer(
                         "while this node proposed the change, others made more changes than are kept, and it cannot tell whether its own is among them. The change may have taken effect");
                 }
 
-                // While this node paused, another may have had the entry decided: then it is not proposed again.
+                // Another node may have completed the entry during the pause; do not propose it again.
                 if (awaited.Outcome is null)
                 {
                     failures = await TryEpochAsync(change, entry, awaited, progress, cancellationToken) ? 0 : failures;
@@ -96,7 +96,7 @@ internal sealed class MetadataProposer(
         }
     }
 
-    /// <summary>One attempt at the next epoch. True: the epoch is decided and applied, by whomever.</summary>
+    /// <summary>Makes one attempt at the next epoch. Returns true if the epoch was decided and applied, whichever proposal won.</summary>
     private async Task<bool> TryEpochAsync(MetadataChange change, byte[] entry, MetadataLog.AwaitedEntry awaited, Progress progress, CancellationToken cancellationToken)
     {
         var metadata = log.Current;
@@ -140,7 +140,9 @@ internal sealed class MetadataProposer(
         return true;
     }
 
-    /// <summary>Why there is nothing to propose any more, since another node was first: once more would only use up an epoch. Null: it is to be proposed.</summary>
+    /// <summary>
+    /// Returns why the change is obsolete because another node got there first, or null. Proposing it would only waste an epoch.
+    /// </summary>
     private string? Settled(MetadataChange change) => change switch
     {
         FormCluster => log.Current.IsFormed ? "The cluster is already formed" : null,
@@ -148,7 +150,7 @@ internal sealed class MetadataProposer(
         _ => null,
     };
 
-    /// <summary>What nodes cannot read must not be decided: better to fail here than on every node.</summary>
+    /// <summary>Checks that the entry can be decoded: it is better to fail here than on every node after it is decided.</summary>
     private static void CheckEncoding(byte[] entry)
     {
         if (entry.Length > Limits.ConsensusValueBytesMax)
@@ -159,14 +161,14 @@ internal sealed class MetadataProposer(
         LogEntry.Read(entry);
     }
 
-    /// <summary>Random, up to a bound that doubles with each failure: rivals that paused alike would trip each other for ever.</summary>
+    /// <summary>Randomized exponential backoff: competing proposers with equal pauses would preempt each other for ever.</summary>
     private TimeSpan Pause(int failures)
     {
         var most = Math.Min(PauseMost.Ticks, PauseFirst.Ticks << Math.Min(failures, 16));
         return TimeSpan.FromTicks(random.NextInt64(1, most));
     }
 
-    /// <summary>How far a change has come, for the message if it comes no further.</summary>
+    /// <summary>Tracks a change's progress, for the error message if it times out.</summary>
     private sealed class Progress(bool takesOver)
     {
         private int _voters;
@@ -174,7 +176,9 @@ internal sealed class MetadataProposer(
         private int _answered;
         private string? _storeProblem;
 
-        /// <summary>An attempt that the end of the time cut short has heard less than the one before.</summary>
+        /// <summary>
+        /// Retains the highest reply count, because an attempt cut short by the timeout has fewer replies than the one before.
+        /// </summary>
         public void Report(int voters, int majority, int answered) => (_voters, _majority, _answered) = (voters, majority, Math.Max(_answered, answered));
 
         public void StoreFailed(string problem) => _storeProblem = problem;

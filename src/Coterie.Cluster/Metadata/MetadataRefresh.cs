@@ -3,9 +3,9 @@ using Coterie.Cluster.Consensus;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Asks the voters whether they know a later epoch: for who is asked for something that this node does not know. A change that a client was told of is known to
-/// all who were alive then, so a majority with this node among it has something to tell, and the others are not waited for. A question that began after the caller
-/// came is the caller's, too, and there is a pause between two: however many ask for what does not exist, the voters hear of it a few times a second.
+/// Asks the voters for a later epoch when a request names something unknown to this node. An acknowledged change is known to all nodes that
+/// were alive then, so replies from a majority (counting this node) suffice. A caller shares any query that starts after it arrives, and
+/// queries are spaced out, which limits the load on the voters however many requests name things that do not exist.
 /// </summary>
 internal sealed class MetadataRefresh(
     MetadataLog log, MetadataCatchUp catchUp, MetadataIdentity self, TimeProvider time, CancellationToken stopping)
@@ -17,7 +17,7 @@ internal sealed class MetadataRefresh(
     private long _begun;
     private long _ended = time.GetTimestamp();
 
-    /// <summary>Returns in any case after a bounded time.</summary>
+    /// <summary>Always returns in bounded time.</summary>
     public async Task RunAsync()
     {
         var seen = Volatile.Read(ref _begun);
@@ -65,7 +65,7 @@ internal sealed class MetadataRefresh(
         }
         catch (OperationCanceledException)
         {
-            // Whoever asked sees by the metadata whether there was news.
+            // The caller checks the metadata to see whether it changed.
         }
 
         _ended = time.GetTimestamp();

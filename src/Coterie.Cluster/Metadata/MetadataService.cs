@@ -13,15 +13,17 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// This node's part in the metadata log: keeps what is decided, votes if it is a voter, proposes changes, and brings whoever is behind
-/// up to date. There is no leader: entry e + 1 is one instance of Paxos among the voters that the metadata of epoch e names, and any
-/// node may propose. See <c>docs/decisions/0001-metadata-log.md</c>.
+/// This node's part in the metadata log: stores decided entries, votes if it is a voter, proposes changes and serves lagging nodes. There
+/// is no leader: entry e + 1 is one Paxos instance among the voters of epoch e, and any node may propose. See
+/// <c>docs/decisions/0001-metadata-log.md</c>.
 /// </summary>
 public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGate, IRequestHandler, IAsyncDisposable
 {
     private static readonly TimeSpan RecallPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long those who have lost their votes, and cannot have that decided, leave the metadata alone before all members take over: rows come back first.</summary>
+    /// <summary>
+    /// How long a voter that lost its votes, and cannot commit that fact, waits before proposing a takeover. Rows are restored first.
+    /// </summary>
     private static readonly TimeSpan RowsFirst = TimeSpan.FromMinutes(1);
 
     private readonly MetadataIdentity _self;
@@ -41,8 +43,10 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     private int _waiting;
 
     /// <summary>Replays the log from the store.</summary>
-    /// <param name="initialVoters">The first of the initial list: who votes on the first entry. Of no meaning once there is one.</param>
-    /// <param name="random">For pauses; used by this service alone.</param>
+    /// <param name="initialVoters">
+    /// The first nodes of the initial list, which vote on the first entry. Ignored once that entry exists.
+    /// </param>
+    /// <param name="random">Randomizes pauses. Must not be shared.</param>
     /// <exception cref="MalformedDataException">The log in the store is damaged; the message names the entry.</exception>
     public MetadataService(
         MetadataIdentity self,
@@ -87,20 +91,24 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         remove => _log.Changed -= value;
     }
 
-    /// <summary>Whoever owns the node must stop it: agreement is broken, or the cluster uses a format that this program cannot read.</summary>
+    /// <summary>
+    /// Raised when the node's owner must stop it: consensus is violated, or the cluster uses a format that this program cannot read.
+    /// </summary>
     public event Action<Exception>? Broken;
 
     public ValueTask CatchUpAsync(NodeId from, Epoch target) =>
         _log.Current.Epoch >= target ? ValueTask.CompletedTask : _catchUp.ToAsync(from, target);
 
-    /// <summary>Pulls all that the node at this address has. False: it did not answer, or cannot be followed.</summary>
+    /// <summary>
+    /// Pulls all entries from the node at this address. Returns false if it did not reply or its entries could not be applied.
+    /// </summary>
     public Task<bool> CatchUpFromAsync(IPEndPoint from, CancellationToken cancellationToken) => _catchUp.FromAsync(from, cancellationToken);
 
-    /// <summary>A cluster has taken this node in, and has given it this metadata.</summary>
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <summary>Installs the metadata received from the cluster that admitted this node.</summary>
+    /// <exception cref="IOException">The metadata could not be made durable.</exception>
     internal Task JoinAsync(ClusterMetadata metadata) => _log.JumpAsync(metadata);
 
-    /// <summary>Asks the voters whether the metadata has changed without this node's having heard of it. True: it had.</summary>
+    /// <summary>Asks the voters for metadata changes that this node has missed. Returns true if there were any.</summary>
     public async Task<bool> RefreshAsync()
     {
         var before = _log.Current;
@@ -109,15 +117,17 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     }
 
     /// <summary>
-    /// Called before a node that has lost its store takes up its identity again: as a voter it takes no part in what it may have forgotten.
+    /// Call before a node that lost its store resumes its id, so that it abstains from decisions in which it may already have voted.
     /// </summary>
-    /// <exception cref="IOException">It could not be made durable: the identity must not be taken.</exception>
+    /// <exception cref="IOException">The marker could not be made durable; the node must not resume its id.</exception>
     public static Task ForgetAsync(IMetadataStore store) => VoterRecovery.BeginAsync(store);
 
-    /// <summary>False while this node has forgotten its votes and does not know yet from when on it may vote again.</summary>
+    /// <summary>False while this node has lost its votes and does not yet know from which epoch it may vote again.</summary>
     public bool HasRecalled => !_recovery.IsUnresolved;
 
-    /// <summary>If this node has forgotten its votes: asks the other voters, until enough have answered, from when on it votes again. Once, when it is a member.</summary>
+    /// <summary>
+    /// If this node has lost its votes, starts asking the other voters from which epoch it may vote again. Call once, as a member.
+    /// </summary>
     public void Recall()
     {
         if (_recovery.IsUnresolved)
@@ -142,7 +152,8 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
         if (change.LeastLevel > _log.Current.FormatLevel && change is not FormCluster)
         {
-            var refusal = $"This needs format level {change.LeastLevel}, and the cluster uses {_log.Current.FormatLevel}: it rises when all nodes run {change.LeastLevel.FirstVersion} or later, by itself or with coterie format raise";
+            var refusal = $"This needs format level {change.LeastLevel}, and the cluster uses {_log.Current.FormatLevel}: "
+                + $"it rises when all nodes run {change.LeastLevel.FirstVersion} or later, by itself or with coterie format raise";
             return new ChangeResult(new ChangeOutcome(_log.Current, false, ChangeRefusal.Invalid, refusal), null);
         }
 
@@ -201,11 +212,11 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
         catch (Exception problem) when (problem is IOException or OperationCanceledException)
         {
-            // Stopping, or the store takes nothing: it abstains until the next start.
+            // The node is stopping or the store cannot write: abstain until the next start.
         }
     }
 
-    /// <summary>Up to which epoch this node may have taken part in decisions before it lost its store; null: it cannot be told yet.</summary>
+    /// <summary>The last epoch in which this node may have voted before it lost its store; null if that cannot be determined yet.</summary>
     private async Task<long?> LossAsync(Dictionary<IPEndPoint, Epoch> applied, bool mayTakeOver)
     {
         if (_log.Current.FormatLevel < MembershipChange.Since)

@@ -7,10 +7,9 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// The metadata of one epoch, from which a node goes on with the entries behind it, so that nobody replays years. Since format level 1. Described in
-/// <c>docs/formats.md</c>.
+/// The metadata at one epoch, so that a node replays only later entries. Since format level 1. Format: <c>docs/formats.md</c>.
 /// </summary>
-/// <param name="FirstKept">The first entry that is still kept beside it.</param>
+/// <param name="FirstKept">The oldest log entry that is still stored beside the snapshot.</param>
 internal readonly record struct MetadataSnapshot(Epoch FirstKept, ClusterMetadata Metadata) : IWritable
 {
     public const string Key = "snapshot";
@@ -23,7 +22,7 @@ internal readonly record struct MetadataSnapshot(Epoch FirstKept, ClusterMetadat
         destination.Write(MetadataCodec.Encode(Metadata));
     }
 
-    /// <exception cref="MalformedDataException">Not what <see cref="Write"/> wrote.</exception>
+    /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Write"/>.</exception>
     public static MetadataSnapshot Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);

@@ -10,13 +10,13 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Answers other nodes about the metadata log: votes, takes decided entries, hands out entries to who is behind. Asked about an epoch
-/// that is decided, it answers with the entry, so a proposer that is behind learns instead of voting on the past.
+/// Handles other nodes' metadata log requests: votes, learns decided entries and serves entries to lagging nodes. A request to vote on a
+/// decided epoch is answered with its entry, so that a lagging proposer catches up.
 /// </summary>
 internal sealed class MetadataVoter(
     MetadataIdentity self, MetadataLog log, MetadataCatchUp catchUp, DurableAcceptor acceptor, VoterRecovery recovery, ILiveness liveness, ILogger logger) : IAsyncDisposable
 {
-    /// <summary>Entries go out in answers of about this size.</summary>
+    /// <summary>The target size of a pull reply.</summary>
     private const int AnswerBytesWanted = 1024 * 1024;
 
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -31,7 +31,7 @@ internal sealed class MetadataVoter(
             return;
         }
 
-        // Awaited by DisposeAsync through the count.
+        // DisposeAsync waits for this task through the _working count.
         _ = AnswerAsync(request.From, request.Verb, request.Body.ToArray(), request.Reply);
     }
 
@@ -52,7 +52,7 @@ internal sealed class MetadataVoter(
                 Verb.MetadataAccept => await OnAcceptAsync(from, body),
                 Verb.MetadataCommit => await OnCommitAsync(from, body),
 
-                // Who has forgotten what it accepted cannot tell another who has how far the cluster had come.
+                // A voter that has lost its votes must not report the cluster's progress to another such voter.
                 Verb.MetadataPull => recovery.IsUnresolved ? null : OnPull(body),
                 _ => null,
             };
@@ -60,8 +60,8 @@ internal sealed class MetadataVoter(
         }
         catch (Exception problem) when (problem is not OperationCanceledException)
         {
-            // The edge of a request: whatever went wrong (malformed bytes, a store that cannot write, broken agreement, which has been
-            // told to the owner of the node), nothing was promised and nothing is acknowledged.
+            // On any failure (malformed bytes, a store that cannot write, or a consensus violation, already reported to the node's owner),
+            // nothing is promised or acknowledged.
             logger.RequestRefused(from.ToString(), problem.Message);
             reply.Send(ReplyStatus.Failed, default);
         }
@@ -88,7 +88,8 @@ internal sealed class MetadataVoter(
 
         if (reply.Accepted > Ballot.None && !MayBeDecided(epoch, LogEntry.Read(reply.Value.Span).Change))
         {
-            // Somebody who was said to be gone is back, so that it will not be decided; nor was it, since who has applied it is further on and does not ask.
+            // A node declared gone is back, so this takeover will not be decided. Nor was it: a node that had applied it would not be
+            // asking.
             reply = reply with { Accepted = Ballot.None, Value = default };
         }
 
@@ -135,7 +136,7 @@ internal sealed class MetadataVoter(
         var bytes = 0;
         for (var epoch = wanted; epoch.Value > 0 && epoch <= current; epoch = epoch.Next)
         {
-            // The log may be shortened meanwhile: who asks again is given a snapshot.
+            // The log may be truncated concurrently; the next pull then gets a snapshot.
             if (log.Entry(epoch) is not { } entry)
             {
                 break;
@@ -154,8 +155,8 @@ internal sealed class MetadataVoter(
     }
 
     /// <summary>
-    /// Who votes on epoch e is known only to who has applied e - 1; so a node that is behind catches up before it answers. True also if
-    /// the epoch is decided here.
+    /// Whether this node may vote on the epoch, or has already applied it. The voters of epoch e are known only after applying e - 1, so a
+    /// lagging node catches up first.
     /// </summary>
     private async Task<bool> MayVoteAsync(NodeId from, Epoch epoch)
     {
@@ -176,16 +177,21 @@ internal sealed class MetadataVoter(
     }
 
     /// <summary>
-    /// Only the remaining members take over, and only if nothing else can be decided meanwhile: who is said to be gone does not answer, and who is said to have forgotten its votes has.
+    /// Whether the change may be decided at this epoch. A takeover is decided only by the remaining members, and only if nothing else can
+    /// be: the nodes declared gone must be dead, and those declared to have lost their votes must really have lost them.
     /// </summary>
     private bool MayBeDecided(Epoch epoch, MetadataChange change) => (TakeOver.LastBefore(epoch), change) switch
     {
         (null, not TakeOver) => true,
-        (not null, TakeOver taking) => taking.Problem(log.Current) is null && !taking.Gone.Any(liveness.IsAlive) && (!taking.Forgotten.Contains(self.Id) || recovery.AbstainsFrom(log.Current.Epoch.Next, log.Current)),
+        (not null, TakeOver taking) => taking.Problem(log.Current) is null
+            && !taking.Gone.Any(liveness.IsAlive)
+            && (!taking.Forgotten.Contains(self.Id) || recovery.AbstainsFrom(log.Current.Epoch.Next, log.Current)),
         _ => false,
     };
 
-    /// <summary>Null: it is not kept any more. The answer's epoch tells the proposer how far it is behind.</summary>
+    /// <summary>
+    /// Encodes the decided entry with this node's epoch, which shows the proposer how far behind it is. Null if the entry was truncated.
+    /// </summary>
     private byte[]? Decided(Epoch epoch) => log.Entry(epoch) is { } entry ? MetadataMessages.Decided(log.Current.Epoch, entry) : null;
 
     private void Leave()

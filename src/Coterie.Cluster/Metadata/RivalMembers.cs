@@ -6,12 +6,12 @@ using Coterie.Model.Metadata.Ring;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Some members have taken over and left this node behind, since they were told that it is gone for good. It believes them and goes, unless they were a few that were cut off: a cluster that works does not stop
-/// because somebody gave it up from outside.
+/// Decides how to react to a takeover that declared this node permanently gone. The node accepts it and leaves, unless the takeover came
+/// from a partitioned minority: a working cluster must not stop for that.
 /// </summary>
 internal sealed class RivalMembers(MetadataIdentity self, VoterSurvey voters)
 {
-    /// <summary>True: this node stays with its own metadata, and does not follow theirs.</summary>
+    /// <summary>Returns true if this node should retain its own metadata and ignore the takeover.</summary>
     public async Task<bool> StaysAsync(ClusterMetadata own, ClusterMetadata theirs, CancellationToken cancellationToken)
     {
         if (!own.IsFormed || !TakeOver.IsBetween(own.Epoch, theirs.Epoch) || Has(theirs, self.Id) || own.Nodes.Keys.Count(member => Has(theirs, member)) * 2 >= own.Nodes.Count)

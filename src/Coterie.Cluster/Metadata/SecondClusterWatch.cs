@@ -9,10 +9,11 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Runs on a node that has just formed a cluster of one from an empty store. If it was the first node of a larger cluster and has lost its disk, the other members soon connect to it.
-/// This asks them, and stops the node if they know a member at its address. It ends when a second node joins. See docs/decisions/0008-damage-and-space.md.
+/// Detects that a node which bootstrapped a one-node cluster from an empty store really belongs to a larger cluster and lost its disk. That
+/// cluster's members soon connect; this queries them and stops the node if they list a member at its address. Ends when a second node
+/// joins. See docs/decisions/0008-damage-and-space.md.
 /// </summary>
-/// <param name="createMessenger">Makes a messenger without a cluster id. The node's own one cannot talk to another cluster.</param>
+/// <param name="createMessenger">Creates a messenger without a cluster id, because the node's own cannot talk to another cluster.</param>
 /// <param name="fail">Stops the node.</param>
 public sealed class SecondClusterWatch(
     FormationSettings settings, IMetadataView metadata, Func<Messenger> createMessenger, Action<Exception> fail, ILogger<MemberSearch> logger) : BackgroundLoop
@@ -20,10 +21,10 @@ public sealed class SecondClusterWatch(
     private const int CallersMax = 16;
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>One that is dropped connects again.</summary>
+    /// <summary>Addresses still to be checked. Dropping one is harmless, because its node connects again.</summary>
     private readonly Channel<IPEndPoint> _callers = Channel.CreateBounded<IPEndPoint>(CallersMax);
 
-    /// <summary>A node of another cluster, which listens at this address, has connected.</summary>
+    /// <summary>Reports a connection from a node of another cluster that listens at this address.</summary>
     public void OnCaller(IPEndPoint address) => _callers.Writer.TryWrite(address);
 
     protected override async Task RunAsync()
@@ -40,7 +41,9 @@ public sealed class SecondClusterWatch(
 
     private bool IsAlone => metadata.Current.Nodes.Count == 1;
 
-    /// <summary>Whether the caller's cluster has this one's name, and a member at this node's address that does not answer anywhere else.</summary>
+    /// <summary>
+    /// Whether the caller's cluster has the same name, and lists a member at this node's address that is not running elsewhere.
+    /// </summary>
     private async Task<bool> MissesThisNodeAsync(IPEndPoint caller)
     {
         await using var messenger = createMessenger();

@@ -9,17 +9,18 @@ using Coterie.Model.Metadata.Ring;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Keeps a voter that has lost its store out of the Paxos instances in which it may have promised or accepted something: it has forgotten that, and two
-/// values could be chosen. Pure decisions over what others say, and one durable number. See docs/decisions/0007-complete-or-incomplete.md.
+/// Makes a voter that lost its store abstain from the Paxos instances in which it may have promised or accepted; otherwise two values could
+/// be chosen. Its only state is one durable epoch number. See docs/decisions/0007-complete-or-incomplete.md.
 /// </summary>
 /// <remarks>
-/// <para>From format level 7 on the loss is an entry of the log (<see cref="LoseVotes"/>), which the others decide without this voter. To have taken part in an instance after that one it would have had to apply
-/// an entry that it proposed after its loss. So it votes again on all that come after it, whoever the voters were and are.</para>
-/// <para>Before, when voters never change: to have taken part in instance e, this voter had applied e − 1. So e − 1 was decided, and a majority of the voters had accepted it. Ask a
-/// majority of the voters that does not count this one: it meets that majority in a voter that accepted e − 1, and so had applied e − 2. So e is at most the
-/// highest epoch that they have applied, plus two.</para>
-/// <para>Where there are two voters no majority without this one exists, and none is needed: every quorum contains the
-/// other, which remembers all that was ever chosen, and whose promises bind each attempt.</para>
+/// <para>From format level 7, the loss is a log entry (<see cref="LoseVotes"/>) that the other voters decide alone. To have voted in a
+/// later instance, this voter would have had to apply an entry that it proposed only after the loss. So it may vote on all later entries,
+/// however the voter set changes.</para>
+/// <para>Below level 7 the voters never change. If this voter took part in instance e, it had applied e − 1, so a majority had accepted e −
+/// 1. Any majority that excludes this voter intersects that one in a voter that had applied e − 2. So e is at most the highest epoch that
+/// they have applied, plus two.</para>
+/// <para>With two voters no such majority exists, and none is needed: every quorum contains the other voter, which remembers all chosen
+/// values and whose promises bind every attempt.</para>
 /// </remarks>
 internal sealed class VoterRecovery
 {
@@ -28,7 +29,7 @@ internal sealed class VoterRecovery
     private readonly IMetadataStore _store;
     private long _until;
 
-    /// <exception cref="MalformedDataException">What is stored is not an epoch.</exception>
+    /// <exception cref="MalformedDataException">The stored value is not an epoch.</exception>
     public VoterRecovery(IMetadataStore store)
     {
         _store = store;
@@ -40,23 +41,25 @@ internal sealed class VoterRecovery
         };
     }
 
-    /// <summary>The others have yet to be asked; until then it abstains from everything.</summary>
+    /// <summary>Whether the epoch up to which this voter must abstain is still unknown.</summary>
     public bool IsUnresolved => Volatile.Read(ref _until) == Unknown;
 
-    /// <summary>This node's store is new, though the node is not. Durable before the node has its identity, and so before it can vote.</summary>
+    /// <summary>
+    /// Records that the node has lost its store. Must be durable before the node resumes its id, and so before it can vote.
+    /// </summary>
     public static Task BeginAsync(IMetadataStore store) => store.PutAsync(Key, Encode(Unknown));
 
-    /// <param name="epoch">The one that is voted on.</param>
-    /// <param name="before">The metadata of the epoch before it, which says who votes.</param>
+    /// <param name="epoch">The epoch being voted on.</param>
+    /// <param name="before">The previous epoch's metadata, which names the voters.</param>
     public bool AbstainsFrom(Epoch epoch, ClusterMetadata before) =>
         Volatile.Read(ref _until) is var until && (until == Unknown ? !before.IsFormed || before.Voters.Length > 2 : epoch.Value <= until);
 
     /// <summary>
-    /// Up to which epoch the node abstains below format level 7, given which epochs others have applied; null: too few of them have answered.
+    /// Below format level 7, computes the last epoch from which this node must abstain; null if too few voters have replied.
     /// </summary>
-    /// <param name="metadata">As this node has it, after it has caught up.</param>
+    /// <param name="metadata">This node's metadata, after catching up.</param>
     /// <param name="self">This node's peer address.</param>
-    /// <param name="applied">The epochs of the other voters that have answered, by address.</param>
+    /// <param name="applied">The applied epoch of each other voter that replied, by address.</param>
     public static long? Until(ClusterMetadata metadata, IPEndPoint self, IReadOnlyDictionary<IPEndPoint, Epoch> applied)
     {
         var voters = metadata.Voters;
@@ -71,7 +74,7 @@ internal sealed class VoterRecovery
             : Math.Max(metadata.Epoch.Value, heard.Max(voter => applied[voter].Value)) + 2;
     }
 
-    /// <exception cref="IOException">It could not be made durable: the node goes on abstaining.</exception>
+    /// <exception cref="IOException">The value could not be made durable; the node continues to abstain.</exception>
     public async Task ResolveAsync(long until)
     {
         await _store.PutAsync(Key, Encode(until));

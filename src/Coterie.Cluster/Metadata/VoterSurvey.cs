@@ -8,12 +8,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Asks the voters how far they have the metadata. They all answer in bounded time, or not at all.</summary>
+/// <summary>Asks each voter for its metadata epoch, with a timeout.</summary>
 internal sealed class VoterSurvey(IMessenger messenger, ILogger logger)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
-    /// <param name="metadata">What names the voters; this node may be one of them.</param>
+    /// <param name="metadata">The metadata that names the voters, which may include this node.</param>
     public async Task<IReadOnlyList<VoterAnswer>> AskAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
     {
         var voters = new VotersByIdentity(messenger, metadata);
@@ -21,7 +21,10 @@ internal sealed class VoterSurvey(IMessenger messenger, ILogger logger)
         return await Task.WhenAll(metadata.Voters.Select(async voter => Read(voter, await voters.AskAsync(voter, Verb.MetadataPull, body, AnswerTimeout, cancellationToken))));
     }
 
-    /// <summary>Those that have lost their stores, and do not vote until that is decided. Of two voters the other one remembers for both.</summary>
+    /// <summary>
+    /// Returns the voters that abstain because they lost their stores. Empty for two voters or fewer, where the other one remembers for
+    /// both.
+    /// </summary>
     public async Task<ImmutableSortedSet<NodeId>> ForgottenAsync(ClusterMetadata metadata, CancellationToken cancellationToken) => metadata.Voters.Length <= 2
         ? []
         : [.. (await AskAsync(metadata, cancellationToken)).Where(static answer => answer.HasForgotten).Select(answer => metadata.MemberAt(answer.Voter)).OfType<NodeId>()];
@@ -31,7 +34,11 @@ internal sealed class VoterSurvey(IMessenger messenger, ILogger logger)
         try
         {
             return new VoterAnswer(
-                voter, reply.Status == ReplyStatus.Ok ? MetadataMessages.ReadSnapshot(reply.Body)?.Epoch ?? MetadataMessages.ReadEntries(reply.Body).Current : null, reply.Status == ReplyStatus.Failed);
+                voter,
+                    reply.Status == ReplyStatus.Ok
+                    ? MetadataMessages.ReadSnapshot(reply.Body)?.Epoch ?? MetadataMessages.ReadEntries(reply.Body).Current
+                    : null,
+                    reply.Status == ReplyStatus.Failed);
         }
         catch (MalformedDataException problem)
         {
@@ -41,6 +48,6 @@ internal sealed class VoterSurvey(IMessenger messenger, ILogger logger)
     }
 }
 
-/// <param name="Applied">How far it is; null: it does not say.</param>
-/// <param name="HasForgotten">It answers, and cannot say how far the cluster is.</param>
+/// <param name="Applied">The voter's applied epoch; null if it did not report one.</param>
+/// <param name="HasForgotten">Whether the voter refused the request, as it does after losing its votes.</param>
 internal readonly record struct VoterAnswer(IPEndPoint Voter, Epoch? Applied, bool HasForgotten);

@@ -6,10 +6,10 @@ using Coterie.Model.Metadata;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Voters are named by the peer addresses that the metadata has of them. Who has an identity is asked by it: the member answers wherever it is now, and nobody else
-/// who may have come to that address, whose vote would then count twice. Before formation there are only addresses.
+/// Routes messages for a voter's recorded address by its node id. This reaches the member wherever it is now, and never another node at its
+/// old address, whose vote would count twice. Before bootstrap, only addresses are known.
 /// </summary>
-/// <param name="metadata">What the names are taken from: the epoch that named the voters.</param>
+/// <param name="metadata">The metadata of the epoch that named the voters.</param>
 internal sealed class VotersByIdentity(IMessenger messenger, ClusterMetadata metadata) : IMessenger
 {
     public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) =>

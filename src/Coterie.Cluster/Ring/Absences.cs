@@ -3,13 +3,13 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>Which members do not answer, and for how long. One that comes and goes all the time counts as absent since it first went.</summary>
-/// <param name="steadyAfter">Who has answered for so long is back.</param>
+/// <summary>Tracks how long each member has been unreachable. A flapping member counts as absent since its first failure.</summary>
+/// <param name="steadyAfter">How long a member must stay alive before its absence is forgotten.</param>
 internal sealed class Absences(TimeProvider time, TimeSpan steadyAfter)
 {
     private readonly Dictionary<NodeId, (long Since, long? BackSince)> _members = [];
 
-    /// <summary>To be called every moment.</summary>
+    /// <summary>Samples the members' liveness. Must be called frequently.</summary>
     public void Look(IEnumerable<NodeId> members, Func<NodeId, bool> isAlive)
     {
         var now = time.GetTimestamp();
@@ -35,7 +35,7 @@ internal sealed class Absences(TimeProvider time, TimeSpan steadyAfter)
         }
     }
 
-    /// <summary>Who does not answer now, and went so long ago.</summary>
+    /// <summary>The members that are unreachable and have been absent for at least the given time.</summary>
     public ImmutableSortedSet<NodeId> For(TimeSpan least) =>
         [.. _members.Where(pair => pair.Value.BackSince is null && time.GetElapsedTime(pair.Value.Since) >= least).Select(static pair => pair.Key)];
 }

@@ -4,7 +4,9 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>Of what one member must see to and any could: the first that lives does it. If two take themselves for it, the metadata log takes one's change.</summary>
+/// <summary>
+/// Picks the member that runs a cluster-wide task: the first live one. If two pick themselves, the metadata log accepts only one's change.
+/// </summary>
 internal static class ActingMember
 {
     public static bool Is(NodeId self, ClusterMetadata current, ILiveness liveness)

@@ -6,60 +6,64 @@ using Coterie.Model.Metadata.Ring;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// All token ranges of a keyspace that have been kept by the same replicas all along, in whatever order of placement: what two replicas compare in one
-/// exchange, and what has a horizon of its own. While ranges move, those that will keep them are replicas, too. Immutable.
+/// The token ranges of a keyspace that have always had the same set of replicas. It is the unit that two replicas compare in a repair
+/// exchange, and has its own purge horizon. While ranges move, their future replicas are included. Immutable.
 /// </summary>
-/// <param name="Nodes">The replicas, in order of their ids, so that every node names a group alike.</param>
-/// <param name="Ranges">In order of tokens; neighbours are joined.</param>
+/// <param name="Nodes">The replicas, sorted by id so that every node derives the same group name.</param>
+/// <param name="Ranges">The ranges in token order, with adjacent ones merged.</param>
 public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<TokenSpan> Ranges)
 {
-    /// <summary>Since when.</summary>
+    /// <summary>The period during which these replicas have held the ranges.</summary>
     public Tenure Tenure { get; init; } = Tenure.First;
 
-    /// <summary>Those of them that will keep the ranges and have not kept them yet.</summary>
+    /// <summary>The nodes that are becoming replicas of the ranges.</summary>
     public ImmutableArray<NodeId> Joining { get; init; } = [];
 
-    /// <summary>Those of them that will not keep the ranges any more.</summary>
+    /// <summary>The nodes that are ceasing to be replicas of the ranges.</summary>
     public ImmutableArray<NodeId> Leaving { get; init; } = [];
 
-    /// <summary>Those of them that will not come back.</summary>
+    /// <summary>The replicas that are permanently lost.</summary>
     public ImmutableArray<NodeId> Gone { get; init; } = [];
 
-    /// <summary>Who keeps its ranges, and who will.</summary>
+    /// <summary>The current and the future replicas of the ranges.</summary>
     public RangeKeepers Keepers => new([.. Nodes.Except(Joining)], [.. Nodes.Except(Leaving)], null);
 
     /// <inheritdoc cref="RangeKeepers.Receiving"/>
-    /// <remarks>Not by way of <see cref="Keepers"/>, which allocates: the repair schedule asks for every pair of replicas after each comparison.</remarks>
+    /// <remarks>
+    /// Avoids <see cref="Keepers"/>, which allocates: the repair schedule reads this for every pair of replicas after each comparison.
+    /// </remarks>
     public ImmutableArray<NodeId> Receiving => Joining.Length < Leaving.Length ? Nodes.RemoveRange(Leaving) : Joining;
 
-    /// <summary>Its ranges are on their way to other replicas.</summary>
+    /// <summary>Whether the ranges are moving to other replicas.</summary>
     public bool IsMoving => !Joining.IsEmpty || !Leaving.IsEmpty;
 
-    /// <summary>How far they are; null: they do not move.</summary>
+    /// <summary>The current step of the move; null if the ranges are not moving.</summary>
     public RingStep? Step { get; init; }
 
-    /// <summary>They wait for somebody who does not answer, while others take their steps.</summary>
+    /// <summary>Whether the move is suspended for an unreachable node while other ranges proceed.</summary>
     public bool IsHeldBack { get; init; }
 
-    /// <summary>Of this group and no other, now or ever.</summary>
+    /// <summary>An identifier that no other group has or will ever have.</summary>
     public UInt128 Name { get; private init; } = Tenure.NameOf(Nodes);
 
     public bool Contains(NodeId node) => Nodes.Contains(node);
 
-    /// <summary>Its name among groups that agree by Raft.</summary>
+    /// <summary>The Raft group id.</summary>
     public GroupId Id { get; init; } = GroupId.Of(Nodes);
 
-    /// <summary>Who sits in it, if it agrees by Raft.</summary>
+    /// <summary>The Raft membership, if the keyspace is leader-based.</summary>
     public GroupSeats Seats { get; init; } = GroupSeats.Of(Nodes);
 
     /// <summary>
-    /// With whom a replica must still exchange to have everything that a client was told is written, if it has exchanged with these since it had nothing, or had lost something. Empty: it has everything.
+    /// The peers that a replica must still repair with to have all acknowledged writes, given those it has repaired with since it started
+    /// empty or lost data. Empty if it is complete.
     /// </summary>
     /// <remarks>
-    /// Who has lost writes had acknowledged some: each may survive on any one of the others, so all of them are needed. Who is new has acknowledged nothing, so a majority has everything that a majority
-    /// acknowledged; and from those that leave, whatever else only they have. The same is enough for who stays where there will be fewer copies. Two that are new have nothing to give each other.
+    /// A replica that lost writes needs all peers: a write that it acknowledged may survive on any one of them. A new replica has
+    /// acknowledged nothing, so it needs a majority, plus the leaving replicas for data that only they have. The same suffices for a
+    /// remaining replica when the replication factor drops. New replicas have nothing to give each other.
     /// </remarks>
-    /// <param name="hasLost">The replica has lost writes; null: unless it is new.</param>
+    /// <param name="hasLost">Whether the replica has lost writes; null assumes so unless it is new.</param>
     public ImmutableArray<NodeId> Missing(NodeId self, ImmutableArray<NodeId> exchanged, bool? hasLost = null)
     {
         var isNew = Joining.Contains(self);
@@ -74,7 +78,7 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
         return sources.Count - missing.Length >= needed ? [] : missing;
     }
 
-    /// <param name="gone">Nodes that will not come back.</param>
+    /// <param name="gone">The nodes that are permanently lost.</param>
     internal static ImmutableArray<ReplicaGroup> Of(IReadOnlyList<PlacedRange> ranges, ImmutableSortedSet<NodeId> gone)
     {
         var groups = new SortedDictionary<string, (ReplicaGroup Group, List<TokenSpan> Spans)>(StringComparer.Ordinal);

@@ -7,8 +7,7 @@ using Coterie.Model.Schema;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// The replicas of every token of one keyspace, worked out once for an epoch: a look-up is a binary search that
-/// allocates nothing. Immutable.
+/// Maps each token of a keyspace to its replicas, precomputed for one epoch. A lookup is an allocation-free binary search. Immutable.
 /// </summary>
 /// <remarks>Invariant: <c>_ends</c> is strictly ascending, and <c>_sets[i]</c> keeps the tokens in (<c>_ends[i - 1]</c>, <c>_ends[i]</c>].</remarks>
 public sealed class ReplicaMap
@@ -33,29 +32,31 @@ public sealed class ReplicaMap
     /// <summary>The keyspace's replication factor in each data centre, seen from this node's own.</summary>
     public ImmutableSortedDictionary<string, int> ReplicationFactors { get; }
 
-    /// <summary>All ranges in order of tokens, covering each token once. Empty before formation.</summary>
+    /// <summary>All ranges in token order, covering each token once. Empty before bootstrap.</summary>
     public ImmutableArray<TokenRange> Ranges { get; }
 
-    /// <summary>The ranges by who keeps them. Together they cover each token once.</summary>
+    /// <summary>The ranges grouped by their replicas. Together they cover each token once.</summary>
     public ImmutableArray<ReplicaGroup> Groups { get; }
 
     public static ReplicaMap Create(ClusterMetadata metadata, KeyspaceSchema keyspace, string localDatacenter) =>
         new(PlacedRange.AllOf(metadata, keyspace), metadata.Ring.Gone, keyspace.Replication, metadata.Ring.Change?.ReplicationOf(keyspace) ?? keyspace.Replication, localDatacenter);
 
-    /// <summary>Of a ring that is at rest.</summary>
+    /// <summary>Creates the map for a ring on which no ranges are moving.</summary>
     public static ReplicaMap Create(IEnumerable<NodeInfo> nodes, ReplicationStrategy strategy, string localDatacenter) =>
         new(PlacedRange.AllOf(nodes, strategy), [], strategy, strategy, localDatacenter);
 
-    /// <summary>Who answers for the token. <see cref="ReplicaSet.Empty"/> before formation.</summary>
+    /// <summary>The replicas that serve the token; <see cref="ReplicaSet.Empty"/> before bootstrap.</summary>
     public ReplicaSet Lookup(Token token) => In(_sets, token);
 
-    /// <summary>The same with those that are told of what is written, because they will keep the token.</summary>
+    /// <summary>The replicas that receive writes for the token, including its future replicas.</summary>
     public ReplicaSet LookupForWrite(Token token) => In(_writtenTo, token);
 
-    /// <summary>Whether the token is on its way to other replicas.</summary>
+    /// <summary>Whether the token is moving to other replicas.</summary>
     public bool IsMoving(Token token) => LookupForWrite(token) is var replicas && (replicas.Answering < replicas.Count || replicas.Present < replicas.Count);
 
-    /// <summary>The group that the token belongs to; null before formation. There are few groups, and this is not for every request.</summary>
+    /// <summary>
+    /// The token's replica group; null before bootstrap. A linear scan, since groups are few: not for use on every request.
+    /// </summary>
     public ReplicaGroup? GroupOf(Token token)
     {
         foreach (var group in Groups)
@@ -130,14 +131,14 @@ public sealed class ReplicaMap
         return ranges.MoveToImmutable();
     }
 
-    /// <summary>One set for all ranges with the same replicas in the same order and role.</summary>
+    /// <summary>Interns replica sets, so that ranges with the same replicas in the same order and role share one instance.</summary>
     private sealed class KnownSets(ReplicationStrategy present, ReplicationStrategy toCome, string localDatacenter)
     {
         private readonly Dictionary<string, ReplicaSet> _sets = new(StringComparer.Ordinal);
 
         public ReplicaSet Of(PlacedRange range, bool isWrite)
         {
-            // Who kept the range when others moved was chosen by the copies that there were to be then.
+            // A held-back range's replicas were chosen under the replication factors of that time.
             var (strategy, role) = range.Tenure.HeldBack is null ? (present, "") : (CopiesOf(range.Present), "held back: ");
             if (range.ToCome is null || (range.Step == RingStep.Filling && !isWrite))
             {

@@ -6,26 +6,30 @@ using Coterie.Model.Threading;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// The replica maps of all keyspaces as of the current metadata. Follows the view without being told: a look-up compares one reference,
-/// and the first to see a new value builds its maps, so that a map is never behind the metadata it is asked with.
+/// The replica maps of all keyspaces. The first lookup after a metadata change, detected by comparing one reference, rebuilds them, so a
+/// map is never older than the current metadata.
 /// </summary>
 public sealed class ReplicaMaps(IMetadataView view, string localDatacenter)
 {
     private readonly TrackedLock _rebuilding = new();
     private volatile Snapshot _snapshot = new(ClusterMetadata.Empty, []);
 
-    /// <summary>What the maps are made from.</summary>
+    /// <summary>The metadata from which the maps are built.</summary>
     public ClusterMetadata Metadata => view.Current;
 
-    /// <summary>The keyspace's map, or null: no such keyspace. System keyspaces are not replicated and have none.</summary>
+    /// <summary>The keyspace's map; null if it does not exist or is a system keyspace, which is not replicated.</summary>
     public ReplicaMap? For(string keyspace) => Latest().ByKeyspace.GetValueOrDefault(keyspace);
 
-    /// <summary>Who is in a group that agrees by Raft; null: it keeps nothing, or there is no such group.</summary>
+    /// <summary>The members of a Raft group; null if the group does not exist or holds no ranges.</summary>
     public ReplicaSet? MembersOf(GroupId group) => Latest().ByGroup.GetValueOrDefault(group);
 
-    /// <summary>All groups of leaderless keyspaces whose ranges are on their way to other replicas, and wait for nobody who is absent.</summary>
+    /// <summary>The replica groups of leaderless keyspaces whose ranges are moving and are not held back by an absent node.</summary>
     public IReadOnlyList<ReplicaGroup> MovingGroups() =>
-        Metadata.Ring.Change is null ? [] : [.. Metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).SelectMany(keyspace => For(keyspace.Name)?.Groups ?? []).Where(static group => group is { IsMoving: true, IsHeldBack: false })];
+        Metadata.Ring.Change is null
+            ? []
+            : [.. Metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased)
+                .SelectMany(keyspace => For(keyspace.Name)?.Groups ?? [])
+                .Where(static group => group is { IsMoving: true, IsHeldBack: false })];
 
     private Snapshot Latest() => _snapshot is var snapshot && ReferenceEquals(snapshot.Metadata, view.Current) ? snapshot : Rebuild();
 
@@ -43,7 +47,7 @@ public sealed class ReplicaMaps(IMetadataView view, string localDatacenter)
             var maps = new Dictionary<string, ReplicaMap>(StringComparer.Ordinal);
             foreach (var (name, keyspace) in metadata.Stored)
             {
-                // Most changes touch one table; whatever they leave alone keeps its map.
+                // Most changes touch one table, so reuse the maps of unaffected keyspaces.
                 var unchanged = ReferenceEquals(old.Metadata.Nodes, metadata.Nodes) && ReferenceEquals(old.Metadata.Ring, metadata.Ring)
                     && old.Metadata.Stored.TryGetValue(name, out var before)
                     && ReferenceEquals(before.Replication, keyspace.Replication);
@@ -58,8 +62,9 @@ public sealed class ReplicaMaps(IMetadataView view, string localDatacenter)
     {
         private Dictionary<GroupId, ReplicaSet>? _byGroup;
 
-        /// <summary>Seldom asked for, so it is made by who asks first.</summary>
+        /// <summary>The members of each Raft group. Built lazily, because it is rarely needed.</summary>
         public Dictionary<GroupId, ReplicaSet> ByGroup => _byGroup ??= Metadata.Stored.Values.Where(static keyspace => keyspace.IsLeaderBased)
-            .SelectMany(keyspace => ByKeyspace[keyspace.Name].Ranges.Select(static range => range.Replicas)).DistinctBy(static members => members.Group).ToDictionary(static members => members.Group);
+            .SelectMany(keyspace => ByKeyspace[keyspace.Name].Ranges.Select(static range => range.Replicas))
+                .DistinctBy(static members => members.Group).ToDictionary(static members => members.Group);
     }
 }

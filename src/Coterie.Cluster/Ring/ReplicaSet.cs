@@ -6,12 +6,12 @@ using Coterie.Model.Schema;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// The replicas of a token range in the order of placement (the first is the range's owner), with what a coordinator asks about them
-/// worked out beforehand. Immutable, and one instance for all ranges with the same replicas in the same order.
+/// The replicas of a token range in placement order (the first owns the range), with the counts that a coordinator needs precomputed.
+/// Immutable, and shared by all ranges with the same replicas in the same order.
 /// </summary>
 /// <remarks>
-/// While the range moves, those that will keep it are among them (<see cref="Moving"/>). Once they answer, too, so many more answers are needed
-/// that as many of the old replicas as always, and as many of the new ones, are among those that have answered, whoever they are: as many may be missing as before.
+/// While a range moves, the set includes its future replicas (<see cref="Moving"/>). In the joint state, the required count is raised so
+/// that any such replies satisfy both the old and the new replica set. The number of tolerated failures stays the same.
 /// </remarks>
 public sealed class ReplicaSet
 {
@@ -19,9 +19,9 @@ public sealed class ReplicaSet
     private readonly int _factor;
     private readonly int _localFactor;
 
-    /// <param name="localDatacenter">The data centre of the node that keeps this value.</param>
-    /// <param name="strategy">How many copies there should be; null: as many as there are.</param>
-    /// <param name="group">The group that they agree in; null: they are leaderless.</param>
+    /// <param name="localDatacenter">This node's data centre.</param>
+    /// <param name="strategy">The keyspace's replication strategy; null to take the replication factors from the given nodes.</param>
+    /// <param name="group">The Raft group id; null for leaderless replicas.</param>
     public ReplicaSet(ImmutableArray<NodeId> nodes, ImmutableArray<string> datacenters, string localDatacenter, ReplicationStrategy? strategy = null, GroupId? group = null)
     {
         Nodes = nodes;
@@ -39,7 +39,7 @@ public sealed class ReplicaSet
             : null;
     }
 
-    /// <param name="sides">Those that keep the range now, and those that will.</param>
+    /// <param name="sides">The current and the future replica set.</param>
     private ReplicaSet(ImmutableArray<NodeId> nodes, ImmutableArray<string> datacenters, string localDatacenter, ImmutableArray<ReplicaSet> sides, bool answerTogether)
         : this(nodes, datacenters, localDatacenter, group: sides[0].Group)
     {
@@ -57,7 +57,9 @@ public sealed class ReplicaSet
         MajorityByDatacenter = _sides.Any(static side => side.MajorityByDatacenter is null) ? null
             : _sides.SelectMany(static side => side.MajorityByDatacenter!.Keys).Distinct().ToImmutableSortedDictionary(
                 static datacenter => datacenter,
-                datacenter => Over(_sides.Length == 1 ? present.CountIn(datacenter) : CountIn(datacenter), side => side.CountIn(datacenter), side => side.MajorityByDatacenter!.GetValueOrDefault(datacenter)),
+                datacenter => Over(_sides.Length == 1 ? present.CountIn(datacenter) : CountIn(datacenter),
+                    side => side.CountIn(datacenter),
+                    side => side.MajorityByDatacenter!.GetValueOrDefault(datacenter)),
                 StringComparer.Ordinal);
     }
 
@@ -68,36 +70,38 @@ public sealed class ReplicaSet
     /// <summary>The data centre of each of <see cref="Nodes"/>, by the same index.</summary>
     public ImmutableArray<string> Datacenters { get; }
 
-    /// <summary>How many of these replicas are in each data centre. Can be fewer than the keyspace's replication factor, where nodes are too few.</summary>
+    /// <summary>The number of these replicas in each data centre. Below the replication factor if there are too few nodes.</summary>
     public ImmutableSortedDictionary<string, int> CountByDatacenter { get; }
 
-    /// <summary>Indexes into <see cref="Nodes"/> of those in this node's own data centre that answer, in placement order.</summary>
+    /// <summary>The indexes into <see cref="Nodes"/> of the serving replicas in this node's data centre, in placement order.</summary>
     public ImmutableArray<int> LocalIndexes { get; }
 
     public int Count => Nodes.Length;
 
-    /// <summary>So many of <see cref="Nodes"/>, from the first on, have all that they should. The others are told of writes, and nobody waits for them.</summary>
+    /// <summary>
+    /// How many of <see cref="Nodes"/>, from the first, have complete data. The rest receive writes but are not waited for.
+    /// </summary>
     public int Answering { get; }
 
-    /// <summary>So many of <see cref="Nodes"/>, from the first on, keep the range now; the others are to come.</summary>
+    /// <summary>How many of <see cref="Nodes"/>, from the first, are current replicas. The rest are future replicas.</summary>
     public int Present { get; }
 
-    /// <summary>The group that these replicas are, by whichever of them a range is owned.</summary>
+    /// <summary>The id of the group that these replicas form, regardless of which of them owns a range.</summary>
     public GroupId Group { get; }
 
-    /// <summary>So many that any two such sets meet, and any such set of the replicas before and after the range moves.</summary>
+    /// <summary>The quorum size. Any two quorums intersect, including those from before and after a range move.</summary>
     public int Majority { get; }
 
-    /// <summary>The same of those in this node's own data centre.</summary>
+    /// <summary>The quorum size among the replicas in this node's data centre.</summary>
     public int LocalMajority { get; }
 
-    /// <summary>How many must answer in each data centre for EACH_QUORUM; null under SimpleStrategy, which knows none.</summary>
+    /// <summary>The replies required per data centre for EACH_QUORUM; null under SimpleStrategy, which ignores data centres.</summary>
     public ImmutableSortedDictionary<string, int>? MajorityByDatacenter { get; }
 
-    /// <summary>The replicas of a range that moves.</summary>
-    /// <param name="present">Who keeps it now.</param>
-    /// <param name="toCome">Who will.</param>
-    /// <param name="answerTogether">False: those that are to come are only told of writes.</param>
+    /// <summary>Creates the replica set of a moving range.</summary>
+    /// <param name="present">The current replicas.</param>
+    /// <param name="toCome">The future replicas.</param>
+    /// <param name="answerTogether">True in the joint state; false if the future replicas only receive writes.</param>
     public static ReplicaSet Moving(ReplicaSet present, ReplicaSet toCome, bool answerTogether, string localDatacenter)
     {
         var joining = Enumerable.Range(0, toCome.Count).Where(i => !present.Contains(toCome.Nodes[i])).ToList();
@@ -109,12 +113,16 @@ public sealed class ReplicaSet
             answerTogether);
     }
 
-    /// <summary>How many must answer, of all or of those in this node's data centre.</summary>
-    /// <remarks>It goes by the number of copies that this set was chosen by. A statement may have been compiled by another, since altered.</remarks>
+    /// <summary>The number of replies required, from all replicas or from those in this node's data centre.</summary>
+    /// <remarks>
+    /// Uses the replication factor that this set was built with, which may have been altered since a statement was compiled.
+    /// </remarks>
     public int Required(ReplicaRequirement requirement) =>
         _sides.IsEmpty ? requirement.In(requirement.Scope == RequirementScope.LocalDatacenter ? _localFactor : _factor) : RequiredOfSides(requirement);
 
-    /// <summary>The node's index in <see cref="Nodes"/>, or -1: not a replica. Sets are small, so a walk is faster than a table.</summary>
+    /// <summary>
+    /// The node's index in <see cref="Nodes"/>, or -1 if it is not a replica. Sets are small, so a scan beats a hash table.
+    /// </summary>
     public int IndexOf(NodeId node)
     {
         var nodes = Nodes;
@@ -131,14 +139,14 @@ public sealed class ReplicaSet
 
     public bool Contains(NodeId node) => IndexOf(node) >= 0;
 
-    /// <summary>A method of its own, because its closure would be allocated at every call of <see cref="Required"/>.</summary>
+    /// <summary>A separate method, so that its closure is not allocated on every call of <see cref="Required"/>.</summary>
     private int RequiredOfSides(ReplicaRequirement requirement) => requirement.Scope == RequirementScope.LocalDatacenter
         ? Over(LocalIndexes.Length, static side => side.LocalIndexes.Length, side => side.Required(requirement))
         : Over(Answering, static side => side.Count, side => side.Required(requirement));
 
     private int CountIn(string datacenter) => CountByDatacenter.GetValueOrDefault(datacenter);
 
-    /// <summary>So many of all that as many of each side are among them as that side needs, whoever they are.</summary>
+    /// <summary>The smallest number of replies that satisfies both the old and the new replica set, whichever nodes send them.</summary>
     private int Over(int all, Func<ReplicaSet, int> countOf, Func<ReplicaSet, int> neededOf)
     {
         var most = 0;

@@ -5,13 +5,12 @@ using Coterie.Model.Metadata;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// A ring on which tokens are put, taken up and slid, and which knows all the time what share of the keys every node keeps under each
-/// replication factor from 1 to 3. <see cref="TokenPlan"/> looks for a balanced ring with it.
+/// A mutable ring on which tokens are added, removed and shifted. It tracks each node's share of the keys for replication factors 1 to 3.
+/// <see cref="TokenPlan"/> uses it to search for a balanced ring.
 /// </summary>
 /// <remarks>
-/// It places replicas by the rules of <c>Placement</c>, which it walks itself: a plan asks for the replicas of millions of
-/// arcs. Fractions of the ring are doubles, always added in the order of the ring and of the nodes' ids, so that every machine
-/// gets the same sums.
+/// It reimplements the rules of <c>Placement</c>, because a plan evaluates millions of arcs. Ring fractions are doubles, always summed in
+/// ring order and node id order, so that every machine gets the same results.
 /// </remarks>
 internal sealed class RingDraft
 {
@@ -26,12 +25,14 @@ internal sealed class RingDraft
     private readonly bool[] _new;
     private readonly List<Rule> _rules = [];
 
-    // What one more token would change: by whole arcs behind it, and by as much of the arc that it splits as it gets.
+    // Each node's change in share from one more token: from whole preceding arcs, and in proportion to its part of the split arc.
     private readonly double[] _whole;
     private readonly double[] _split;
     private readonly List<int> _touched = [];
 
-    /// <param name="nodes">In order of their ids; they are called by their index here. Those without tokens are not on the ring yet.</param>
+    /// <param name="nodes">
+    /// The nodes in id order; other methods refer to them by index. Nodes without tokens are not on the ring yet.
+    /// </param>
     public RingDraft(IReadOnlyList<NodeInfo> nodes)
     {
         var datacenters = nodes.Select(node => node.Datacenter).Distinct().Order(StringComparer.Ordinal).ToList();
@@ -50,7 +51,7 @@ internal sealed class RingDraft
             _rules.Add(new Rule(-1, false, factor, nodes.Count));
             for (var datacenter = 0; datacenter < datacenters.Count; datacenter++)
             {
-                // Where there is nothing to tell apart, both strategies place alike.
+                // With one data centre and no racks to spread over, both strategies place replicas identically.
                 var hasRacks = racks.Count(rack => rack.Datacenter == datacenters[datacenter]) > 1;
                 if (datacenters.Count > 1 || (hasRacks && factor > 1))
                 {
@@ -67,27 +68,27 @@ internal sealed class RingDraft
 
     public ImmutableArray<Token> TokensOf(int node) => [.. _ring.Where(place => place.Node == node).Select(place => new Token(place.Token))];
 
-    /// <summary>The token of the node that has the least behind it.</summary>
+    /// <summary>The node's token with the smallest arc.</summary>
     public Token SmallestOf(int node) =>
         new(_ring[Enumerable.Range(0, _ring.Count).Where(index => _ring[index].Node == node).MinBy(ArcAt)].Token);
 
-    /// <summary>The fraction of the ring from the token before to this one.</summary>
+    /// <summary>The fraction of the ring between the previous token and this one.</summary>
     private double ArcAt(int index)
     {
         var arc = unchecked((ulong)(_ring[index].Token - _ring[index == 0 ? _ring.Count - 1 : index - 1].Token));
         return arc == 0 ? 1 : arc / RingSize;
     }
 
-    /// <summary>How far the node's share is from the mean of its peers, as a fraction of the mean, under the factor for which that is most.</summary>
+    /// <summary>The relative deviation of the node's share from the mean of its peers, under the worst replication factor.</summary>
     public double Distance(int node) => _rules.Max(rule => Math.Abs(rule.Excess(node)));
 
-    /// <summary>The greatest distance of any node.</summary>
+    /// <summary>The largest relative deviation of any node's share.</summary>
     public double Imbalance() => Enumerable.Range(0, _present.Length).Max(Distance);
 
-    /// <summary>The sum of the squares of all such distances: what is to become small.</summary>
+    /// <summary>The sum of the squared relative deviations of all shares, which the planner minimizes.</summary>
     public double Unevenness() => _rules.Sum(rule => Enumerable.Range(0, _present.Length).Sum(node => rule.Excess(node) * rule.Excess(node)));
 
-    /// <summary>By how much the node's share falls short of the mean, under the factor for which that is most.</summary>
+    /// <summary>How far the node's share is below the mean, under the worst replication factor.</summary>
     public double Shortage(int node) => -_rules.Min(rule => rule.Excess(node));
 
     /// <summary>All tokens as they are now, for <see cref="Restore"/>.</summary>
@@ -100,14 +101,14 @@ internal sealed class RingDraft
         Measure();
     }
 
-    /// <summary>Lets a node on the ring, which changes what is a fair share.</summary>
+    /// <summary>Adds a node to the ring, which changes the fair shares.</summary>
     public void Admit(int node)
     {
         _present[node] = _new[node] = true;
         Measure();
     }
 
-    /// <summary>Gives the node this token, or the next that is free. Returns which.</summary>
+    /// <summary>Gives the node this token, or the next free one, and returns the token used.</summary>
     public Token Put(Token token, int node)
     {
         var value = token.Value;
@@ -130,8 +131,10 @@ internal sealed class RingDraft
         _ring.RemoveAt(index);
     }
 
-    /// <summary>Where one more token of the node makes the ring most even, if the node is to have this part of a fair share then.</summary>
-    /// <param name="tries">Looks at so many arcs, spread evenly: a large ring has good places everywhere.</param>
+    /// <summary>
+    /// Finds the position for one more token that best balances the ring, given the part of a fair share that the node should then have.
+    /// </summary>
+    /// <param name="tries">How many evenly spread arcs to sample. A large ring has good positions everywhere.</param>
     public Token BestPlace(int node, double part, int tries)
     {
         var stride = 1 + (_ring.Count / tries);
@@ -151,8 +154,8 @@ internal sealed class RingDraft
 
     private (double Cost, double Where) Try(int index, int node, double part)
     {
-        // The cost is a parabola over the place within the arc. What is far from its mean weighs more, and so does the node itself,
-        // which takes from many and would end with the sum of their errors.
+        // The cost is quadratic in the position within the arc. Nodes far from their mean weigh more, as does this node, which takes from
+        // many and would otherwise accumulate their errors.
         double constant = 0, linear = 0, square = 0;
         foreach (var rule in _rules)
         {
@@ -182,7 +185,7 @@ internal sealed class RingDraft
         return (constant + (((square * where) + linear) * where), where);
     }
 
-    /// <summary>What changes if the node gets a token in the arc that ends at this index.</summary>
+    /// <summary>Computes the share changes if the node gets a token in the arc that ends at this index.</summary>
     private void Trace(Rule rule, int index, int node)
     {
         Span<int> replicas = stackalloc int[FactorMax];
@@ -218,10 +221,10 @@ internal sealed class RingDraft
         }
     }
 
-    /// <summary>Adds what the token at this index brings, or takes it away.</summary>
+    /// <summary>Adds the contribution of the token at this index to the shares, or subtracts it.</summary>
     private void Account(int index, int sign)
     {
-        // As if it were not there yet.
+        // Remove the token temporarily, and compute the effect of inserting it.
         var place = _ring[index];
         var arc = ArcAt(index);
         _ring.RemoveAt(index);
@@ -247,12 +250,12 @@ internal sealed class RingDraft
     }
 
     /// <summary>
-    /// Slides tokens between their neighbours, where that evens out what is further than <paramref name="tolerance"/> from the mean.
-    /// Returns how much of the ring moves by it from one old node to another: what new nodes get has to move anyway.
+    /// Shifts tokens between their neighbours to even out shares that are more than <paramref name="tolerance"/> from the mean. Returns the
+    /// fraction of the ring moved between existing nodes; data for new nodes has to move anyway.
     /// </summary>
-    /// <param name="slides">What each token changes, from <see cref="Slides"/>.</param>
-    /// <param name="worth">Leaves alone what would gain less than this.</param>
-    /// <param name="limit">Moves no more than this.</param>
+    /// <param name="slides">The effect of shifting each token, from <see cref="Slides"/>.</param>
+    /// <param name="worth">The minimum gain for which a token is shifted.</param>
+    /// <param name="limit">The maximum fraction of the ring to move.</param>
     public double Slide((Rule Rule, int Node, int Sign)[][] slides, double tolerance, double worth, double limit)
     {
         var moved = 0.0;
@@ -285,7 +288,7 @@ internal sealed class RingDraft
             var value = unchecked(token + (long)(way * RingSize));
             if (value == long.MinValue || value > token != way > 0)
             {
-                // The order of tokens is to stay, so none crosses the end of the ring.
+                // Token order must be preserved, so no token may cross the end of the ring.
                 continue;
             }
 
@@ -300,7 +303,9 @@ internal sealed class RingDraft
         return moved;
     }
 
-    /// <summary>For each token whose share grows and whose shrinks if it slides on. Holds as long as the order of tokens does.</summary>
+    /// <summary>
+    /// For each token, the nodes whose shares grow or shrink if it shifts forward. Valid while the token order is unchanged.
+    /// </summary>
     public (Rule Rule, int Node, int Sign)[][] Slides(bool onlyNew)
     {
         var slides = new (Rule, int, int)[_ring.Count][];
@@ -334,7 +339,7 @@ internal sealed class RingDraft
         return slides;
     }
 
-    /// <summary>Works out all shares, and what would be fair.</summary>
+    /// <summary>Recomputes every node's actual and fair share.</summary>
     public void Measure()
     {
         Span<int> replicas = stackalloc int[FactorMax];
@@ -353,7 +358,7 @@ internal sealed class RingDraft
                 }
             }
 
-            // Racks of different sizes cannot be even among one another.
+            // Racks of different sizes cannot be balanced against each other.
             var byRack = rule.HasRacks && racks.Any(rack => rack.Value != racks[0].Value);
             foreach (var peers in members.GroupBy(node => byRack ? _racks[node] : _datacenters[node]))
             {
@@ -367,8 +372,8 @@ internal sealed class RingDraft
     }
 
     /// <summary>
-    /// The replicas of the arc that ends at <paramref name="start"/>, as if <paramref name="guest"/> had a token just before that
-    /// at <paramref name="before"/>.
+    /// Computes the replicas of the arc that ends at <paramref name="start"/>, as if <paramref name="guest"/> had a token just before index
+    /// <paramref name="before"/>.
     /// </summary>
     private int Walk(Rule rule, int start, int before, int guest, Span<int> replicas)
     {
@@ -417,23 +422,23 @@ internal sealed class RingDraft
         }
     }
 
-    /// <summary>One strategy with one factor; NetworkTopologyStrategy in each data centre by itself.</summary>
+    /// <summary>One replication strategy with one factor. NetworkTopologyStrategy has a separate rule per data centre.</summary>
     internal sealed class Rule(int datacenter, bool hasRacks, int factor, int nodes)
     {
         public bool HasRacks => hasRacks;
 
         public int Factor => factor;
 
-        /// <summary>How many replicas there can be.</summary>
+        /// <summary>The achievable number of replicas.</summary>
         public int Copies { get; set; }
 
-        /// <summary>How many of them may be on a rack that has one already.</summary>
+        /// <summary>How many replicas may be placed on a rack that already has one.</summary>
         public int RackRepeats { get; set; }
 
-        /// <summary>By node, the fraction of the ring that it keeps.</summary>
+        /// <summary>The fraction of the ring that each node stores.</summary>
         public double[] Shares { get; } = new double[nodes];
 
-        /// <summary>By node, what it would keep if all of its peers kept the same.</summary>
+        /// <summary>The fraction that each node would store if it and its peers were perfectly balanced.</summary>
         public double[] Fair { get; } = new double[nodes];
 
         public bool Concerns(int other) => datacenter < 0 || datacenter == other;

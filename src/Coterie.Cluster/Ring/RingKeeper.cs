@@ -11,9 +11,10 @@ using Coterie.Model.Time;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// Moves ranges to nodes that join and away from nodes that leave, one step after the other, each an entry of the metadata log. See docs/decisions/0022-moving-ranges.md.
+/// Moves ranges to joining nodes and away from leaving ones, in steps that are each a metadata log entry. See
+/// docs/decisions/0022-moving-ranges.md.
 /// </summary>
-/// <param name="rack">The one that this node was started in.</param>
+/// <param name="rack">The rack that this node was started with.</param>
 public sealed class RingKeeper(
     NodeId self,
     string rack,
@@ -27,15 +28,15 @@ public sealed class RingKeeper(
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Who is to join, to leave or to be in another rack, and which keyspaces are to have other copies; and since when it has been the same.</summary>
+    /// <summary>The pending joins, leaves, rack changes and replication changes, and when that set last changed.</summary>
     private (string Changes, long Since) _gathered = ("", 0);
 
-    /// <summary>The last step that this node has seen, and since when.</summary>
+    /// <summary>The ring epoch of the latest step, and when this node first saw it.</summary>
     private (Epoch Ring, long Since) _step;
 
     private readonly Absences _absences = new(time, options.AbsenceMax);
 
-    /// <summary>The metadata and the absent with which nothing could move.</summary>
+    /// <summary>The metadata and the set of absent nodes for which no move was possible.</summary>
     private (ClusterMetadata? Metadata, ImmutableSortedSet<NodeId> Absent) _stuck = (null, []);
 
     protected override async Task RunAsync()
@@ -52,7 +53,9 @@ public sealed class RingKeeper(
         }
     }
 
-    /// <summary>Null: the metadata has this node in the rack that it was started in, or will have when ranges have moved.</summary>
+    /// <summary>
+    /// Returns the change that records this node's configured rack; null if the metadata has that rack or a move to it is pending.
+    /// </summary>
     private ChangeRack? OwnRack(ClusterMetadata current) =>
         current.Nodes.TryGetValue(self, out var known) && current.Ring.Racks.GetValueOrDefault(self, known.Rack) != rack ? new ChangeRack(self, rack) : null;
 
@@ -66,7 +69,7 @@ public sealed class RingKeeper(
 
         if (ring.Leaving.Overlaps(change.Tokens.Keys))
         {
-            // Somebody has thought better of it.
+            // A node that was to get tokens has since been asked to leave.
             return new StepRingChange(ring.Epoch, RingMove.Cancel);
         }
 
@@ -84,7 +87,7 @@ public sealed class RingKeeper(
             _step = (ring.Epoch, time.GetTimestamp());
         }
 
-        // Who leaves may keep hints.
+        // Leaving nodes are asked too, because they may still hold hints.
         var asked = moving.SelectMany(static group => group.Receiving).Concat(ring.Leaving.Except(ring.Gone)).Except(silent);
         return time.GetElapsedTime(_step.Since) >= options.StepMin && await AreReadyAsync([.. asked], ring.Epoch)
             ? new StepRingChange(ring.Epoch, change.Step == RingStep.Filling ? RingMove.Join : RingMove.Finish)
@@ -107,7 +110,9 @@ public sealed class RingKeeper(
         }
 
         var absent = _absences.For(TimeSpan.Zero);
-        if (changing.Length == 0 || time.GetElapsedTime(_gathered.Since) < options.GatherFor || IsSomebodyMissed(current, members) || (ReferenceEquals(_stuck.Metadata, current) && _stuck.Absent.SetEquals(absent)))
+        if (changing.Length == 0 || time.GetElapsedTime(_gathered.Since) < options.GatherFor
+            || IsSomebodyMissed(current, members)
+            || (ReferenceEquals(_stuck.Metadata, current) && _stuck.Absent.SetEquals(absent)))
         {
             return null;
         }
@@ -122,21 +127,24 @@ public sealed class RingKeeper(
         return null;
     }
 
-    /// <summary>Whether something comes of it if the absent stay so. Else it would be begun again and again.</summary>
+    /// <summary>Whether the change makes progress while these nodes stay absent. If not, it would be restarted endlessly.</summary>
     private static bool IsWorthwhile(ClusterMetadata current, BeginRingChange begin, ImmutableSortedSet<NodeId> absent)
     {
         var begun = MetadataTransition.Apply(current, begin).Metadata;
         var without = MetadataTransition.Apply(begun, new HoldRangesBack(begun.Ring.Epoch, absent)).Metadata;
         return without.Ring.Change is { } change
             && (!change.Racks.IsEmpty || change.NodesToCome(current.Nodes.Values).Any(node => !node.Tokens.SequenceEqual(current.Nodes[node.Id].Tokens))
-                || without.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).SelectMany(keyspace => PlacedRange.AllOf(without, keyspace)).Any(static range => range is { ToCome: not null, IsHeldBack: false }));
+                || without.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased)
+                    .SelectMany(keyspace => PlacedRange.AllOf(without, keyspace))
+                    .Any(static range => range is { ToCome: not null, IsHeldBack: false }));
     }
 
-    /// <summary>A node may leave because another has come, and does not go before that one can take what it keeps.</summary>
-    /// <param name="members">Without those that have come and do not answer.</param>
+    /// <summary>Whether a leaving node must wait because an unreachable joining node is needed to take over its replicas.</summary>
+    /// <param name="members">The members, excluding joining nodes that are unreachable.</param>
     private static bool IsSomebodyMissed(ClusterMetadata current, List<NodeInfo> members) =>
         members.Count < current.Nodes.Count && !current.Ring.Leaving.Except(current.Ring.Gone).IsEmpty
-        && current.Keyspaces.Values.SelectMany(static keyspace => CopyPlace.Of(keyspace.Asked)).Any(place => place.CopiesOn(Staying(current, members)) < place.CopiesOn(Staying(current, current.Nodes.Values)));
+        && current.Keyspaces.Values.SelectMany(static keyspace => CopyPlace.Of(keyspace.Asked))
+            .Any(place => place.CopiesOn(Staying(current, members)) < place.CopiesOn(Staying(current, current.Nodes.Values)));
 
     private static IEnumerable<NodeInfo> Staying(ClusterMetadata current, IEnumerable<NodeInfo> nodes) => nodes.Where(node => !current.Ring.Leaving.Contains(node.Id));
 

@@ -2,18 +2,20 @@ namespace Coterie.Cluster.Ring;
 
 public sealed record RingOptions
 {
-    /// <summary>How often it is looked whether ranges are to move, or can go on.</summary>
+    /// <summary>How often to check whether a range move should start or advance.</summary>
     public TimeSpan LookInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a change of the ring waits for other nodes that join or leave: what moves for all at once moves once.</summary>
+    /// <summary>How long a ring change waits for further joins and leaves, so that the data moves only once for all of them.</summary>
     public TimeSpan GatherFor { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a step takes at least: longer than what was sent before it may be on its way.</summary>
+    /// <summary>The minimum duration of a step. It must exceed the time for which earlier messages can be in flight.</summary>
     public TimeSpan StepMin { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long requests wait for a replica that does not answer, before its ranges go a step back.</summary>
+    /// <summary>How long a replica may be unreachable in the joint state before the move goes back one step.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long ranges that are being filled wait for a member that does not answer, before others go on without it: longer than a restart takes.</summary>
+    /// <summary>
+    /// How long ranges being filled wait for an unreachable member before the others proceed without it. Longer than a restart.
+    /// </summary>
     public TimeSpan AbsenceMax { get; init; } = TimeSpan.FromSeconds(30);
 }

@@ -5,10 +5,10 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>How far a node is with the ranges that it is to keep, counted by table and group of replicas.</summary>
-/// <param name="Ring">The epoch of the ring that it knows.</param>
-/// <param name="All">How many there are.</param>
-/// <param name="Unready">How many of them have not everything yet, or have not compared it since the last step.</param>
+/// <summary>A node's progress in receiving its new ranges, counted in pairs of table and replica group.</summary>
+/// <param name="Ring">The ring epoch that the node knows.</param>
+/// <param name="All">The total number of pairs.</param>
+/// <param name="Unready">The number of pairs that are incomplete or have not been compared since the last step.</param>
 public sealed record RingProgress(Epoch Ring, int All, int Unready) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -18,7 +18,7 @@ public sealed record RingProgress(Epoch Ring, int All, int Unready) : IWritable
         destination.WriteVariable((uint)Unready);
     }
 
-    /// <exception cref="MalformedDataException">Not such an answer.</exception>
+    /// <exception cref="MalformedDataException">The reply is malformed.</exception>
     public static RingProgress Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);

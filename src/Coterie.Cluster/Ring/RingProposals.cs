@@ -7,15 +7,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>How steps of the ring get into the metadata log: every node looks, the first member that lives proposes, and if two do, the log takes one.</summary>
+/// <summary>Proposes ring changes to the metadata log. The first live member proposes; if two nodes do, the log accepts one.</summary>
 public sealed partial class RingProposals(NodeId self, IMetadataView metadata, IMetadataChanger changer, ILiveness liveness, ILogger<RingProposals> logger)
 {
-    /// <summary>Whether this node is the one that proposes what any could.</summary>
+    /// <summary>Whether this node is the first live member, and so responsible for proposing ring changes.</summary>
     public bool IsFirst(ClusterMetadata current) => ActingMember.Is(self, current, liveness);
 
     public async Task TryAsync(MembershipChange change, CancellationToken stopping)
     {
-        // What would be refused is not proposed: it would use up an epoch each time.
+        // Do not propose a change that would be refused: each attempt would waste an epoch.
         if (MetadataTransition.Apply(metadata.Current, change) is { Changed: false } refused)
         {
             LogRefused(refused.Message);

@@ -7,15 +7,20 @@ using Coterie.Model.Schema;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// Decides which nodes take the places of others in the groups of leader-based keyspaces: of those that leave, and of those that keep more than their share; and which come or go where other copies are asked for. Pure.
+/// Plans Raft group membership for leader-based keyspaces: replaces leaving and overloaded nodes, and adds or removes members when the
+/// replication factor changes. Does no I/O.
 /// </summary>
-/// <remarks>A place goes to a node of the same data centre, as far as can be of a rack that the group does not have yet, and among these to the one that keeps least.</remarks>
+/// <remarks>
+/// A replacement is in the same data centre, preferably in a rack that the group does not use yet, and otherwise the least loaded.
+/// </remarks>
 public sealed class SeatPlan
 {
-    /// <summary>So many groups get another member at a time: each copies its rows.</summary>
+    /// <summary>The maximum number of groups that get a new member at once, since each copies its rows.</summary>
     private const int MovesMax = 8;
 
-    /// <summary>So much of the mean of a node's share the parts of a group keep that is divided; one of less than twice that is not.</summary>
+    /// <summary>
+    /// The target size of a split group's parts, as a fraction of the mean node load. Groups below twice this size are not split.
+    /// </summary>
     private const double PartOfShare = 0.05;
 
     private const int PartsMax = 64;
@@ -47,8 +52,8 @@ public sealed class SeatPlan
         }
     }
 
-    /// <summary>What is to be done next; null: everything is where it should be, or on its way.</summary>
-    /// <param name="isAlive">Who is not gets no place.</param>
+    /// <summary>The next membership change; null if all groups are in place or already moving.</summary>
+    /// <param name="isAlive">Dead nodes are not added to groups.</param>
     public static MembershipChange? Next(ClusterMetadata metadata, Func<NodeId, bool> isAlive)
     {
         if (metadata.Ring.Leaders is not { } layout)
@@ -72,7 +77,8 @@ public sealed class SeatPlan
     }
 
     /// <summary>
-    /// Groups get the copies that were asked for, and that there are nodes for. Where keyspaces that share a group want different ones it is divided first.
+    /// Adjusts groups to the requested replication factor, as far as nodes are available. A group shared by keyspaces with different
+    /// factors is split first.
     /// </summary>
     private DivideGroup? Resize()
     {
@@ -116,7 +122,7 @@ public sealed class SeatPlan
             .OrderBy(node => RackmatesOf(seats, node, node)).ThenBy(node => _loads[node]).ThenBy(static node => node).Select(static node => (NodeId?)node).FirstOrDefault();
     }
 
-    /// <summary>Who leaves or is dead, then who shares its rack with most, then who keeps most.</summary>
+    /// <summary>Picks the member to remove: a leaving or dead one, else the one with most rack mates, else the most loaded.</summary>
     private NodeId MostDispensable(GroupId group, CopyPlace place)
     {
         var seats = _groups[group];
@@ -124,7 +130,7 @@ public sealed class SeatPlan
             .OrderBy(_loads.ContainsKey).ThenByDescending(node => RackmatesOf(seats, node, node)).ThenByDescending(node => _loads.GetValueOrDefault(node)).ThenBy(static node => node).First();
     }
 
-    /// <summary>Of a group that is too large to make shares alike, if they are not.</summary>
+    /// <summary>Plans a split of the largest group if node loads are uneven and the group is too large to balance them.</summary>
     private DivideGroup? Division()
     {
         if (_loads.Count == 0 || _groups.Count == 0)
@@ -140,7 +146,7 @@ public sealed class SeatPlan
             : null;
     }
 
-    /// <summary>The token up to which the group keeps so much.</summary>
+    /// <summary>The token up to which the group's ranges add up to the given weight.</summary>
     private Token EndOf(GroupId group, double weight)
     {
         var (low, high) = (Token.Minimum.Value, long.MaxValue);
@@ -169,7 +175,7 @@ public sealed class SeatPlan
         return kept;
     }
 
-    /// <summary>Those that leave are replaced, also where they were to come.</summary>
+    /// <summary>Replaces leaving nodes, including in groups that they were still joining.</summary>
     private void Relieve()
     {
         foreach (var (group, seats) in _layout.Groups.Where(one => one.Value.HasBegun && _weights.ContainsKey(one.Key)))
@@ -184,7 +190,7 @@ public sealed class SeatPlan
         }
     }
 
-    /// <summary>Groups go from who keeps most to who keeps least, as long as that makes them more alike.</summary>
+    /// <summary>Moves groups from the most loaded nodes to the least loaded, as long as that improves the balance.</summary>
     private void Balance()
     {
         while (_moves.Count < MovesMax && BestMove() is { } move)
@@ -201,7 +207,7 @@ public sealed class SeatPlan
             var weight = _weights[group];
             foreach (var from in seats.In(seats.Present).Where(_loads.ContainsKey))
             {
-                // Of the sum of the squares, half the difference.
+                // The gain is half the reduction in the sum of squared loads.
                 if (SuccessorOf(group, from) is { } to && RackmatesOf(seats, from, to) <= RackmatesOf(seats, from, from)
                     && weight * (_loads[from] - _loads[to] - weight) is var gain && gain > 1e-9 && (best is null || gain > best.Value.Gain))
                 {
@@ -246,7 +252,7 @@ public sealed class SeatPlan
     private bool KeepsToDatacenters(GroupId group) => _layout.Keyspaces.Any(pair =>
         _metadata.Stored.GetValueOrDefault(pair.Key)?.Replication is NetworkTopologyStrategy && pair.Value.Any(span => span.Group == group));
 
-    /// <summary>How many of the group would share a rack with the node, in the place of another.</summary>
+    /// <summary>How many group members would share a rack with the node if it replaced the given member.</summary>
     private int RackmatesOf(GroupSeats seats, NodeId replaced, NodeId node)
     {
         var (datacenter, rack) = (_metadata.Nodes[node].Datacenter, _metadata.Nodes[node].Rack);

@@ -5,20 +5,19 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>
-/// Gives the nodes of a new cluster their tokens: evenly, not at random, so that every node owns the same share from the first row on.
-/// </summary>
+/// <summary>Assigns evenly spaced tokens to the nodes of a new cluster, so that every node owns an equal share from the start.</summary>
 /// <remarks>
-/// Each data centre has an even ring of its own, because NetworkTopologyStrategy places every data centre by itself; the rings are
-/// shifted against one another, so that SimpleStrategy, which sees one ring, alternates between data centres. Within a data centre
-/// nodes take turns in an order that alternates racks: then the next so many nodes are on as many racks as there are, and placement
-/// need not skip anyone to spread over racks, which is what unbalances a ring.
+/// Each data centre has its own even ring, because NetworkTopologyStrategy places replicas per data centre. The rings are offset, so that
+/// SimpleStrategy, which sees one ring, alternates between data centres. Within a data centre the node order alternates racks, so placement
+/// need not skip nodes to spread replicas over racks; skipping is what unbalances a ring.
 /// </remarks>
 public static class TokenAllocation
 {
     private static readonly UInt128 RingSize = UInt128.One << 64;
 
-    /// <summary>The same nodes, in the same order, with <see cref="Limits.TokensPerNode"/> tokens each, sorted. No token is given twice.</summary>
+    /// <summary>
+    /// Returns the nodes in the same order, each with <see cref="Limits.TokensPerNode"/> sorted tokens. All tokens are distinct.
+    /// </summary>
     public static ImmutableArray<NodeInfo> Even(IReadOnlyList<NodeInfo> nodes)
     {
         var tokens = nodes.ToDictionary(node => node.Id, _ => new List<Token>());
@@ -52,7 +51,7 @@ public static class TokenAllocation
         return unchecked((long)(ulong)(numerator * RingSize / denominator) + long.MinValue);
     }
 
-    /// <summary>Spreads every rack evenly over the order: the j-th of a rack's s nodes goes to the place (j + ½) / s.</summary>
+    /// <summary>Interleaves the racks evenly: the j-th of a rack's s nodes goes to position (j + ½) / s.</summary>
     private static List<NodeInfo> AlternateRacks(List<NodeInfo> nodes)
     {
         var placed = new List<(double Place, string Rack, NodeInfo Node)>(nodes.Count);

@@ -6,42 +6,40 @@ using Coterie.Model.Metadata;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// Decides which tokens the nodes own when a cluster has grown or shrunk: every node keeps the same share as the others of its data
-/// centre, and little moves. Pure, and the same on every machine.
+/// Computes token ownership after a cluster grows or shrinks, so that the nodes of a data centre have equal shares and little data moves.
+/// Deterministic on every machine.
 /// </summary>
 /// <remarks>
-/// <para>Even means: under SimpleStrategy and NetworkTopologyStrategy with a factor of 1, 2 or 3, no node of a data centre is further than
-/// 5 % from the mean. That is searched for, not proven. It was reached in all of 500 plans of random growing and shrinking, up to 24
-/// nodes on one rack or three of the same size, and up to 100 nodes on one rack. Where a few nodes at a time join 30 or more on three
-/// racks, a node can be up to 10 % off: more would have to move. On racks of different sizes nodes are compared with those of their own
-/// rack. Several data centres share one ring under SimpleStrategy and have one each under NetworkTopologyStrategy, and 16 tokens are few
-/// for both: there a node is up to 10 % off, seldom more.</para>
-/// <para>When nodes join, old nodes keep their tokens, but for a few that slide a little where 5 % cannot be had otherwise: all in all
-/// at most 1.1 times as much moves as the new nodes get. When nodes leave, their keys fall to whoever is next on the ring, and since those
-/// that stay have all their tokens already, some of these have to move for the shares to be even: a few of the smallest are put
-/// elsewhere, others slide. Evenness comes first there. Where a half leaves, 1.1 times as much moves as they had; where one of fifty does,
-/// two to four times.</para>
+/// <para>The goal: under SimpleStrategy and NetworkTopologyStrategy with a factor of 1 to 3, every node is within 5 % of its data centre's
+/// mean. This is a search, not a guarantee. All of 500 random growth and shrink plans met it, with up to 24 nodes on one rack or three
+/// equal racks, and up to 100 nodes on one rack. When a few nodes at a time join 30 or more on three racks, a node can be 10 % off, since
+/// doing better would move more data. With unequal racks, nodes are compared within their rack. With several data centres, 16 tokens are
+/// too few to balance both strategies, and a node can be 10 % off, rarely more.</para>
+/// <para>When nodes join, existing nodes retain their tokens, except for a few that shift slightly to reach 5 %. At most 1.1 times the new
+/// nodes' share moves. When nodes leave, their keys pass to the next nodes on the ring, so to restore the balance a few of the smallest
+/// tokens are relocated and others shift. Balance has priority there: if half the nodes leave, 1.1 times their share moves; if one of fifty
+/// does, two to four times.</para>
 /// </remarks>
 public static class TokenPlan
 {
-    /// <summary>What is mended ends within this: 5 %, and what rounding takes.</summary>
+    /// <summary>The imbalance at which rebalancing stops: 5 %, less a margin for rounding.</summary>
     private const double Near = 0.0495;
 
-    /// <summary>Mending takes no notice of what is as near to the mean as this.</summary>
+    /// <summary>Rebalancing ignores shares within this distance of the mean.</summary>
     private const double Tolerance = 0.045;
 
-    /// <summary>When nodes join, so much may move among the others, as a part of what the new ones own.</summary>
+    /// <summary>The most data that may move between existing nodes during a join, as a fraction of the new nodes' share.</summary>
     private const double MovedByJoining = 0.09;
 
-    /// <summary>How often the tokens of a new node are arranged anew at most, all new nodes together.</summary>
+    /// <summary>The maximum number of times that a new node's tokens are rearranged, summed over all new nodes.</summary>
     private const int Rearrangements = 24;
 
-    /// <summary>How many arcs are looked at for a token. Where many nodes join they even one another out, and each needs fewer.</summary>
+    /// <summary>The maximum number of arcs sampled per token. When many nodes join, they balance each other and each needs fewer.</summary>
     private const int TriesMax = 1024;
 
-    /// <summary>The tokens of every member when these have joined and those have left.</summary>
-    /// <param name="members">All nodes. One that joins has no tokens yet.</param>
-    /// <param name="leaving">Of the members, those that leave. They have no entry in the result.</param>
+    /// <summary>Returns every member's tokens after the joins and leaves.</summary>
+    /// <param name="members">All nodes. A joining node has no tokens yet.</param>
+    /// <param name="leaving">The members that are leaving. They have no entry in the result.</param>
     public static ImmutableSortedDictionary<NodeId, ImmutableArray<Token>> After(IReadOnlyCollection<NodeInfo> members, IReadOnlySet<NodeId> leaving)
     {
         var gone = members.Where(node => leaving.Contains(node.Id) && !node.Tokens.IsEmpty).OrderBy(node => node.Id).ToList();
@@ -70,7 +68,7 @@ public static class TokenPlan
         }
         else if (nodes.Count > 0)
         {
-            // What slid may have made room for what could not be put elsewhere before.
+            // Shifting may make a relocation worthwhile that was not before.
             for (var round = 0; round < 8 && ring.Imbalance() > Near; round++)
             {
                 Relocate(ring, nodes.Count);
@@ -81,7 +79,7 @@ public static class TokenPlan
         return Enumerable.Range(0, nodes.Count).ToImmutableSortedDictionary(node => nodes[node].Id, ring.TokensOf);
     }
 
-    /// <summary>A node that joins as another of its rack leaves takes that one's place, and nothing else moves.</summary>
+    /// <summary>A joining node inherits the tokens of a leaving node in the same rack, so that nothing else moves.</summary>
     private static NodeInfo Succeed(NodeInfo node, List<NodeInfo> gone)
     {
         var predecessor = node.Tokens.IsEmpty ? gone.FindIndex(other => other.Datacenter == node.Datacenter && other.Rack == node.Rack) : -1;
@@ -95,7 +93,7 @@ public static class TokenPlan
         return node with { Tokens = tokens };
     }
 
-    /// <summary>Gives data centres that are new their even rings. Returns who else joins, racks taking turns.</summary>
+    /// <summary>Gives each new data centre an even ring. Returns the other joining nodes, interleaved by rack.</summary>
     private static List<int> Found(RingDraft ring, List<NodeInfo> nodes)
     {
         var joining = new List<int>();
@@ -129,8 +127,8 @@ public static class TokenPlan
     }
 
     /// <summary>
-    /// Moves the tokens of new nodes about, since nobody has their keys yet: all of them slide to where they serve best, then some are
-    /// taken up and put elsewhere, one at a time, then more together, until the ring is even or enough has been tried.
+    /// Optimizes the new nodes' tokens, which are free to move because they have no data yet. Shifts all of them, then relocates some,
+    /// first singly and then in larger groups, until the ring is balanced or the attempts run out.
     /// </summary>
     private static void Arrange(RingDraft ring, List<int> joining, int tries)
     {
@@ -174,7 +172,7 @@ public static class TokenPlan
         }
     }
 
-    /// <summary>Lets nodes that got little of what others left behind put their smallest token where there is too much.</summary>
+    /// <summary>Relocates the smallest token of each underloaded node into an overloaded part of the ring.</summary>
     private static void Relocate(RingDraft ring, int nodes)
     {
         var inVain = new HashSet<int>();
@@ -198,7 +196,9 @@ public static class TokenPlan
         }
     }
 
-    /// <summary>Slides any tokens, those first that gain most by it, until all shares are near the mean or so much has moved.</summary>
+    /// <summary>
+    /// Shifts tokens of any node, highest gain first, until all shares are near the mean or the movement limit is reached.
+    /// </summary>
     private static void Mend(RingDraft ring, double limit)
     {
         if (limit <= 0)

@@ -3,7 +3,7 @@ using System.Threading.Tasks.Sources;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// Wakes one waiting loop, without allocating. Setting it before the wait makes the wait complete at once; setting it twice is setting it once.
+/// An allocation-free async auto-reset event for one waiting loop. A set before the wait completes it at once; repeated sets coalesce.
 /// </summary>
 /// <remarks>
 /// Invariant: one waiter at a time. A semaphore would count and allocate; a channel would hold items. The continuation never runs inside

@@ -5,7 +5,7 @@ using Coterie.Model.Pooling;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Takes frames as they come, on the thread that read them.</summary>
+/// <summary>Receives frames on the thread that read them.</summary>
 internal interface IFrameReceiver
 {
     /// <param name="body">Valid during the call only.</param>
@@ -13,11 +13,12 @@ internal interface IFrameReceiver
 }
 
 /// <summary>
-/// The receiving half of one connection: cuts the bytes into frames. A frame that lies in one piece is not copied; one of megabytes is gathered as it comes, so that the connection holds little of it.
+/// Splits a connection's incoming bytes into frames. A contiguous frame is not copied. A large one is assembled as it arrives, so that the
+/// connection buffers little of it.
 /// </summary>
 internal sealed class FrameReader(PipeReader input, IFrameReceiver receiver, TransportCounters counters)
 {
-    /// <summary>So much of a frame must have come before room is made for all that it says to be.</summary>
+    /// <summary>How much of a frame must have arrived before a buffer of its declared size is allocated.</summary>
     private const int GatheredBytesMin = 64 * 1024;
 
     private byte[] _gathered = [];
@@ -25,11 +26,11 @@ internal sealed class FrameReader(PipeReader input, IFrameReceiver receiver, Tra
     private int _filled;
     private long _largeBytes;
 
-    /// <summary>Of frames that came in parts. Rises while one is coming.</summary>
+    /// <summary>The total bytes of frames received in several parts. Rises while such a frame is arriving.</summary>
     public long LargeBytes => Volatile.Read(ref _largeBytes);
 
     /// <summary>Runs until the connection ends.</summary>
-    /// <exception cref="MalformedDataException">What came cannot be a frame; the connection is of no more use.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid frame; the connection is unusable.</exception>
     public async Task RunAsync()
     {
         try
@@ -84,7 +85,7 @@ internal sealed class FrameReader(PipeReader input, IFrameReceiver receiver, Tra
         return TryGather(ref buffer);
     }
 
-    /// <summary>False: there is more to come.</summary>
+    /// <summary>Returns false if the frame is still incomplete.</summary>
     private bool TryGather(ref ReadOnlySequence<byte> buffer)
     {
         var part = buffer.Slice(0, Math.Min(buffer.Length, _size - _filled));

@@ -5,7 +5,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>How an append ended.</summary>
+/// <summary>The result of queueing a frame or request.</summary>
 internal enum AppendResult
 {
     Appended,
@@ -13,21 +13,21 @@ internal enum AppendResult
     /// <summary>No room: the peer does not read fast enough.</summary>
     Full,
 
-    /// <summary>The connection has ended.</summary>
+    /// <summary>The connection is closed.</summary>
     Closed,
 }
 
 /// <summary>
-/// The sending half of one connection. Anyone appends frames to a buffer under a short lock; one loop takes all that has gathered and
-/// sends it with one flush. The cost of small messages is the system call, not the bytes, so what comes while a flush is on its way shares the next.
+/// The sending half of a connection. Any thread appends frames to a buffer under a short lock, and one loop sends the whole buffer with one
+/// flush. Small messages cost mostly system calls, so frames that arrive during a flush share the next one.
 /// </summary>
 /// <remarks>
-/// Rejected: a channel of frames (an object and a wake-up per message), writing into the pipe under the lock (a pipe that is being flushed must
-/// not be written to). Invariant: <see cref="_filled"/> + <see cref="_flushing"/> ≤ the bound, or there is but one frame.
+/// A channel of frames would cost an object and a wake-up per message, and a pipe must not be written to during a flush. Invariant:
+/// <see cref="_filled"/> + <see cref="_flushing"/> ≤ the bound, unless there is only one frame.
 /// </remarks>
 internal sealed class FrameSender(MonotonicClock clock, TransportCounters counters, int bytesMax)
 {
-    // Small, since in a large cluster most connections carry little. It grows with what is sent.
+    // Small, because most connections in a large cluster carry little. The buffer grows on demand.
     private const int InitialBytes = 1024;
     private const int KeptBytes = 1024 * 1024;
 
@@ -41,7 +41,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
     private bool _closed;
     private long _largeBytes;
 
-    /// <summary>Of what has left in parts. Rises while there is more than one flush can carry, and the peer takes it.</summary>
+    /// <summary>The total bytes of buffers too large for one flush. Rises while the peer is receiving one.</summary>
     public long LargeBytes => Volatile.Read(ref _largeBytes);
 
     /// <summary>Bytes appended and not yet taken by the network.</summary>
@@ -56,7 +56,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
         }
     }
 
-    /// <summary>Copies the frame. <paramref name="header"/>'s time of sending is filled in here, from <paramref name="now"/>.</summary>
+    /// <summary>Copies the frame into the buffer, setting the send time of <paramref name="header"/> from <paramref name="now"/>.</summary>
     public AppendResult TryAppend(in PeerFrameHeader header, ReadOnlySpan<byte> body, long now)
     {
         var size = PeerFrame.HeaderBytes + body.Length;
@@ -88,7 +88,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
         return AppendResult.Appended;
     }
 
-    /// <summary>Nothing is taken any more, and the loop ends.</summary>
+    /// <summary>Rejects further frames and ends the send loop.</summary>
     public void Close()
     {
         using (_lock.Enter())
@@ -101,7 +101,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
         _signal.Set();
     }
 
-    /// <summary>Sends what is appended until <see cref="Close"/> or until the connection takes no more.</summary>
+    /// <summary>Sends appended frames until <see cref="Close"/> is called or the connection ends.</summary>
     public async Task RunAsync(PipeWriter output)
     {
         while (true)

@@ -11,16 +11,18 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// What two nodes tell each other first on a connection: the one that connected speaks first, the other answers in the same form, with a
-/// reason if it refuses. Layout in docs/formats.md, "Handshake between nodes". A later version may append fields before the checksum.
+/// The first message on a connection between nodes. The connecting node sends one, and the other replies in the same form, with a reason if
+/// it refuses. Layout: docs/formats.md, "Handshake between nodes". Later versions may add fields before the checksum.
 /// </summary>
-/// <param name="VersionMin">The least format level that the sender speaks, plus one: as it is sent, that of its cluster; before it has one, the least that its program still writes.</param>
-/// <param name="VersionMax">The greatest format level that it reads, plus one.</param>
-/// <param name="ClusterId">None before formation.</param>
-/// <param name="WallClock">Microseconds since the Unix epoch, for measuring how far the two clocks are apart.</param>
+/// <param name="VersionMin">
+/// The sender's lowest format level, plus one: its cluster's level or, without a cluster, the lowest that its program writes.
+/// </param>
+/// <param name="VersionMax">The highest format level that the sender reads, plus one.</param>
+/// <param name="ClusterId">None before bootstrap.</param>
+/// <param name="WallClock">Microseconds since the Unix epoch, for measuring clock skew.</param>
 /// <param name="SentAt">The sender's monotonic clock, as in <see cref="PeerFrameHeader.SentAt"/>.</param>
-/// <param name="HoldsFormatLevel">The sender's operator does not want the cluster's format level to rise by itself.</param>
-/// <param name="ListensAt">Where the sender listens for peers; null: it does not say, as programs before 0.3.0.</param>
+/// <param name="HoldsFormatLevel">Whether the sender is configured to block automatic format level upgrades.</param>
+/// <param name="ListensAt">The sender's peer address; null from versions before 0.3.0, which omit it.</param>
 public readonly record struct Handshake(
     ushort VersionMin,
     ushort VersionMax,
@@ -34,7 +36,7 @@ public readonly record struct Handshake(
     bool HoldsFormatLevel = false,
     IPEndPoint? ListensAt = null)
 {
-    /// <summary>Of the least handshake: without flags.</summary>
+    /// <summary>The size of the shortest handshake, which has no flags.</summary>
     public const int EncodedBytes = 72;
 
     private const int ChecksumBytes = 4;
@@ -49,15 +51,15 @@ public readonly record struct Handshake(
     /// <summary>The greatest format level that the sender reads.</summary>
     public FormatLevel Reads => new((ushort)Math.Max(VersionMax - 1, 0));
 
-    /// <summary>The least format level that the sender speaks.</summary>
+    /// <summary>The lowest format level that the sender uses.</summary>
     public FormatLevel Speaks => new((ushort)Math.Max(VersionMin - 1, 0));
 
-    /// <summary>Flags take a byte only where one is set, or something follows them.</summary>
+    /// <summary>The encoded size. The flags byte is present only if a flag is set or a field follows it.</summary>
     private int Size => ListensAt is { } address ? EncodedBytes + 1 + AddressBytes(address) : HoldsFormatLevel ? EncodedBytes + 1 : EncodedBytes;
 
     public static ushort VersionOf(FormatLevel level) => checked((ushort)(level.Number + 1));
 
-    /// <returns>How many bytes it took.</returns>
+    /// <returns>The number of bytes written.</returns>
     public int Encode(Span<byte> destination)
     {
         Magic.CopyTo(destination);
@@ -92,7 +94,7 @@ public readonly record struct Handshake(
         await output.FlushAsync(cancellationToken);
     }
 
-    /// <exception cref="MalformedDataException">What came is not a handshake.</exception>
+    /// <exception cref="MalformedDataException">The bytes received are not a handshake.</exception>
     /// <exception cref="IOException">The connection ended first.</exception>
     public static async ValueTask<Handshake> ReceiveAsync(PipeReader input, CancellationToken cancellationToken)
     {
@@ -113,7 +115,7 @@ public readonly record struct Handshake(
         }
     }
 
-    /// <summary>How many bytes the handshake has that begins with these; 0: too few of them to know.</summary>
+    /// <summary>The size of the handshake that starts with these bytes; 0 if there are too few to tell.</summary>
     public static int SizeOf(ReadOnlySpan<byte> bytes) => bytes.Length < PrefixBytes ? 0 : PrefixBytes + BinaryPrimitives.ReadUInt16BigEndian(bytes[8..]);
 
     private static bool TryTake(in ReadOnlySequence<byte> source, out Handshake handshake, out int size)
@@ -149,7 +151,7 @@ public readonly record struct Handshake(
         return true;
     }
 
-    /// <exception cref="MalformedDataException">Damaged.</exception>
+    /// <exception cref="MalformedDataException">The handshake is corrupt.</exception>
     public static Handshake Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < EncodedBytes || Crc32.HashToUInt32(bytes[..^4]) != BinaryPrimitives.ReadUInt32BigEndian(bytes[^4..]))
@@ -179,8 +181,8 @@ public readonly record struct Handshake(
     }
 
     /// <summary>
-    /// Whether this node, which would say <paramref name="ours"/>, talks to one that says <paramref name="theirs"/>. Pure; both sides ask it.
-    /// Two nodes may talk if either has no cluster yet.
+    /// Decides from <paramref name="ours"/> and <paramref name="theirs"/> whether two nodes may communicate. Both sides call it. Cluster
+    /// ids are compared only if both nodes have one.
     /// </summary>
     public static HandshakeRefusal Judge(in Handshake ours, in Handshake theirs, NodeId? expected, TimeSpan? skewMax)
     {
@@ -207,7 +209,7 @@ public readonly record struct Handshake(
         return skewMax is { } bound && Skew(ours, theirs).Duration() > bound ? HandshakeRefusal.ClockSkew : HandshakeRefusal.None;
     }
 
-    /// <summary>How far the other's wall clock is ahead of this node's, not counting the time on the way.</summary>
+    /// <summary>How far the peer's wall clock is ahead of this node's, ignoring transit time.</summary>
     public static TimeSpan Skew(in Handshake ours, in Handshake theirs)
     {
         var difference = (Int128)theirs.WallClock - ours.WallClock;
@@ -217,7 +219,7 @@ public readonly record struct Handshake(
 
     private static int AddressBytes(IPEndPoint address) => 1 + (address.AddressFamily == AddressFamily.InterNetwork ? 4 : 16) + sizeof(ushort);
 
-    /// <summary>An *address*, as in the metadata.</summary>
+    /// <summary>Encodes an address in the same format as the metadata.</summary>
     private static void Encode(IPEndPoint address, Span<byte> destination)
     {
         address.Address.TryWriteBytes(destination[1..], out var length);

@@ -1,17 +1,17 @@
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Why two nodes do not talk. Part of the wire format.</summary>
+/// <summary>The reason why a connection between two nodes is refused. Part of the wire format.</summary>
 public enum HandshakeRefusal : byte
 {
     None = 0,
 
-    /// <summary>The other belongs to another cluster.</summary>
+    /// <summary>The peer belongs to another cluster.</summary>
     WrongCluster = 1,
 
-    /// <summary>The other has this node's own identity: this is me, or a copy of my data.</summary>
+    /// <summary>The peer has this node's id: it is this node, or runs on a copy of its data.</summary>
     OwnNode = 2,
 
-    /// <summary>No version of the protocol is spoken by both.</summary>
+    /// <summary>The two nodes have no protocol version in common.</summary>
     Version = 3,
 
     /// <summary>The two wall clocks are further apart than is allowed.</summary>
@@ -20,9 +20,9 @@ public enum HandshakeRefusal : byte
     /// <summary>Too many connections.</summary>
     Full = 5,
 
-    /// <summary>Behind the address is another node than the metadata says. Said to oneself only.</summary>
+    /// <summary>The node at this address is not the one that the metadata lists. Never sent to the peer.</summary>
     UnexpectedNode = 6,
 
-    /// <summary>It is not a node of this product, or its greeting is damaged. Said to oneself only.</summary>
+    /// <summary>The peer is not a Coterie node, or its handshake is corrupt. Never sent to the peer.</summary>
     Malformed = 7,
 }

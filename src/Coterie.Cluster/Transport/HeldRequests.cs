@@ -5,13 +5,12 @@ using Coterie.Model.Threading;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// Requests whose sender knows a later epoch than this node: they wait here while this node catches up from the sender, then go to their
-/// handlers. Also starts the catching up when a frame that need not wait shows that this node is behind.
+/// Buffers requests that carry a newer epoch while this node catches up from their sender, then dispatches them. Also starts a catch-up
+/// when a frame that bypasses the epoch gate shows that this node is behind.
 /// </summary>
 /// <remarks>
-/// One loop, running only while there is something to do. If catching up did not get there, the requests are answered
-/// <see cref="ReplyStatus.Failed"/>: to apply them under an older schema could put data where it was dropped.
-/// Invariant: <see cref="_bytes"/> is the sum of the bodies of <see cref="_waiting"/>.
+/// One loop runs, and only while there is work. If the catch-up fails, the requests get <see cref="ReplyStatus.Failed"/>: applying them
+/// under an older schema could write to a dropped table. Invariant: <see cref="_bytes"/> is the total body size of <see cref="_waiting"/>.
 /// </remarks>
 internal sealed class HeldRequests(TransportContext context, VerbDispatcher dispatcher)
 {
@@ -24,7 +23,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
     private bool _running;
     private Task _loop = Task.CompletedTask;
 
-    /// <summary>A peer has shown an epoch that this node does not have yet.</summary>
+    /// <summary>Starts a catch-up because a peer has sent a newer epoch.</summary>
     public void Seen(NodeId from, Epoch epoch)
     {
         using (_lock.Enter())
@@ -40,7 +39,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
         EnsureRunning();
     }
 
-    /// <summary>Keeps a copy of the request until this node has caught up; false: no room.</summary>
+    /// <summary>Buffers a copy of the request until this node has caught up. Returns false if there is no room.</summary>
     public bool TryHold(in Request request, Epoch epoch)
     {
         using (_lock.Enter())
@@ -133,7 +132,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
         }
     }
 
-    /// <summary>Takes what this attempt was for. What came meanwhile with a still later epoch waits for the next attempt.</summary>
+    /// <summary>Removes the requests that this attempt covers. Those with a later epoch wait for the next attempt.</summary>
     private List<Held> TakeUpTo(Epoch target)
     {
         using (_lock.Enter())
@@ -173,7 +172,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
                 return true;
             }
 
-            // Catching up may have failed. It is not tried again at once, or a peer that cannot deliver would keep this loop going for ever: the next frame
+            // If the catch-up failed, do not retry at once: a peer that cannot deliver would make this loop run for ever. The next frame
             // with a later epoch starts the next attempt.
             _target = context.Gate.Current;
             _running = false;

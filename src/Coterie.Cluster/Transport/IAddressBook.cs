@@ -5,16 +5,16 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Where nodes are, and which cluster they make. Asked when a connection is made, so a change needs no telling.</summary>
+/// <summary>Provides node addresses and the cluster's id. It is queried on each connect, so changes need no notification.</summary>
 public interface IAddressBook
 {
-    /// <summary>None before formation.</summary>
+    /// <summary>None before bootstrap.</summary>
     ClusterId ClusterId { get; }
 
-    /// <summary>Which forms the members use. Who cannot read them is none to talk to.</summary>
+    /// <summary>The cluster's format level. Peers that cannot read it are refused.</summary>
     FormatLevel FormatLevel { get; }
 
-    /// <summary>Where the node listens for peers; null: it is no member.</summary>
+    /// <summary>The node's peer address; null if it is not a member.</summary>
     IPEndPoint? Find(NodeId node);
 }
 

@@ -4,63 +4,67 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// Sends requests to nodes by identity and brings back exactly one reply for each. The local node is addressed like any other and its
-/// handler is called without a socket, so that there is one path to use and to test.
+/// Sends requests to nodes by id and delivers exactly one reply for each. The local node is addressed like any other, but without a socket,
+/// so there is only one code path to use and test.
 /// </summary>
 public interface IMessenger
 {
     /// <summary>
-    /// Sends one request. <paramref name="body"/> is copied before this returns. Exactly one <see cref="IReplySink.OnReply"/> follows,
-    /// at the latest when <paramref name="timeout"/> has passed; it may come before this returns and on another thread.
-    /// So the caller must hold no lock; tests check that.
-    /// Never throws for the state of the network: an unreachable node is a reply with <see cref="ReplyStatus.Unreachable"/>.
+    /// Sends one request; <paramref name="body"/> is copied before this returns. Exactly one <see cref="IReplySink.OnReply"/> follows, at
+    /// the latest after <paramref name="timeout"/>. It may run on another thread or before this returns, so the caller must hold no lock
+    /// (tests check that). Never throws for network failures: an unreachable node yields <see cref="ReplyStatus.Unreachable"/>.
     /// </summary>
-    /// <param name="slot">Given back with the reply, so that one sink can wait for many.</param>
+    /// <param name="slot">Returned with the reply, so that one sink can wait for many requests.</param>
     void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot);
 
-    /// <summary>The same, to one of the replicas of a range: it refuses if others answer for the range, too, since they were chosen.</summary>
-    /// <param name="placed">The epoch by which they were chosen.</param>
+    /// <summary>
+    /// Sends a request to a replica of a range. The replica refuses it if the range's replica set has changed since it was chosen.
+    /// </summary>
+    /// <param name="placed">The epoch under which the replicas were chosen.</param>
     void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, Epoch placed) => Send(target, verb, body, timeout, sink, slot);
 
     /// <summary>
-    /// The same, to whoever listens for peers at this address: for formation, when nobody's identity is known yet. This node's own peer address is answered by its own handlers. Two nodes may talk if
-    /// either of them has no cluster id yet; two different cluster ids are refused by the handshake (<see cref="ReplyStatus.Unreachable"/>).
+    /// Sends a request to a peer address, for bootstrap, when ids are not known yet. This node's own address is handled locally. The
+    /// handshake succeeds if either node has no cluster id yet, and refuses different ids (<see cref="ReplyStatus.Unreachable"/>).
     /// </summary>
     void SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot);
 }
 
-/// <summary>Waits for replies. Called on the thread that received them, so it must be short, must not block and must not throw.</summary>
+/// <summary>Receives replies. Called on the thread that read them, so it must be short and must not block or throw.</summary>
 public interface IReplySink
 {
     /// <param name="body">Valid during the call only.</param>
     void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body);
 }
 
-/// <summary>How a request ended. Part of the wire format up to <see cref="Moved"/>; the rest is said by the local messenger.</summary>
+/// <summary>
+/// The outcome of a request. Values up to <see cref="Moved"/> are part of the wire format; the rest come from the local messenger.
+/// </summary>
 public enum ReplyStatus : byte
 {
     Ok = 0,
 
-    /// <summary>The node refused for lack of room (queue full, pool full). Not applied.</summary>
+    /// <summary>The node is out of capacity (queue or pool full). The request was not applied.</summary>
     Overloaded = 1,
 
-    /// <summary>The node could not do it (disk full, store stopped, broken request). Not acknowledged.</summary>
+    /// <summary>The request failed (disk full, store stopped, malformed request) and is not acknowledged.</summary>
     Failed = 2,
 
-    /// <summary>The node knows a later epoch in which the request has no place (table dropped, truncated). Not applied.</summary>
+    /// <summary>The request is obsolete in the node's newer epoch (table dropped or truncated) and was not applied.</summary>
     Stale = 3,
 
     /// <summary>
-    /// Others answer for the range by now, or others as well: the sender's metadata are too old, or the node keeps the range no more. Not applied. From format level 7 on.
+    /// The range's replicas have changed: the sender's metadata is too old, or the node is no longer a replica. The request was not
+    /// applied. Since format level 7.
     /// </summary>
     Moved = 4,
 
-    /// <summary>No answer in time. Whether it was done is unknown.</summary>
+    /// <summary>No reply arrived in time. The request may or may not have been applied.</summary>
     Timeout = 100,
 
-    /// <summary>No connection, or none that got as far as sending it. Nothing was done.</summary>
+    /// <summary>The request was never sent, for lack of a working connection.</summary>
     Unreachable = 101,
 
-    /// <summary>The connection broke before the answer. Whether it was done is unknown.</summary>
+    /// <summary>The connection broke before the reply. The request may or may not have been applied.</summary>
     Lost = 102,
 }

@@ -3,9 +3,7 @@ using System.Net;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>
-/// Where byte streams come from: sockets in production, the simulated network in the simulator. Used for CQL and between nodes.
-/// </summary>
+/// <summary>Creates connections for CQL and between nodes: sockets in production, a simulated network in the simulator.</summary>
 public interface INetwork
 {
     /// <exception cref="System.IO.IOException">Refused, unreachable or timed out.</exception>
@@ -26,10 +24,10 @@ public interface INetworkConnection : IAsyncDisposable
 
     IPEndPoint RemoteEndPoint { get; }
 
-    /// <summary>Whether nobody on the way can read it.</summary>
+    /// <summary>Whether the connection is encrypted in transit.</summary>
     bool IsEncrypted => false;
 
-    /// <summary>All that the other side is to be told; null: it is welcome.</summary>
+    /// <summary>The refusal message to send to the other side; null if the connection is accepted.</summary>
     string? Refusal => null;
 
     PipeReader Input { get; }

@@ -2,7 +2,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Answers requests of some verbs. Registered with the messenger's dispatcher at start.</summary>
+/// <summary>Handles requests of some verbs. Registered with the messenger's dispatcher at startup.</summary>
 public interface IRequestHandler
 {
     /// <summary>
@@ -21,22 +21,24 @@ public readonly ref struct Request(NodeId from, Verb verb, ReadOnlySpan<byte> bo
 
     public ReadOnlySpan<byte> Body { get; } = body;
 
-    /// <summary>A <c>TimeProvider.GetTimestamp</c> of this node's provider, after which nobody waits for the answer: drop expired work unread.</summary>
+    /// <summary>
+    /// The <c>TimeProvider.GetTimestamp</c> value on this node after which the sender stops waiting. Drop expired requests unread.
+    /// </summary>
     public long Deadline { get; } = deadline;
 
     public ReplyTo Reply { get; } = reply;
 
-    /// <summary>Of the sender's metadata; if it is for a replica of a range: when the replicas were chosen.</summary>
+    /// <summary>The sender's metadata epoch; for a replica request, the epoch under which the replicas were chosen.</summary>
     public Epoch Epoch { get; } = epoch;
 }
 
-/// <summary>Where an answer goes. Small and copyable, so that a handler can keep it without allocating. Answer exactly once.</summary>
+/// <summary>The destination of a reply. A small struct, so that a handler can store it without allocating. Reply exactly once.</summary>
 public readonly record struct ReplyTo(IReplyChannel Channel, ulong RequestId)
 {
     public void Send(ReplyStatus status, ReadOnlySpan<byte> body) => Channel.Reply(RequestId, status, body);
 }
 
-/// <summary>A connection, or the local shortcut, that carries answers back. Safe from any thread; an answer to a closed connection is dropped.</summary>
+/// <summary>Carries replies back over a connection or the local link. Thread-safe; a reply to a closed connection is dropped.</summary>
 public interface IReplyChannel
 {
     void Reply(ulong requestId, ReplyStatus status, ReadOnlySpan<byte> body);

@@ -4,7 +4,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>One connection that a peer has opened: its requests come in, answers go back.</summary>
+/// <summary>A connection opened by a peer, which carries its requests and this node's replies.</summary>
 internal sealed class IncomingConnection(
     TransportContext context,
     INetworkConnection connection,
@@ -20,10 +20,10 @@ internal sealed class IncomingConnection(
 
     public NodeId Peer { get; private set; }
 
-    /// <summary>Where the peer listens, if it was refused because it belongs to another cluster.</summary>
+    /// <summary>The peer's address, if it was refused because it belongs to another cluster.</summary>
     public IPEndPoint? OtherCluster { get; private set; }
 
-    /// <summary>After a peer has shaken hands: it is up.</summary>
+    /// <summary>Raised after a successful handshake, which shows that the peer is up.</summary>
     public event Action<NodeId>? Greeted;
 
     public async Task RunAsync()
@@ -47,7 +47,7 @@ internal sealed class IncomingConnection(
         }
         catch (Exception)
         {
-            // The edge of a connection: it has ended, and whoever sent the requests knows.
+            // The connection has ended, and the peer sees that too.
         }
         finally
         {
@@ -63,7 +63,7 @@ internal sealed class IncomingConnection(
     {
         if (body.Length > PeerFrame.BodyBytesMax)
         {
-            // Said here and not thrown: whoever answers may be on a thread that nothing must be thrown on.
+            // Send a failure instead of throwing: the caller may be on a thread that must not throw.
             context.Counters.FailedRequests.Increment();
             status = ReplyStatus.Failed;
             body = [];
@@ -72,14 +72,14 @@ internal sealed class IncomingConnection(
         var result = Append(requestId, status, body);
         if (result == AppendResult.Full && body.Length > 0)
         {
-            // There is no room for this answer: pages that came faster than they leave. That is no reason to take all the others with it.
+            // Pages are produced faster than they are sent. Fail only this request, not the whole connection.
             context.Counters.Ended(ReplyStatus.Overloaded);
             result = Append(requestId, ReplyStatus.Overloaded, []);
         }
 
         if (result == AppendResult.Full)
         {
-            // Who asks and does not read its answers gets none: they would have to be kept, or lost in silence.
+            // The peer is not reading its replies. Close the connection instead of buffering or silently dropping them.
             context.Counters.Ended(ReplyStatus.Overloaded);
             connection.Abort();
         }
@@ -110,7 +110,7 @@ internal sealed class IncomingConnection(
         var request = new Request(Peer, (Verb)header.Code, body, deadline, new ReplyTo(this, header.RequestId), header.Epoch);
         if (!context.AnswersMembers && !VerbTable.PassesEpochGate(request.Verb))
         {
-            // Whoever asks goes on with another.
+            // The coordinator will use another replica.
             context.Counters.FailedRequests.Increment();
             request.Reply.Send(ReplyStatus.Overloaded, []);
             return;
@@ -164,7 +164,7 @@ internal sealed class IncomingConnection(
         _transit.Waited(theirs.SentAt, ours.SentAt);
         if (refusal != HandshakeRefusal.None)
         {
-            // Before the other side hears of it: whoever looks then finds it.
+            // Record the refusal before sending it, so that it is already visible when the peer learns of it.
             context.Counters.Refusals.Increment();
             refusals.Refused(connection.RemoteEndPoint, refusal, ours, theirs);
         }
@@ -206,7 +206,7 @@ internal sealed class IncomingConnection(
         }
         catch (Exception exception) when (exception is not BrokenInvariantException)
         {
-            // The reading side sees the same end.
+            // The read loop sees the same failure.
             _writer.Close();
         }
 

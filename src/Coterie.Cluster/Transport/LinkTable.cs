@@ -7,10 +7,10 @@ using Coterie.Model.Threading;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// The links of one messenger. Those to members are found by identity; those made before identities were known by address. A request to
-/// an address where a member is known to listen takes the member's link, so there are not two connections where one will do.
+/// A messenger's outgoing links, found by node id or, if created before ids were known, by address. A request to a member's address reuses
+/// the member's link, to avoid a second connection.
 /// </summary>
-/// <remarks>Copied when it changes (a few times in the life of a cluster); reading takes no lock.</remarks>
+/// <remarks>Copy-on-write, since it rarely changes. Reads take no lock.</remarks>
 internal sealed class LinkTable(TransportContext context, HeldRequests held, Action<PeerLink, PeerSession> lost)
 {
     private static readonly int LinksMax = Limits.NodesMax * Enum.GetValues<ConnectionClass>().Length * 2;
@@ -22,12 +22,12 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
 
     public ReadOnlySpan<PeerLink> All => Volatile.Read(ref _all);
 
-    /// <summary>Null: the node is no member.</summary>
+    /// <summary>Finds or creates the link to a node; null if it is not a member.</summary>
     public PeerLink? Find(NodeId node, ConnectionClass connection)
     {
         if (_members.TryGetValue((node, connection), out var link))
         {
-            // Only while nothing is open is it worth looking whether the node has moved.
+            // Check for a new address only while no connection is open.
             if (link.Session is null && context.Addresses.Find(node) is { } now)
             {
                 link.MoveTo(now);
@@ -39,7 +39,7 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
         return context.Addresses.Find(node) is { } address ? Add(node, address, connection) : null;
     }
 
-    /// <summary>Null: there are too many.</summary>
+    /// <summary>Finds or creates the link to an address; null if there are too many links.</summary>
     public PeerLink? Find(IPEndPoint address, ConnectionClass connection)
     {
         PeerLink? found = null;

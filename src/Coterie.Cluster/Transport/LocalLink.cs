@@ -3,8 +3,8 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// This node as its own peer: the handler is called at once, and its answer goes straight to who waits. The same promises as a connection:
-/// one answer, at the latest at the deadline, even if the handler never answers.
+/// Delivers this node's requests to itself by calling the handler directly. Like a connection, it guarantees exactly one reply by the
+/// deadline, even if the handler never replies.
 /// </summary>
 internal sealed class LocalLink(TransportContext context, VerbDispatcher dispatcher) : IReplyChannel
 {
@@ -33,7 +33,7 @@ internal sealed class LocalLink(TransportContext context, VerbDispatcher dispatc
     {
         if (_pending.TryTake(requestId, out var reply))
         {
-            // What another node could not be sent is not given to this one either: what can be read must not depend on whom one asks.
+            // Enforce the frame size limit locally too, so that a read's success does not depend on which node is asked.
             var fits = body.Length <= PeerFrame.BodyBytesMax;
             if (!fits)
             {

@@ -1,15 +1,21 @@
 namespace Coterie.Cluster.Transport;
 
-/// <summary>How the messenger treats requests of a verb. Both ends must agree, and a released one never changes: part of the wire format.</summary>
-/// <param name="connection">By which of the connections to a node they go.</param>
+/// <summary>
+/// Declares how the messenger treats a verb. Part of the wire format: both ends must agree, and it never changes after release.
+/// </summary>
+/// <param name="connection">The connection class that carries the verb.</param>
 [AttributeUsage(AttributeTargets.Field)]
 internal sealed class MessageAttribute(ConnectionClass connection = ConnectionClass.Requests) : Attribute
 {
     public ConnectionClass Connection => connection;
 
-    /// <summary>A node that is behind in the metadata learns by them: they are handled whatever epoch they carry, where others wait until it has caught up.</summary>
+    /// <summary>
+    /// Whether requests are handled at any epoch without waiting for catch-up. Set for the verbs by which a lagging node catches up.
+    /// </summary>
     public bool PassesEpochGate { get; init; }
 
-    /// <summary>It counts on this node as one of the replicas of a range: it is refused if others answer for the range since the sender chose them.</summary>
+    /// <summary>
+    /// Whether requests address a replica of a range. They are refused if the replica set has changed since the sender chose it.
+    /// </summary>
     public bool IsPlaced { get; init; }
 }

@@ -8,12 +8,12 @@ using Coterie.Model.Threading;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// Sends requests to peers and brings back their answers; listens for those of others. The order of making: construct, register handlers,
-/// start, send. Dispose answers everything that still waits.
+/// Sends requests to peers, delivers their replies, and listens for their requests. Usage: construct, register handlers, start, send.
+/// Disposing completes all pending requests.
 /// </summary>
 /// <remarks>
-/// Where requests are sent from any thread: the tables of links are copied when they change, so a send reads them without a lock.
-/// What happens per message allocates nothing: frames are copied into a buffer, waiters stand in a slab.
+/// Any thread may send: the link tables are copy-on-write, so a send reads them without a lock. Nothing is allocated per message: frames
+/// are copied into a buffer, and pending requests are stored in a slab.
 /// </remarks>
 public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
 {
@@ -46,27 +46,31 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
 
     public TransportCounters Counters => _context.Counters;
 
-    /// <summary>After an established connection for requests has broken and its requests have been answered. Handlers must be short.</summary>
+    /// <summary>
+    /// Raised after an established request connection has broken and its pending requests have been completed. Handlers must be short.
+    /// </summary>
     public event Action<NodeId>? LinkLost;
 
-    /// <summary>After a peer has connected to this node and shaken hands: it is up. Handlers must be short.</summary>
+    /// <summary>Raised after an incoming handshake succeeds, which shows that the peer is up. Handlers must be short.</summary>
     public event Action<NodeId>? PeerGreeted;
 
-    /// <summary>After a node of another cluster has connected and was refused, with the address that it listens at. Handlers must be short.</summary>
+    /// <summary>
+    /// Raised with the peer address of a node that was refused because it belongs to another cluster. Handlers must be short.
+    /// </summary>
     public event Action<IPEndPoint>? OtherClusterRefused;
 
-    /// <summary>After a request to a peer was given up, or no connection could be made for it. Handlers must be short.</summary>
+    /// <summary>Raised after a request to a peer timed out, or no connection could be made for it. Handlers must be short.</summary>
     public event Action<NodeId>? Unanswered;
 
-    /// <summary>How far a peer has the metadata, as it last said. Null: it has not said anything since this node started.</summary>
+    /// <summary>The metadata epoch that a peer last reported; null if it has reported none since this node started.</summary>
     public Epoch? EpochOf(NodeId peer) => _context.Epochs.Of(peer);
 
-    /// <summary>Where a peer has said last that it listens. Null: it has not said it since this node started.</summary>
+    /// <summary>The address that a peer last announced; null if it has announced none since this node started.</summary>
     public IPEndPoint? ToldBy(NodeId peer) => _context.Told.Of(peer);
 
     /// <summary>
-    /// False: whoever asks for rows, or brings some, is refused; agreement on the metadata, heartbeats and greetings go on. For a node that may be a copy of a member
-    /// that runs elsewhere.
+    /// If false, data reads and writes are refused, while metadata, heartbeat and hello messages are still handled. Used while this node
+    /// may be a duplicate of a member that runs elsewhere.
     /// </summary>
     public bool AnswersMembers
     {
@@ -74,10 +78,10 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         set => _context.AnswersMembers = value;
     }
 
-    /// <summary>Which peer has the metadata furthest, as far as this node has heard, and how far.</summary>
+    /// <summary>The highest metadata epoch that any peer has reported, and that peer.</summary>
     public (NodeId Peer, Epoch Epoch) LatestEpoch => _context.Epochs.Latest;
 
-    /// <summary>Who answers requests of these verbs. Before <see cref="StartAsync"/>.</summary>
+    /// <summary>Registers the handler for these verbs. Must be called before <see cref="StartAsync"/>.</summary>
     public void Register(IRequestHandler handler, params ReadOnlySpan<Verb> verbs)
     {
         Check.That(!_started);
@@ -87,7 +91,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         }
     }
 
-    /// <summary>Listens, and lets requests out.</summary>
+    /// <summary>Starts listening and enables sending.</summary>
     /// <exception cref="IOException">The address cannot be bound; the message names it.</exception>
     public async Task StartAsync(IEpochGate gate, IAddressBook addresses, CancellationToken cancellationToken)
     {
@@ -98,7 +102,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         _listener = await _context.Network.ListenAsync(_context.Address, AcceptAsync, cancellationToken);
     }
 
-    /// <summary>Lets requests out, as from a node without a cluster.</summary>
+    /// <summary>Enables sending only, as a node without a cluster.</summary>
     internal void StartWithoutListening() => _started = true;
 
     public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) =>
@@ -147,7 +151,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         }
     }
 
-    /// <summary>Breaks what is open to the peer, so that everything in flight is answered and the next request connects anew.</summary>
+    /// <summary>Closes the connections to the peer, so that all pending requests complete and the next request reconnects.</summary>
     public void Abort(NodeId peer)
     {
         foreach (var link in _links.All)
@@ -170,7 +174,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         return bytes;
     }
 
-    /// <summary>There is reason to believe that the peer is back: the next request to it need not wait out a pause.</summary>
+    /// <summary>Lets the next request to the peer skip the reconnect backoff, because the peer seems to be back.</summary>
     public void ResetBackoff(NodeId peer)
     {
         foreach (var link in _links.All)
@@ -205,7 +209,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         return snapshots;
     }
 
-    /// <summary>Requests of this node that wait for an answer.</summary>
+    /// <summary>The number of this node's requests that await a reply.</summary>
     public int InFlight
     {
         get
@@ -297,8 +301,8 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
     }
 
     /// <summary>
-    /// One timer, set for the earliest deadline: almost every request is answered long before, and costs a look at when that is. Called after the request has been
-    /// entered: either this sees that no sweep is coming in time, or the sweep that begins sees the request.
+    /// Sets the single timeout timer to the earliest deadline; for most requests this costs one comparison. Call it after registering the
+    /// request: either this call schedules a sweep in time, or a sweep that is starting sees the request.
     /// </summary>
     private void SweepAt(long deadline)
     {
@@ -314,7 +318,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
             {
                 Volatile.Write(ref _sweepAt, deadline);
 
-                // Timers know no part of a millisecond, and would fire before the deadline.
+                // Round up: timers have millisecond resolution and would fire before the deadline.
                 var left = TimeSpan.FromMilliseconds(Math.Ceiling(_context.Clock.Between(_context.Clock.Now, deadline).TotalMilliseconds));
                 _sweep.Change(left > _context.Options.SweepInterval ? left : _context.Options.SweepInterval, Timeout.InfiniteTimeSpan);
             }

@@ -5,24 +5,24 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>What a messenger is made of: everything that is not its own is handed in.</summary>
+/// <summary>The dependencies of a messenger.</summary>
 public sealed record MessengerParts
 {
     public required NodeId Self { get; init; }
 
-    /// <summary>Where this node listens for peers, and what it is called by them.</summary>
+    /// <summary>The address at which this node listens for peers, and by which they know it.</summary>
     public required IPEndPoint Address { get; init; }
 
     public required INetwork Network { get; init; }
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>For pauses between attempts. Used under a lock.</summary>
+    /// <summary>Randomizes the reconnect backoff. Used under a lock.</summary>
     public required Random Random { get; init; }
 
     public required ILogger Logger { get; init; }
 
-    /// <summary>Called once when a handler or a waiter met a broken invariant: whoever owns the node stops it.</summary>
+    /// <summary>Called once if a handler or reply sink hits a broken invariant. The node's owner must then stop it.</summary>
     public required Action<Exception> Broken { get; init; }
 
     public TransportOptions Options { get; init; } = new();

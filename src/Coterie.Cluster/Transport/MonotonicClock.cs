@@ -1,6 +1,6 @@
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Deadlines in the units of one <see cref="TimeProvider"/>: it has no clock of its own, it only converts.</summary>
+/// <summary>Converts between time spans and the timestamps of one <see cref="TimeProvider"/>, for deadlines.</summary>
 internal sealed class MonotonicClock(TimeProvider time)
 {
     private readonly double _unitsPerTick = time.TimestampFrequency / (double)TimeSpan.TicksPerSecond;
@@ -11,7 +11,7 @@ internal sealed class MonotonicClock(TimeProvider time)
 
     public long After(long from, TimeSpan span) => from + (long)(span.Ticks * _unitsPerTick);
 
-    /// <summary>Milliseconds since this object was made, modulo 2^32: what frames carry.</summary>
+    /// <summary>Converts a timestamp to the time carried in frames: milliseconds since this object was created, modulo 2^32.</summary>
     public uint WireTime(long timestamp) => (uint)(long)((timestamp - _start) * _millisecondsPerUnit);
 
     public TimeSpan Between(long from, long to) => time.GetElapsedTime(from, to);

@@ -3,17 +3,17 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>How far each peer has the metadata, as its last messages said. An epoch only rises, so of two connections the one that has heard the later one is right.</summary>
+/// <summary>The highest metadata epoch seen from each peer, on any connection. Epochs only rise, so the highest is the latest.</summary>
 internal sealed class PeerEpochs
 {
     private readonly ConcurrentDictionary<NodeId, Epoch> _heard = new();
 
-    /// <summary>Called when a connection has heard another epoch than before, not for each frame.</summary>
+    /// <summary>Called only when the epoch seen on a connection changes, not for each frame.</summary>
     public void Heard(NodeId peer, Epoch epoch) => _heard.AddOrUpdate(peer, static (_, now) => now, static (_, before, now) => now > before ? now : before, epoch);
 
-    /// <summary>The peer that has it furthest; the default: nothing was heard of any.</summary>
+    /// <summary>The peer with the highest epoch; the default value if no peer has reported one.</summary>
     public (NodeId Peer, Epoch Epoch) Latest => _heard.Select(static one => (one.Key, one.Value)).DefaultIfEmpty().MaxBy(static one => one.Value);
 
-    /// <summary>Null: nothing was heard of it since this node started.</summary>
+    /// <summary>The peer's epoch; null if it has reported none since this node started.</summary>
     public Epoch? Of(NodeId peer) => _heard.TryGetValue(peer, out var epoch) ? epoch : null;
 }

@@ -11,7 +11,7 @@ namespace Coterie.Cluster.Transport;
 /// <c>length u32, crc u32, kind u8, code u8, request id u64, epoch i64, sent at u32, timeout u32, body</c>.
 /// The length counts what follows the checksum; the CRC-32 is over the same bytes.
 /// </summary>
-/// <remarks>A length is believed only after it has been compared with <see cref="Limits.PeerFrameBytesMax"/>; nothing is allocated before.</remarks>
+/// <remarks>The length is checked against <see cref="Limits.PeerFrameBytesMax"/> before anything is allocated.</remarks>
 public static class PeerFrame
 {
     /// <summary>Length and checksum.</summary>
@@ -40,8 +40,8 @@ public static class PeerFrame
         return frame.Length;
     }
 
-    /// <summary>The size of the whole frame that starts here, or 0 if fewer bytes have come than tell it.</summary>
-    /// <exception cref="MalformedDataException">No frame has this length.</exception>
+    /// <summary>The size of the frame that starts here, or 0 if its length field has not fully arrived.</summary>
+    /// <exception cref="MalformedDataException">The length is out of range.</exception>
     public static int SizeOf(in ReadOnlySequence<byte> source)
     {
         if (source.Length < sizeof(uint))
@@ -69,8 +69,8 @@ public static class PeerFrame
         return PrefixBytes + (int)length;
     }
 
-    /// <summary>Reads a frame of which <see cref="SizeOf"/> has told the size. The body is a part of <paramref name="frame"/>.</summary>
-    /// <exception cref="MalformedDataException">The checksum or the kind is wrong: nothing after it on this connection can be believed.</exception>
+    /// <summary>Reads a frame whose size was given by <see cref="SizeOf"/>. The body is a slice of <paramref name="frame"/>.</summary>
+    /// <exception cref="MalformedDataException">The checksum or kind is wrong; the rest of the connection cannot be trusted.</exception>
     public static PeerFrameHeader Read(ReadOnlySpan<byte> frame, out ReadOnlySpan<byte> body)
     {
         if (frame.Length < HeaderBytes || BinaryPrimitives.ReadUInt32BigEndian(frame) != frame.Length - PrefixBytes)

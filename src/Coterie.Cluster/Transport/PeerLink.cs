@@ -5,8 +5,8 @@ using Coterie.Model.Threading;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// The way to one peer for one class of messages, for as long as this node runs: at most one session at a time, and a growing pause after
-/// attempts that failed. It connects when there is something to send, not before.
+/// The long-lived link to one peer for one connection class. It connects on demand, has at most one session at a time, and backs off after
+/// failed attempts.
 /// </summary>
 internal sealed class PeerLink(TransportContext context, ConnectionClass connectionClass, NodeId? expected, IPEndPoint remote, HeldRequests held)
 {
@@ -21,7 +21,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
 
     public ConnectionClass Class => connectionClass;
 
-    /// <summary>Who must be there; null: whoever listens at the address.</summary>
+    /// <summary>The id that the peer must have; null to accept any node at the address.</summary>
     public NodeId? Expected => expected;
 
     public PeerSession? Session => Volatile.Read(ref _session);
@@ -30,7 +30,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
 
     public int Failures => Volatile.Read(ref _failures);
 
-    /// <summary>After an established connection has been lost, or none could be made, and its requests have been answered.</summary>
+    /// <summary>Raised after a connection was lost or could not be made, once its pending requests have been completed.</summary>
     public event Action<PeerLink, PeerSession>? Lost;
 
     public void Send(Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, long now, Epoch placed)
@@ -45,7 +45,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         session.Send(verb, body, timeout, sink, slot, now, placed);
     }
 
-    /// <summary>The peer has moved: what is open goes to the old address and is ended.</summary>
+    /// <summary>Switches to the peer's new address and closes any session to the old one.</summary>
     public void MoveTo(IPEndPoint address)
     {
         if (Remote.Equals(address))
@@ -58,7 +58,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         Session?.Abort();
     }
 
-    /// <summary>There is reason to believe that the peer is back: the next request need not wait out the pause.</summary>
+    /// <summary>Lets the next request skip the reconnect backoff, because the peer seems to be back.</summary>
     public void ResetBackoff()
     {
         using (_lock.Enter())
@@ -94,7 +94,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         TransportLog.Connected(context.Logger, session.Peer, session.Remote, connectionClass, session.Skew);
     }
 
-    /// <summary>Said once for each reason, not at every attempt.</summary>
+    /// <summary>Counts a refused handshake, and logs it only if the reason differs from the last one.</summary>
     public void Refused(HandshakeRefusal refusal, string side, in Handshake ours, in Handshake theirs)
     {
         context.Counters.Refusals.Increment();
@@ -156,7 +156,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
             _session = session;
         }
 
-        // Outside the lock: an attempt that fails at once ends here and now, and takes the lock itself.
+        // Run outside the lock: an attempt that fails at once ends synchronously and takes the lock itself.
         var running = session.RunAsync();
         using (_lock.Enter())
         {
@@ -169,6 +169,8 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         return session;
     }
 
-    /// <summary>Where the metadata has the member, and in turn with that where it has said that it is. Under the lock.</summary>
+    /// <summary>
+    /// After failures, alternates between the metadata's address and the one that the peer announced. The caller must hold the lock.
+    /// </summary>
     private IPEndPoint NextAddress() => _failures % 2 == 1 && expected is { } node && context.Told.Of(node) is { } told ? told : _remote;
 }

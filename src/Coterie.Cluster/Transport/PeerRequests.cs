@@ -3,7 +3,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>One request and its reply, awaited. For what happens seldom; the data path has pooled objects instead.</summary>
+/// <summary>Awaitable request/reply helpers for infrequent calls. The data path uses pooled objects instead.</summary>
 public static class PeerRequests
 {
     public static async Task<ReplyQueue.Reply> AskAsync(
@@ -22,7 +22,7 @@ public static class PeerRequests
         return replies.NextAsync(cancellationToken);
     }
 
-    /// <param name="placed">The epoch by which the target was chosen.</param>
+    /// <param name="placed">The epoch under which the target was chosen.</param>
     public static Task<ReplyQueue.Reply> AskAsync(this IMessenger messenger, NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, Epoch placed, CancellationToken cancellationToken)
     {
         var replies = new ReplyQueue(1);

@@ -5,10 +5,10 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// One attempt to have a connection to a peer, from connecting to its end: requests go out, answers come back. Requests may be sent
-/// before it is established; they wait in the writer and go out after the handshake, or fail with it.
+/// One outgoing connection to a peer, from connect to close. Requests sent before it is established are buffered until the handshake
+/// completes, or fail with it.
 /// </summary>
-/// <remarks>Invariant: when <see cref="RunAsync"/> has ended, every request that was sent through it has been answered.</remarks>
+/// <remarks>Invariant: when <see cref="RunAsync"/> ends, every request sent through the session has been completed.</remarks>
 internal sealed class PeerSession(TransportContext context, PeerLink link, IPEndPoint remote, HeldRequests held) : IFrameReceiver
 {
     private readonly FrameSender _writer = new(context.Clock, context.Counters, context.Options.QueuedBytesMax);
@@ -24,13 +24,13 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
     public bool IsEstablished { get; private set; }
 
-    /// <summary>Who is there; known once established.</summary>
+    /// <summary>The peer's id; set once the session is established.</summary>
     public NodeId Peer { get; private set; }
 
-    /// <summary>What it said first; known once established.</summary>
+    /// <summary>The peer's handshake; set once the session is established.</summary>
     public Handshake Theirs { get; private set; }
 
-    /// <summary>How far its wall clock was ahead at the handshake.</summary>
+    /// <summary>How far the peer's wall clock was ahead at the handshake.</summary>
     public TimeSpan Skew { get; private set; }
 
     public IPEndPoint Remote => remote;
@@ -39,7 +39,9 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
     public int QueuedBytes => _writer.QueuedBytes;
 
-    /// <summary>Of frames so large that heartbeats wait behind them, in both directions. Rises as long as they move.</summary>
+    /// <summary>
+    /// The bytes transferred, in both directions, of frames large enough to delay heartbeats. Rises while they make progress.
+    /// </summary>
     public long LargeBytes => _writer.LargeBytes + (Volatile.Read(ref _reader)?.LargeBytes ?? 0);
 
     public void Send(Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, long now, Epoch placed)
@@ -60,8 +62,8 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     }
 
     /// <summary>
-    /// Takes the requests that have waited too long. If nothing has moved on the connection meanwhile it is ended: a peer that has lost its power says no goodbye, and another connection to it, which
-    /// was made anew, tells nothing of this one.
+    /// Removes the timed-out requests, and closes the connection if it has been silent too long. A peer that lost power never closes it,
+    /// and a newer connection to the same peer says nothing about this one.
     /// </summary>
     public long TakeExpired(long now, List<PendingReply> into)
     {
@@ -86,7 +88,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         }
         catch (ObjectDisposedException)
         {
-            // It has just got beyond connecting, and looks at the flag itself.
+            // The connect phase has just ended, and the session checks the abort flag itself.
         }
     }
 
@@ -108,7 +110,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         }
         catch (Exception exception)
         {
-            // The edge of a connection: whatever went wrong, it is over, and that is all anyone needs to know.
+            // Any failure simply ends the connection.
             if (exception is MalformedDataException)
             {
                 context.Counters.MalformedFrames.Increment();
@@ -254,7 +256,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         connection.Abort();
     }
 
-    /// <summary>The link forgets the session before its requests are answered, so that a retry does not meet it again.</summary>
+    /// <summary>Ends the session. It is detached from the link before its requests are completed, so that a retry cannot use it.</summary>
     private async Task EndAsync(HandshakeRefusal refusal, string reason)
     {
         link.Ended(this, refusal, reason);

@@ -4,9 +4,9 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>One connection as it is now, for <c>status</c> and metrics.</summary>
-/// <param name="Reads">The greatest format level that the peer reads; null while not connected.</param>
-/// <param name="HoldsFormatLevel">Its operator does not want the cluster's level to rise by itself.</param>
+/// <summary>A snapshot of one connection, for <c>status</c> and metrics.</summary>
+/// <param name="Reads">The highest format level that the peer reads; null while not connected.</param>
+/// <param name="HoldsFormatLevel">Whether the peer is configured to block automatic format level upgrades.</param>
 /// <param name="ClockSkew">How far the peer's wall clock was ahead at the handshake; null while not connected.</param>
 public sealed record PeerSnapshot(
     NodeId? Node,

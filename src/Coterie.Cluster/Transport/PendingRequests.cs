@@ -2,16 +2,16 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>A request that has been taken out of the table: who waits for its answer.</summary>
+/// <summary>The sink and slot that await the reply to a request removed from the pending table.</summary>
 internal readonly record struct PendingReply(IReplySink Sink, int Slot);
 
 /// <summary>
-/// The requests of one connection that wait for an answer, in a slab: no object per request. A request id is a place in the slab and the
-/// place's generation, so an answer to a request that has been given up meets a later generation and is dropped.
+/// One connection's pending requests, stored in a slab to avoid an object per request. A request id is a slab index plus a generation, so a
+/// late reply to an abandoned request is recognized and dropped.
 /// </summary>
 /// <remarks>
-/// Invariant: each added request is taken exactly once: by its answer, by its deadline, or by <see cref="Close"/>. Whoever takes it answers
-/// its sink, never under the lock.
+/// Invariant: each request is removed exactly once: by its reply, its deadline or <see cref="Close"/>. The remover notifies the sink, never
+/// under the lock.
 /// </remarks>
 internal sealed class PendingRequests(int countMax)
 {
@@ -56,7 +56,7 @@ internal sealed class PendingRequests(int countMax)
         }
     }
 
-    /// <summary>False: the request has been taken before, or never was.</summary>
+    /// <summary>Removes the request. Returns false if it was already removed or never existed.</summary>
     public bool TryTake(ulong id, out PendingReply reply)
     {
         var index = (uint)id;
@@ -73,8 +73,8 @@ internal sealed class PendingRequests(int countMax)
         return false;
     }
 
-    /// <summary>Takes all whose deadline is not after <paramref name="now"/>. Cheap as long as there is none.</summary>
-    /// <returns>No deadline of those that are left is before it.</returns>
+    /// <summary>Removes all requests whose deadline is at or before <paramref name="now"/>. Cheap if there are none.</summary>
+    /// <returns>A lower bound on the remaining deadlines.</returns>
     public long TakeExpired(long now, List<PendingReply> into)
     {
         using (_lock.Enter())
@@ -111,7 +111,7 @@ internal sealed class PendingRequests(int countMax)
         }
     }
 
-    /// <summary>Takes all, and lets nothing in any more.</summary>
+    /// <summary>Removes all requests and rejects new ones.</summary>
     public void Close(List<PendingReply> into)
     {
         using (_lock.Enter())
@@ -157,7 +157,7 @@ internal sealed class PendingRequests(int countMax)
 
     private struct Entry
     {
-        /// <summary>Null: the entry is free.</summary>
+        /// <summary>Null if the entry is free.</summary>
         public IReplySink? Sink;
         public int Slot;
         public uint Generation;

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// Lets each reason be logged once for each address, so that a stranger that keeps trying does not fill the log. Bounded: when full it
-/// forgets everything, and says everything once more.
+/// Logs each refusal reason once per address, so that a client that retries cannot flood the log. When full, it is cleared and logs each
+/// once more.
 /// </summary>
 internal sealed class RefusalMemory(ILogger logger)
 {

@@ -5,8 +5,8 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// Where nodes have said last that they listen, in a handshake. The metadata says where members are; but one that was started at a new address must be reached
-/// there before the metadata can have it, and one that has been away for long has old metadata. A hint where to look, never a proof: who is there shakes hands.
+/// The peer address that each node last announced in a handshake. Needed because a member at a new address must be reached before the
+/// metadata can record it, and a long-absent node has old metadata. Only a hint: the handshake verifies the node's id.
 /// </summary>
 internal sealed class ToldAddresses
 {
@@ -14,6 +14,6 @@ internal sealed class ToldAddresses
 
     public void Heard(NodeId peer, IPEndPoint address) => _told[peer] = address;
 
-    /// <summary>Null: it has not said it since this node started.</summary>
+    /// <summary>The node's announced address; null if it has announced none since this node started.</summary>
     public IPEndPoint? Of(NodeId peer) => _told.GetValueOrDefault(peer);
 }

@@ -1,11 +1,11 @@
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// How long a frame has lain in buffers, from two clocks that have nothing in common but their pace. Frames carry the sender's clock; the
-/// least difference ever seen stands for a frame that did not wait, and what a frame has above it is waiting. So a process that was
-/// stopped for 20 s finds the requests in its socket to be 20 s old, and drops them unread.
+/// Estimates how long a frame waited in buffers, using two clocks that share only their rate. Frames carry the sender's clock; the smallest
+/// difference seen counts as no delay, and any excess as waiting time. So a process paused for 20 s sees that the requests in its socket
+/// are 20 s old, and drops them unread.
 /// </summary>
-/// <remarks>The least difference may rise by one part in a thousand of the time passed, since the paces of two clocks differ a little.</remarks>
+/// <remarks>The baseline may rise by 0.1 % of the elapsed time, to allow for clock drift.</remarks>
 internal sealed class TransitDelay
 {
     private const int DriftDivisor = 1_000;
@@ -14,7 +14,10 @@ internal sealed class TransitDelay
     private uint _least;
     private uint _leastAt;
 
-    /// <summary>Milliseconds that a frame sent at <paramref name="sentAt"/> (the sender's clock) and seen at <paramref name="now"/> (ours) has waited.</summary>
+    /// <summary>
+    /// The milliseconds waited by a frame sent at <paramref name="sentAt"/> (sender's clock) and seen at <paramref name="now"/> (local
+    /// clock).
+    /// </summary>
     public uint Waited(uint sentAt, uint now)
     {
         var difference = unchecked(now - sentAt);

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>What all connections of one messenger share.</summary>
+/// <summary>The state shared by all connections of one messenger.</summary>
 internal sealed class TransportContext(MessengerParts parts)
 {
     private readonly TrackedLock _randomLock = new();
@@ -47,7 +47,7 @@ internal sealed class TransportContext(MessengerParts parts)
 
     public IAddressBook Addresses { get; set; } = BeforeFormation.Instance;
 
-    /// <summary>The least level in which this node still talks: below it is what the cluster, or this program, has left behind.</summary>
+    /// <summary>The lowest format level that this node uses: the cluster's level or the program's minimum, whichever is higher.</summary>
     private FormatLevel LeastSpoken => Addresses.FormatLevel > parts.Formats.Program.LeastWritten ? Addresses.FormatLevel : parts.Formats.Program.LeastWritten;
 
     public Handshake OwnHandshake(ConnectionClass connection, HandshakeRefusal refusal) => new(
@@ -64,12 +64,12 @@ internal sealed class TransportContext(MessengerParts parts)
         Address);
 
     /// <summary>
-    /// What of it is sent. A member that hears that its cluster has gone further than it reads stops for good (<see cref="CheckReadable"/>): so a program that is too late for its cluster says the
-    /// cluster's level, not its own, and refuses the others itself.
+    /// Returns the handshake as it is sent, with the cluster's level instead of this program's minimum. Otherwise a program too new for its
+    /// cluster would make the other members stop permanently (<see cref="CheckReadable"/>); instead it refuses them itself.
     /// </summary>
     public Handshake AsSent(in Handshake ours) => ours.ClusterId == ClusterId.None ? ours : ours with { VersionMin = Handshake.VersionOf(Addresses.FormatLevel) };
 
-    /// <summary>What a peer that has shaken hands says of itself.</summary>
+    /// <summary>Records the epoch and address from a peer's handshake.</summary>
     public void Heard(in Handshake theirs)
     {
         Epochs.Heard(theirs.NodeId, theirs.Epoch);
@@ -80,10 +80,12 @@ internal sealed class TransportContext(MessengerParts parts)
     }
 
     /// <summary>
-    /// A peer that was connected when the cluster's level rose, and cannot read it, never reaches the epoch of that: its frames say so. What it sends and what it is
-    /// sent mean nothing any more.
+    /// Rejects frames from a peer that stayed connected when the cluster's format level rose above what it reads. Such a peer never reaches
+    /// the epoch of that change, and its messages are no longer meaningful.
     /// </summary>
-    /// <exception cref="MalformedDataException">It is such a peer: the connection ends, and it is refused when it comes again.</exception>
+    /// <exception cref="MalformedDataException">
+    /// The peer is too old. The connection ends, and the peer is refused when it reconnects.
+    /// </exception>
     public void CheckLevel(in Handshake theirs, Epoch epoch)
     {
         if (epoch < Gate.Current && theirs.Reads < LeastSpoken)
@@ -93,7 +95,8 @@ internal sealed class TransportContext(MessengerParts parts)
     }
 
     /// <summary>
-    /// This node was away while its cluster went to a level that its program does not read. It would go on alone, with what nobody else has or sees: it stops instead.
+    /// Stops this node if, while it was away, its cluster moved to a format level that it cannot read. Otherwise it would run on in
+    /// isolation, with data that no other node sees.
     /// </summary>
     public void CheckReadable(in Handshake ours, in Handshake theirs)
     {
@@ -103,7 +106,7 @@ internal sealed class TransportContext(MessengerParts parts)
         }
     }
 
-    /// <summary>Between a half and the whole of the pause that belongs to so many failed attempts.</summary>
+    /// <summary>The reconnect backoff after this many failures: exponential, randomized to between half and all of its value.</summary>
     public TimeSpan ReconnectPause(int failures)
     {
         var doubled = Options.ReconnectPauseMin * Math.Pow(2, Math.Min(failures - 1, 20));
@@ -114,7 +117,7 @@ internal sealed class TransportContext(MessengerParts parts)
         }
     }
 
-    /// <summary>Gives a waiter its answer. It must not throw; if it does, the connection that serves others as well lives on.</summary>
+    /// <summary>Delivers a reply to its sink. A sink must not throw; if it does, the shared connection survives.</summary>
     public void Answer(in PendingReply reply, ReplyStatus status, ReadOnlySpan<byte> body)
     {
         LockOrder.CheckNoneHeld();
@@ -132,7 +135,7 @@ internal sealed class TransportContext(MessengerParts parts)
         }
     }
 
-    /// <summary>Gives a waiter an answer that its target did not give.</summary>
+    /// <summary>Completes a request with a locally generated status.</summary>
     public void AnswerHere(IReplySink sink, int slot, ReplyStatus status)
     {
         Counters.Ended(status);

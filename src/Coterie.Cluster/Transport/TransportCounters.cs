@@ -3,8 +3,7 @@ using Coterie.Model;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// What the transport has counted since the start. Anyone may read it at any time; the transport adds once per flush or per read where it
-/// can, not once per message.
+/// Transport statistics since startup, readable from any thread. Where possible they are updated per flush or read, not per message.
 /// </summary>
 public sealed class TransportCounters
 {
@@ -12,7 +11,7 @@ public sealed class TransportCounters
 
     public Counter BytesSent { get; } = new();
 
-    /// <summary>Frames per flush is what the throughput of small messages lives on.</summary>
+    /// <summary>The number of flushes. Frames per flush determine the throughput of small messages.</summary>
     public Counter Flushes { get; } = new();
 
     public Counter FramesReceived { get; } = new();
@@ -26,13 +25,13 @@ public sealed class TransportCounters
 
     public Counter Unreachable { get; } = new();
 
-    /// <summary>Answers to requests that had been given up.</summary>
+    /// <summary>Replies that arrived after their request had timed out.</summary>
     public Counter LateReplies { get; } = new();
 
-    /// <summary>Requests dropped unread because nobody waited for them any more.</summary>
+    /// <summary>Requests dropped unread because their deadline had passed.</summary>
     public Counter Expired { get; } = new();
 
-    /// <summary>Requests that a handler here could not answer: malformed, broken, unknown verb.</summary>
+    /// <summary>Requests that this node could not handle: malformed, invalid, or of an unknown verb.</summary>
     public Counter FailedRequests { get; } = new();
 
     /// <summary>Requests that waited until this node had caught up with their sender's epoch.</summary>
@@ -62,7 +61,7 @@ public sealed class TransportCounters
         BytesReceived.Add(bytes);
     }
 
-    /// <summary>Counts how a request ended, where it was not answered by its target.</summary>
+    /// <summary>Counts a request that ended without a reply from its target.</summary>
     internal void Ended(ReplyStatus status)
     {
         switch (status)

@@ -22,7 +22,8 @@ internal static partial class TransportLog
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Not talking to {Node} at {Address}: its program reads format levels up to {Level} ({Version}), and this cluster uses {Used}. Start that node with {Needed} or a later version. See docs/guide/upgrade.md")]
+        "Not talking to {Node} at {Address}: its program reads format levels up to {Level} ({Version}), and this cluster uses {Used}. "
+        + "Start that node with {Needed} or a later version. See docs/guide/upgrade.md")]
     private static partial void TooOld(ILogger logger, NodeId node, EndPoint address, FormatLevel level, string? version, FormatLevel used, string? needed);
 
     public static void Refused(ILogger logger, EndPoint address, HandshakeRefusal refusal, string side, in Handshake ours, in Handshake theirs)

@@ -5,10 +5,10 @@ namespace Coterie.Cluster.Transport;
 /// <summary>Settings of the transport. The defaults are for a cluster in one region.</summary>
 public sealed record TransportOptions
 {
-    /// <summary>A connection, once opened, must have shaken hands within this time.</summary>
+    /// <summary>The time within which an incoming connection must complete its handshake.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>An attempt to reach a peer, handshake included, is given up after this time.</summary>
+    /// <summary>The timeout for connecting to a peer, including the handshake.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The pause after the first failed attempt; doubled with each further one, and shortened at random by up to half.</summary>
@@ -16,26 +16,28 @@ public sealed record TransportOptions
 
     public TimeSpan ReconnectPauseMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A connection on which nothing has moved for so long while requests waited for their answers is ended, and made anew.</summary>
+    /// <summary>A connection that is silent this long while requests are pending is closed and reopened.</summary>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How exactly time-outs are kept.</summary>
+    /// <summary>The resolution of request timeouts.</summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Bytes waiting to be sent on one connection. Over it requests are refused. One frame always fits if nothing else waits.</summary>
+    /// <summary>
+    /// The limit on one connection's unsent bytes, above which requests are refused. One frame always fits in an empty queue.
+    /// </summary>
     public int QueuedBytesMax { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary>Requests on one connection that wait for their answer.</summary>
+    /// <summary>The maximum number of pending requests on one connection.</summary>
     public int InFlightMax { get; init; } = 65_536;
 
-    /// <summary>Connections that others have opened to this node.</summary>
+    /// <summary>The maximum number of incoming connections.</summary>
     public int IncomingMax { get; init; } = 4 * Limits.NodesMax;
 
-    /// <summary>Requests, and their bytes, that wait until this node has caught up with their sender's epoch.</summary>
+    /// <summary>The maximum number of requests held while this node catches up with their sender's epoch.</summary>
     public int HeldRequestsMax { get; init; } = 4_096;
 
     public int HeldBytesMax { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary>A peer whose wall clock is further away than this is refused; null: it is only measured.</summary>
+    /// <summary>A peer whose wall clock differs by more than this is refused. If null, skew is only measured.</summary>
     public TimeSpan? ClockSkewMax { get; init; } = TimeSpan.FromMinutes(10);
 }

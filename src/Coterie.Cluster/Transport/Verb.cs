@@ -1,28 +1,30 @@
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// What a request between nodes asks for, and by <see cref="MessageAttribute"/> how it gets there. Part of the wire format: numbers are never reused (30 was
-/// one, never sent). Described in docs/formats.md, "Messages".
+/// The type of a request between nodes; <see cref="MessageAttribute"/> says how it is transported. Part of the wire format: numbers are
+/// never reused (30 is retired, though it was never sent). See docs/formats.md, "Messages".
 /// </summary>
 public enum Verb : byte
 {
-    /// <summary>Answers at once; carries the failure detector's heartbeats and the hybrid clock.</summary>
+    /// <summary>The failure detector's heartbeat, which also carries the hybrid clock. Answered at once.</summary>
     [Message(PassesEpochGate = true)]
     Heartbeat = 1,
 
-    /// <summary>Who are you (identity, addresses, data centre, rack, cluster id)? For formation, before there is metadata.</summary>
+    /// <summary>Exchanges id, addresses, data centre, rack and cluster id during bootstrap, before there is metadata.</summary>
     [Message(PassesEpochGate = true)]
     Hello = 2,
 
-    /// <summary>Does this member answer anywhere else? Asked by who would be that member at a new address, or with a new store.</summary>
+    /// <summary>
+    /// Asks whether a member is running elsewhere. Sent by a node that wants to assume its id at a new address or with a new store.
+    /// </summary>
     [Message(PassesEpochGate = true)]
     FindMember = 3,
 
-    /// <summary>Take this node into the cluster: from who knows nobody yet. Answered with the metadata. From format level 7 on.</summary>
+    /// <summary>Asks a member to admit a new node. The reply holds the metadata. Since format level 7.</summary>
     [Message(ConnectionClass.Bulk, PassesEpochGate = true)]
     Join = 4,
 
-    /// <summary>What others say of the members of a large cluster: who answers, and who does not. From format level 7 on.</summary>
+    /// <summary>Gossip about which members of a large cluster are reachable. Since format level 7.</summary>
     [Message(PassesEpochGate = true)]
     Hearsay = 5,
 
@@ -34,15 +36,17 @@ public enum Verb : byte
     [Message(PassesEpochGate = true)]
     MetadataAccept = 11,
 
-    /// <summary>A decided entry, told to everyone. Answered after it is applied.</summary>
+    /// <summary>Announces a decided metadata entry to every node. Answered after the entry is applied.</summary>
     [Message(PassesEpochGate = true)]
     MetadataCommit = 12,
 
-    /// <summary>Entries from an epoch on, for who is behind.</summary>
+    /// <summary>Fetches metadata entries from a given epoch on, for a lagging node.</summary>
     [Message(ConnectionClass.Bulk, PassesEpochGate = true)]
     MetadataPull = 13,
 
-    /// <summary>How far a node is with the ranges that it is to keep (<c>Coterie.Cluster.Ring.RingProgress</c>). From format level 7 on.</summary>
+    /// <summary>
+    /// Asks for a node's progress in receiving its new ranges (<c>Coterie.Cluster.Ring.RingProgress</c>). Since format level 7.
+    /// </summary>
     [Message(ConnectionClass.Bulk)]
     RingProgress = 14,
 
@@ -54,52 +58,57 @@ public enum Verb : byte
     [Message(IsPlaced = true)]
     Read = 21,
 
-    /// <summary>Apply a mutation that was hinted, or that belongs to a logged batch being replayed: <see cref="Mutate"/> by the bulk connection.</summary>
+    /// <summary>Replays a hint or part of a logged batch: <see cref="Mutate"/> on the bulk connection.</summary>
     [Message(ConnectionClass.Bulk)]
     Replay = 22,
 
-    /// <summary>Keep hints, read them, forget them (<c>Coterie.Model.Messages</c>). To this node itself, by its coordinator.</summary>
+    /// <summary>Store, read and delete hints (<c>Coterie.Model.Messages</c>). Sent by a coordinator to its own node.</summary>
     HintStore = 23,
     HintRead = 24,
     HintForget = 25,
 
-    /// <summary>Keep, and forget, a logged batch until all of it has been applied.</summary>
+    /// <summary>Store a logged batch, and delete it once all of it has been applied.</summary>
     BatchStore = 26,
     BatchForget = 27,
 
-    /// <summary>Batches kept here that should have ended. To this node itself, by its coordinator.</summary>
+    /// <summary>Lists the overdue logged batches stored here. Sent by a coordinator to its own node.</summary>
     BatchRead = 28,
 
-    /// <summary><see cref="Mutate"/> of what a node's clock has stamped: the answer says whether the replica had a greater stamp of that kind. From format level 2 on.</summary>
+    /// <summary>
+    /// <see cref="Mutate"/> with a node-assigned timestamp. The reply says whether the replica had a higher such timestamp. Since format
+    /// level 2.
+    /// </summary>
     [Message(IsPlaced = true)]
     MutateStamped = 29,
 
-    /// <summary>
-    /// Apply what another replica holds: a mutation with the horizon under which it was read. By read repair.
-    /// </summary>
+    /// <summary>Applies another replica's data during read repair: a mutation, with the purge horizon under which it was read.</summary>
     [Message(IsPlaced = true)]
     ReadRepair = 40,
 
-    /// <summary>The same by anti-entropy, on the bulk connection.</summary>
+    /// <summary>Like <see cref="ReadRepair"/>, but for anti-entropy and on the bulk connection.</summary>
     [Message(ConnectionClass.Bulk)]
     TreeRepair = 41,
 
-    /// <summary>Begin, and end, comparing a table's token ranges with another replica: floors, cuts and horizons are agreed.</summary>
+    /// <summary>
+    /// Begin and end a Merkle tree comparison of a table's ranges with another replica, negotiating floors, cuts and horizons.
+    /// </summary>
     [Message(ConnectionClass.Bulk)]
     TreeBegin = 42,
 
     [Message(ConnectionClass.Bulk)]
     TreeEnd = 43,
 
-    /// <summary>The hashes of ranges of rows.</summary>
+    /// <summary>Fetches the Merkle tree hashes of row ranges.</summary>
     [Message(ConnectionClass.Bulk)]
     TreeHash = 44,
 
-    /// <summary>Where a range of rows is cut into smaller ones.</summary>
+    /// <summary>Asks for the points at which to split a row range.</summary>
     [Message(ConnectionClass.Bulk)]
     TreeSplit = 45,
 
-    /// <summary>Digests of the rows of a range; which of the given digests are of no row here; the rows themselves.</summary>
+    /// <summary>
+    /// Row-level repair: fetch a range's row digests, find the digests that match no local row, and fetch the rows themselves.
+    /// </summary>
     [Message(ConnectionClass.Bulk)]
     RowDigests = 46,
 
@@ -112,57 +121,66 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     RowScan = 49,
 
-    /// <summary>Answered when everything that was acknowledged before is durable, however the node syncs.</summary>
+    /// <summary>Answered once all previously acknowledged writes are durable, whatever the node's sync mode.</summary>
     [Message(ConnectionClass.Bulk)]
     TreeBarrier = 50,
 
-    /// <summary>A horizon that another replica of a row has: what is known of deletions reaches who did not take part in an exchange yet.</summary>
+    /// <summary>Passes one replica's purge horizon to another that has not yet learned it in a repair exchange.</summary>
     HorizonLearn = 51,
 
-    /// <summary>Which tables nobody writes to, and what their marks are (<c>Coterie.Model.Messages.TableMarks</c>). From format level 1 on.</summary>
+    /// <summary>
+    /// Asks which tables are idle, and for their change marks (<c>Coterie.Model.Messages.TableMarks</c>). Since format level 1.
+    /// </summary>
     [Message(ConnectionClass.Bulk)]
     TreeMarks = 52,
 
-    /// <summary>Messages between members of groups that agree by Raft. Answered at once; the answers proper are such messages themselves.</summary>
+    /// <summary>Carries Raft messages. Acknowledged at once; Raft's own responses are sent as separate messages of this verb.</summary>
     Raft = 60,
 
-    /// <summary>Write to a leader-based table, and make sure that a read of one sees everything: to the leader of the group.</summary>
+    /// <summary>
+    /// Sent to a Raft group's leader: a write to a leader-based table, and a read barrier that makes a read see all committed writes.
+    /// </summary>
     LeaderWrite = 61,
     LeaderBarrier = 62,
 
-    /// <summary>Rows of a group's ranges, for a member whose log ends before the leader's begins.</summary>
+    /// <summary>Fetches the rows of a Raft group's ranges, for a member whose log ends before the leader's begins.</summary>
     [Message(ConnectionClass.Bulk)]
     GroupRows = 63,
 
-    /// <summary>Which term the member has seen, and what is committed if it leads: for a member that has lost its disk.</summary>
+    /// <summary>Asks a Raft member for its term and, if it leads, its commit index. Sent by a member that has lost its disk.</summary>
     GroupTerm = 64,
 
-    /// <summary>Write to a leader-based table if rows are what they are expected to be; else, say what they are (<c>Coterie.Model.Messages</c>). To the leader of the group.</summary>
+    /// <summary>
+    /// Asks a Raft group's leader to write if the rows have the expected values, or else to return them (<c>Coterie.Model.Messages</c>).
+    /// </summary>
     LeaderCompareAndSet = 65,
 
-    /// <summary>How far a member of a group is, for the vote of a read.</summary>
+    /// <summary>Asks for a Raft member's progress, for the replica report of a read.</summary>
     GroupProgress = 66,
 
     /// <summary>
-    /// <see cref="LeaderWrite"/> and <see cref="LeaderCompareAndSet"/>, which may be asked of the next leader too if the answer is lost: each is done once (<c>Coterie.Model.Messages.AskedWrite</c>).
-    /// From format level 2 on.
+    /// Idempotent <see cref="LeaderWrite"/> and <see cref="LeaderCompareAndSet"/>, which can be retried on the next leader if the reply is
+    /// lost (<c>Coterie.Model.Messages.AskedWrite</c>). Since format level 2.
     /// </summary>
     LeaderWriteOnce = 67,
     LeaderCompareAndSetOnce = 68,
 
     /// <summary>
-    /// What operators ask a node at its admin address, asked by a peer for whoever asks that one about the whole cluster. Also of a node that is behind: that is what it says then.
+    /// An admin query, forwarded by a peer that is answering an operator about the whole cluster. A lagging node replies too, reporting its
+    /// lag.
     /// </summary>
     [Message(ConnectionClass.Bulk, PassesEpochGate = true)]
     Question = 70,
 
-    /// <summary>A read of the traces of the requests that the node has coordinated: which of their tables, and a read command. From format level 4 on.</summary>
+    /// <summary>
+    /// Reads the traces of requests that the node coordinated. Holds the trace table and a read command. Since format level 4.
+    /// </summary>
     [Message(ConnectionClass.Bulk)]
     TraceRead = 71,
 
     /// <summary>
-    /// The replicas of a partition agree on a conditional write (<c>Coterie.Cluster.Consensus.Partitions</c>): promise, and say what is decided and what the rows are; accept a decree; apply one that is
-    /// decided. From format level 5 on.
+    /// The Paxos phases of a conditional write (<c>Coterie.Cluster.Consensus.Partitions</c>): prepare (which also returns the last commit
+    /// and the rows), accept and commit. Since format level 5.
     /// </summary>
     [Message(IsPlaced = true)]
     PartitionPrepare = 80,
@@ -171,23 +189,28 @@ public enum Verb : byte
     [Message(IsPlaced = true)]
     PartitionSettle = 82,
 
-    /// <summary>What a replica has accepted long ago without having heard the end of it. To this node itself, by its coordinator.</summary>
+    /// <summary>Lists the Paxos proposals that have long been pending on a replica. Sent by a coordinator to its own node.</summary>
     PartitionReview = 83,
 
-    /// <summary>What a replica remembers of a partition, for another that has lost its store.</summary>
+    /// <summary>Fetches a replica's Paxos state of a partition, for another replica that has lost its store.</summary>
     PartitionRecall = 84,
 
-    /// <summary>What a replica has accepted is decided: it applies that.</summary>
+    /// <summary>Commits and applies the Paxos proposal that the replica has already accepted.</summary>
     PartitionSettleAccepted = 85,
 
-    /// <summary>Of which partitions a replica remembers something, for another that has lost its store: from where on.</summary>
+    /// <summary>
+    /// Lists, from a given key on, the partitions for which a replica has Paxos state, for another replica that has lost its store.
+    /// </summary>
     PartitionNames = 86,
 
-    /// <summary>Join, and leave, the line of conditional writes that compete for the same rows (<c>Coterie.Coordinator.Rivals</c>). The first is answered when it is the sender's turn. From format level 8 on.</summary>
+    /// <summary>
+    /// Enter and leave the wait queue of conditional writes that contend for the same rows (<c>Coterie.Coordinator.Rivals</c>). The first
+    /// is answered when the sender may proceed. Since format level 8.
+    /// </summary>
     LineJoin = 90,
     LineLeave = 91,
 
-    /// <summary>Add to counters: to one of their replicas, which writes its new sums to all. From format level 5 on.</summary>
+    /// <summary>Increments counters on one of their replicas, which then writes its new sums to all. Since format level 5.</summary>
     [Message(IsPlaced = true)]
     Count = 100,
 }

@@ -2,7 +2,7 @@ using Coterie.Model;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Hands requests to the handlers of their verbs, whether they came by a connection or from this node itself.</summary>
+/// <summary>Routes remote and local requests to the handlers of their verbs.</summary>
 internal sealed class VerbDispatcher(TransportContext context)
 {
     private readonly IRequestHandler?[] _handlers = new IRequestHandler?[256];

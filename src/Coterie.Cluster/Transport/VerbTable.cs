@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>What each verb says of itself, for every request to look up. One that this version does not know is an ordinary one.</summary>
+/// <summary>A lookup table of each verb's transport attributes. Unknown verbs get the defaults.</summary>
 internal static class VerbTable
 {
     private static readonly MessageAttribute[] Messages = Read();

@@ -8,31 +8,33 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>
-/// What the replicas of a partition agree on: one conditional write, and which one it follows. The decrees of a partition are a chain, of which replicas keep the end.
-/// Format: docs/formats.md.
+/// A Paxos proposal for one partition: a conditional write, and the proposal that it follows. A partition's proposals form a chain, of
+/// which replicas store the end. Format: docs/formats.md.
 /// </summary>
-/// <param name="After">The stamp of the decree before it; 0: there was none.</param>
-/// <param name="Stamp">Greater than that of every decree before it, and no timestamp: it may run ahead of all clocks.</param>
-/// <param name="Id">Of the request that it came from, by which the one who asked finds out whether it was done.</param>
-/// <param name="Mutation">Valid, and of this partition; without entries if nothing is to be written.</param>
-/// <param name="IsLocal">The replicas of one data centre agree on it, not all.</param>
+/// <param name="After">The sequence number of the previous proposal; 0 if there is none.</param>
+/// <param name="Stamp">
+/// The sequence number, greater than that of every earlier proposal. It is not a timestamp and may run ahead of all clocks.
+/// </param>
+/// <param name="Id">The id of the originating request, which lets the proposer find out whether its write was committed.</param>
+/// <param name="Mutation">A valid mutation of this partition. It has no entries if the proposal writes nothing.</param>
+/// <param name="IsLocal">Whether Paxos runs among the replicas of one data centre only.</param>
 public sealed record Decree(long After, long Stamp, Guid Id, ReadOnlyMemory<byte> Mutation, bool IsLocal = false) : IWritable
 {
     private const int HeadBytes = sizeof(long) + sizeof(long) + 16 + sizeof(byte);
 
     public static int BytesMax => HeadBytes + Limits.MutationBytesMax;
 
-    /// <summary>A decree that writes nothing. Once it is decided, no other can be after the same one.</summary>
-    /// <param name="rival">One that may be, unless this is.</param>
+    /// <summary>Creates a no-op proposal. Once it is decided, no other proposal can follow the same predecessor.</summary>
+    /// <param name="rival">A competing proposal that may be decided unless this one is.</param>
     public static Decree Nothing(long stamp, Guid id, Decree rival) => rival.WithoutEntries() with { Stamp = stamp, Id = id };
 
-    /// <summary>As it is written.</summary>
+    /// <summary>The serialized size.</summary>
     public int Bytes => HeadBytes + Mutation.Length;
 
-    /// <summary>Of one that is stored, without looking at the rest.</summary>
+    /// <summary>Reads the data-centre-local flag of a serialized proposal without decoding the rest.</summary>
     public static bool IsLocalOf(ReadOnlySpan<byte> decree) => decree[HeadBytes - 1] != 0;
 
-    /// <summary>The same, and nothing is written.</summary>
+    /// <summary>Returns a copy that writes nothing.</summary>
     public Decree WithoutEntries()
     {
         var mutation = new MutationReader(Mutation.Span);
@@ -50,8 +52,8 @@ public sealed record Decree(long After, long Stamp, Guid Id, ReadOnlyMemory<byte
         destination.Write(Mutation.Span);
     }
 
-    /// <param name="source">Stays as it is for as long as the decree is used.</param>
-    /// <exception cref="MalformedDataException">Not a decree, or its mutation is not valid.</exception>
+    /// <param name="source">Must not change while the proposal is in use.</param>
+    /// <exception cref="MalformedDataException">The bytes are not a proposal, or its mutation is invalid.</exception>
     public static Decree Read(ReadOnlyMemory<byte> source)
     {
         var reader = new ByteReader(source.Span);

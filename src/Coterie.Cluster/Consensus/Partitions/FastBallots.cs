@@ -3,18 +3,21 @@ using Coterie.Cluster.Consensus.Paxos;
 namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>
-/// A proposer may leave out the promises and ask one replica alone what is there: then a majority is not enough, and all replicas must accept, each only if it has the same rows (after Lamport, "Fast Paxos",
-/// 2006, §2, where fewer may do). Ballots of this kind have odd numbers.
+/// A fast ballot skips the prepare phase and reads from one replica only. A majority is then not enough: all replicas must accept, each
+/// only if it has the same rows (after Lamport, "Fast Paxos", 2006, §2, where fewer may suffice). Fast ballots have odd round numbers.
 /// </summary>
 public static class FastBallots
 {
     public static bool IsFast(Ballot ballot) => (ballot.Round & 1) != 0;
 
     /// <summary>
-    /// What must be proposed again of what the replicas of a majority have accepted: the latest of an ordinary ballot, for then no other was accepted by all; else what each of them has accepted, which is
-    /// right, since a majority had the rows on which it was decided. Of anything else nobody knows whether its condition was ever true, and it was not decided.
+    /// Picks the accepted value that must be proposed again, given the states of a majority. The latest value of an ordinary ballot wins,
+    /// because no other can then have been accepted by all. Otherwise it is the value that each of them accepted, which is safe because a
+    /// majority had the rows it was based on. Any other value was not decided, and its condition may never have been true.
     /// </summary>
-    /// <param name="asked">Those among them that were asked to accept without promises, if not all were: nobody is while a range moves, so it was its old replicas.</param>
+    /// <param name="asked">
+    /// The subset that was sent fast ballots, if not all were. None is sent while a range moves, so these are the range's old replicas.
+    /// </param>
     public static PartitionState? InDoubt(IReadOnlyList<PartitionState> majority, IReadOnlyList<PartitionState>? asked = null)
     {
         asked ??= majority;

@@ -8,10 +8,14 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>Phase 1a for the next decree of a partition, together with a read of it. Format: docs/formats.md.</summary>
-/// <param name="Ballot">None: nothing is to be promised, only told.</param>
-/// <param name="Rows">What is to be sent of the rows, which are read when the replica has applied what it says is decided; null: nothing.</param>
-/// <param name="Read">Names the partition, and the rows.</param>
+/// <summary>
+/// Paxos prepare (phase 1a) for a partition's next proposal, combined with a read of the partition. Format: docs/formats.md.
+/// </summary>
+/// <param name="Ballot"><c>Ballot.None</c> asks only for the replica's state, without a promise.</param>
+/// <param name="Rows">
+/// The form in which to return the rows; null for no rows. The replica reads them after applying the proposal that it reports as decided.
+/// </param>
+/// <param name="Read">The read command, which identifies the partition and the rows.</param>
 public readonly record struct PartitionPrepare(Ballot Ballot, ReadRequestHead? Rows, ReadOnlyMemory<byte> Read) : IWritable
 {
     private const byte WithoutRows = 0xFF;
@@ -23,7 +27,7 @@ public readonly record struct PartitionPrepare(Ballot Ballot, ReadRequestHead? R
         destination.Write(Read.Span);
     }
 
-    /// <exception cref="MalformedDataException">Too short; the read is not looked into.</exception>
+    /// <exception cref="MalformedDataException">The message is too short. The read command is not validated.</exception>
     public static PartitionPrepare Decode(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -33,8 +37,8 @@ public readonly record struct PartitionPrepare(Ballot Ballot, ReadRequestHead? R
     }
 }
 
-/// <summary>Phase 2a. Format: docs/formats.md.</summary>
-/// <param name="Expected">Null: a majority has promised to wait for this.</param>
+/// <summary>Paxos accept request (phase 2a). Format: docs/formats.md.</summary>
+/// <param name="Expected">The rows that a fast ballot expects; null if a majority has promised this ballot.</param>
 public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expected, Decree Decree) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -44,7 +48,7 @@ public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expec
         Decree.Write(destination);
     }
 
-    /// <exception cref="MalformedDataException">Not such a message.</exception>
+    /// <exception cref="MalformedDataException">The message is malformed.</exception>
     public static PartitionAccept Decode(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -54,9 +58,11 @@ public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expec
     }
 }
 
-/// <summary>On which rows a decree was decided that one replica has told of: another one accepts it only if it has the same.</summary>
-/// <param name="Hash">By their meaning (<see cref="ReadDigest"/>).</param>
-/// <param name="Command">The read that names them.</param>
+/// <summary>
+/// The rows, read from one replica, on which a proposal is based. Other replicas accept it only if they have the same rows.
+/// </summary>
+/// <param name="Hash">The digest of the rows (<see cref="ReadDigest"/>).</param>
+/// <param name="Command">The read command that selects the rows.</param>
 public readonly record struct ExpectedRows(UInt128 Hash, ReadOnlyMemory<byte> Command) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -65,7 +71,7 @@ public readonly record struct ExpectedRows(UInt128 Hash, ReadOnlyMemory<byte> Co
         destination.Write(Command.Span);
     }
 
-    /// <exception cref="MalformedDataException">Too short; the read is not looked into.</exception>
+    /// <exception cref="MalformedDataException">The data is too short. The read command is not validated.</exception>
     public static ExpectedRows Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);
@@ -73,9 +79,11 @@ public readonly record struct ExpectedRows(UInt128 Hash, ReadOnlyMemory<byte> Co
     }
 }
 
-/// <summary>Tells a replica that what it has accepted is decided: names it, and does not send it again. Format: docs/formats.md.</summary>
-/// <param name="Id">Of the decree.</param>
-/// <param name="Partition">As keys of its data begin (<see cref="DataKey"/>).</param>
+/// <summary>
+/// Commit message: notifies a replica that the proposal it accepted is decided, without sending it again. Format: docs/formats.md.
+/// </summary>
+/// <param name="Id">The proposal's id.</param>
+/// <param name="Partition">The prefix of the partition's storage keys (<see cref="DataKey"/>).</param>
 public readonly record struct AcceptedDecree(Guid Id, ReadOnlyMemory<byte> Partition) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -93,11 +101,11 @@ public readonly record struct AcceptedDecree(Guid Id, ReadOnlyMemory<byte> Parti
     }
 }
 
-/// <summary>What a replica answers to either: whether it has done what it was asked for, and what it knows now.</summary>
-/// <param name="Rows">To a prepare that was granted: as an ordinary read is answered; empty: they were not asked for.</param>
+/// <summary>A replica's reply to a prepare or an accept: whether it granted the request, and its current Paxos state.</summary>
+/// <param name="Rows">For a granted prepare, the rows in the format of an ordinary read reply; empty if they were not requested.</param>
 public readonly record struct PartitionReply(bool IsGranted, PartitionState State, ReadOnlyMemory<byte> Rows) : IWritable
 {
-    /// <summary>The greatest number of a ballot or a decree that the replica knows: the next must be above it.</summary>
+    /// <summary>The highest ballot round or proposal sequence number that the replica knows. The next ballot must exceed it.</summary>
     public long HighestRound => Math.Max(State.Next.Promised.Round, Math.Max(State.SettledStamp, State.InDoubt?.Stamp ?? 0));
 
     public void Write(IBufferWriter<byte> destination)
@@ -107,7 +115,7 @@ public readonly record struct PartitionReply(bool IsGranted, PartitionState Stat
         destination.Write(Rows.Span);
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply.</exception>
+    /// <exception cref="MalformedDataException">The reply is malformed.</exception>
     public static PartitionReply Read(byte[] body)
     {
         var reader = new ByteReader(body);

@@ -4,15 +4,17 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>A part of the partitions of which a replica remembers something, for another that has lost its store. Format: docs/formats.md.</summary>
-/// <param name="Partitions">As keys of their data begin.</param>
-/// <param name="Next">Where the next part begins; empty: this was the last one.</param>
+/// <summary>
+/// One page of the partitions for which a replica has Paxos state, sent to a replica that has lost its store. Format: docs/formats.md.
+/// </summary>
+/// <param name="Partitions">The storage key prefix of each partition.</param>
+/// <param name="Next">The start of the next page; empty on the last page.</param>
 public readonly record struct PartitionNames(IReadOnlyList<ReadOnlyMemory<byte>> Partitions, ReadOnlyMemory<byte> Next) : IWritable
 {
-    /// <summary>What is looked at for one part.</summary>
+    /// <summary>The maximum number of entries scanned for one page.</summary>
     public const int ScannedMax = 4_096;
 
-    /// <summary>Then a part ends, with what was accepted together with the last of it.</summary>
+    /// <summary>A page ends at this size, but still includes all partitions that were accepted in one batch with its last one.</summary>
     public const int EnoughBytes = 256 << 10;
 
     public void Write(IBufferWriter<byte> destination)
@@ -25,7 +27,7 @@ public readonly record struct PartitionNames(IReadOnlyList<ReadOnlyMemory<byte>>
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such an answer.</exception>
+    /// <exception cref="MalformedDataException">The reply is malformed.</exception>
     public static PartitionNames Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

@@ -10,57 +10,67 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>
-/// What a replica remembers of the agreement on one partition: the last decree that it knows to be decided, and what it has promised and accepted for the next one. Pure: each step
-/// gives a new state, which is durable before anybody is told of it.
+/// A replica's Paxos state for one partition: the last proposal known to be decided, and the promise and accepted value for the next.
+/// Immutable: each step returns a new state, which must be durable before a reply is sent.
 /// </summary>
 /// <remarks>
-/// Each decree is a single-decree Paxos of its own (<see cref="Paxos.Acceptor"/>), named by the decree that it follows. Invariant: who accepts one has applied the one before it; so each
-/// decided write is in the tables of a majority before the next one is decided, and a read of a majority finds all of them but perhaps the last.
-/// Promises outlive the decree for which they were given: they only rise.
+/// Each proposal is decided by its own single-decree Paxos instance (<see cref="Paxos.Acceptor"/>), identified by its predecessor.
+/// Invariant: a replica accepts a proposal only after applying the previous one. So a majority stores each decided write before the next is
+/// decided, and a majority read finds all of them except perhaps the last. Promises carry over between instances and only rise.
 /// </remarks>
-/// <param name="Next">The acceptor's state for the decree after <paramref name="Settled"/>. The value is an encoded <see cref="Decree"/>.</param>
-/// <param name="Settled">The last decree that is known to be decided, applied here. Without what it has written, if all replicas had accepted it: nobody has to be given it. Null: none.</param>
-/// <param name="Earlier">The names of <paramref name="Settled"/> and of those before it, the last one first.</param>
+/// <param name="Next">
+/// The acceptor state for the proposal after <paramref name="Settled"/>. Its value is an encoded <see cref="Decree"/>.
+/// </param>
+/// <param name="Settled">
+/// The last proposal known to be decided, already applied here; null if none. Its mutation is emptied if all replicas accepted it, since
+/// none will need it.
+/// </param>
+/// <param name="Earlier">The ids of <paramref name="Settled"/> and its predecessors, newest first.</param>
 public sealed record PartitionState(AcceptorState Next, Decree? Settled, ImmutableArray<DecreeName> Earlier) : IWritable
 {
     private const byte Version = 2;
 
-    /// <summary>Nobody asks any more about what was decided so long before the last one, in microseconds.</summary>
+    /// <summary>
+    /// How long before the latest decision a proposal's id is still remembered, in microseconds. No proposer asks about older ones.
+    /// </summary>
     private const long RememberedFor = 60_000_000;
 
-    /// <summary>Members of earlier levels take part in no such agreement.</summary>
+    /// <summary>The first format level that supports Paxos on partitions.</summary>
     public static FormatLevel Since { get; } = new(5);
 
-    /// <summary>So many requests may overtake one that is in doubt, and it still finds out.</summary>
+    /// <summary>How many requests may overtake a pending proposal before its proposer can no longer learn the outcome.</summary>
     private const int EarlierMax = 32;
 
     public static PartitionState Initial { get; } = new(AcceptorState.Initial, null, []);
 
-    /// <summary>The newest timestamp that was ever decided on, in microseconds: the next decree writes above it.</summary>
+    /// <summary>The newest write timestamp of any decided proposal, in microseconds. The next proposal writes above it.</summary>
     public long Written { get; private init; }
 
-    /// <summary>Of the last decree that is known to be decided; 0: there is none.</summary>
+    /// <summary>The sequence number of the last proposal known to be decided; 0 if there is none.</summary>
     public long SettledStamp => Settled?.Stamp ?? 0;
 
-    /// <summary>What has been accepted and may have been decided; null: nothing.</summary>
+    /// <summary>The pending proposal, which was accepted and may have been decided; null if there is none.</summary>
     public Decree? InDoubt => HasDoubt ? Decree.Read(Next.Value) : null;
 
     public bool HasDoubt => Next.Accepted != Ballot.None;
 
-    /// <summary>The same with all that was promised, and nothing accepted.</summary>
+    /// <summary>A copy that retains the promise but has no accepted proposal.</summary>
     public PartitionState WithoutDoubt => HasDoubt ? this with { Next = new AcceptorState(Next.Promised, Ballot.None, default) } : this;
 
-    /// <summary>Bytes of what was accepted and of what was decided.</summary>
+    /// <summary>The combined size of the accepted and the committed value.</summary>
     public int ValueBytes => Next.Value.Length + (Settled?.Mutation.Length ?? 0);
 
-    /// <summary>Phase 1b: promises to take part in nothing below the ballot.</summary>
+    /// <summary>Phase 1b: promises to reject lower ballots.</summary>
     public (PartitionState State, bool IsGranted) Prepare(Ballot ballot)
     {
         var (next, reply) = Acceptor.Prepare(Next, ballot);
         return (reply.Granted ? this with { Next = next } : this, reply.Granted);
     }
 
-    /// <summary>Phase 2b: accepts the decree unless a later ballot has been promised, or it does not follow the one that is known here; or another is in doubt, and it comes without promises.</summary>
+    /// <summary>
+    /// Phase 2b: accepts the proposal, unless a higher ballot was promised, the proposal does not follow the last commit known here, or it
+    /// has a fast ballot while another proposal is pending.
+    /// </summary>
     public (PartitionState State, bool IsGranted) Accept(Ballot ballot, Decree decree)
     {
         if (decree.After != SettledStamp || (FastBallots.IsFast(ballot) && HasDoubt))
@@ -72,8 +82,8 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
         return (reply.Granted ? this with { Next = next } : this, reply.Granted);
     }
 
-    /// <summary>The decree is decided. Of one that is older than what is known only the name is new.</summary>
-    /// <param name="isAcceptedByAll">Whether each replica has accepted it, and so has what it writes.</param>
+    /// <summary>Commits a decided proposal. If it is older than the last known commit, only its id is recorded.</summary>
+    /// <param name="isAcceptedByAll">Whether every replica accepted the proposal, and so has its mutation.</param>
     public PartitionState Settle(Decree decree, bool isAcceptedByAll = false)
     {
         var isLate = decree.Stamp <= SettledStamp;
@@ -93,16 +103,18 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
         };
     }
 
-    /// <summary>The same with what was accepted since.</summary>
+    /// <summary>Returns a copy with the given proposal as the accepted value.</summary>
     public PartitionState WithDoubt(Ballot accepted, ReadOnlyMemory<byte> decree) =>
         this with { Next = new AcceptorState(accepted > Next.Promised ? accepted : Next.Promised, accepted, decree) };
 
     /// <summary>
-    /// What a replica goes by that has lost what it remembered: the last decree that any of the others knows, the greatest promise that it may have given together with one of them, and what it may have
-    /// accepted with them. Without that it would say that not all had accepted a decree that all have, and whose client has been told.
+    /// Rebuilds lost Paxos state from the other replicas: the latest commit, the highest promise, and any proposal that this replica may
+    /// have accepted with them. Without that proposal, it could deny a write that all replicas accepted and that was acknowledged.
     /// </summary>
-    /// <param name="others">Empty: nobody is left to ask.</param>
-    /// <param name="present">So many of them, from the first on, keep the range now. The others are to come, and were never asked to accept without promises.</param>
+    /// <param name="others">The states of the other replicas; empty if none is left.</param>
+    /// <param name="present">
+    /// How many of them, from the first, are current replicas of the range. The rest are future replicas and were never sent a fast ballot.
+    /// </param>
     public static PartitionState Recalled(IReadOnlyList<PartitionState> others, int present = int.MaxValue)
     {
         if (others.MaxBy(static state => state.SettledStamp) is not { } newest)
@@ -115,14 +127,14 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
             Written = others.Max(static state => state.Written),
         };
 
-        // What one accepted that is behind has come to its end.
+        // A proposal accepted by a lagging replica is already resolved.
         List<PartitionState> current = [.. others.Select(state => state.SettledStamp == newest.SettledStamp ? state : state.WithoutDoubt)];
         return FastBallots.InDoubt(current, [.. current.Take(present)]) is { } doubt
             ? recalled.WithDoubt(doubt.Next.Accepted, doubt.Next.Value)
             : recalled;
     }
 
-    /// <summary>Whether the decree is among the last ones that are known to be decided.</summary>
+    /// <summary>Whether the proposal is among the recent commits known here.</summary>
     public bool HasSettled(Guid id)
     {
         foreach (var name in Earlier)
@@ -136,7 +148,9 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
         return false;
     }
 
-    /// <summary>Whether the request's decree is the one that was decided after <paramref name="after"/>; null: that is not known here any more.</summary>
+    /// <summary>
+    /// Whether the request's proposal is the one decided after <paramref name="after"/>; null if that is no longer remembered.
+    /// </summary>
     public bool? HasDecided(Guid request, long after)
     {
         if (HasSettled(request))
@@ -165,7 +179,7 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
         destination.WriteInt64(Written);
     }
 
-    /// <exception cref="MalformedDataException">Not what <see cref="Write"/> wrote.</exception>
+    /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Write"/>.</exception>
     public static PartitionState Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);
@@ -198,7 +212,7 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
             place++;
         }
 
-        // The one before the last stays in any case: whoever proposed it may still ask, however much later the last one came.
+        // Always retain the second-to-last id: its proposer may still ask, however much later the last commit came.
         var names = Earlier.Insert(place, new DecreeName(decree.After, decree.Id));
         var kept = Math.Min(2, names.Length);
         var newest = Math.Max(decree.Stamp, SettledStamp);
@@ -211,7 +225,7 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
     }
 }
 
-/// <summary>Enough of a decree to find it by.</summary>
-/// <param name="After">The stamp of the one before it.</param>
-/// <param name="Id">Of the request that it came from.</param>
+/// <summary>Identifies a proposal.</summary>
+/// <param name="After">The sequence number of the previous proposal.</param>
+/// <param name="Id">The id of the originating request.</param>
 public readonly record struct DecreeName(long After, Guid Id);

@@ -2,67 +2,69 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>What follows from the replies to a prepare.</summary>
+/// <summary>The outcome of a Paxos prepare phase, given the replies so far.</summary>
 public enum PromiseOutcome : byte
 {
     /// <summary>More replies are needed.</summary>
     Pending = 0,
 
-    /// <summary>A majority can no more be had for this ballot.</summary>
+    /// <summary>This ballot cannot reach a majority any more.</summary>
     Refused,
 
-    /// <summary>Some of the majority lack <see cref="PromiseTally.Newest"/>, the last decree that is known to be decided: they must have it first.</summary>
+    /// <summary>Some of the majority are missing the latest commit, <see cref="PromiseTally.Newest"/>, and must receive it first.</summary>
     Behind,
 
-    /// <summary>A decree may have been decided after that: <see cref="PromiseTally.InDoubt"/> must be brought to its end first.</summary>
+    /// <summary>A pending proposal, <see cref="PromiseTally.InDoubt"/>, may have been decided and must be completed first.</summary>
     InDoubt,
 
-    /// <summary>Nothing is in doubt: a decree may follow <see cref="PromiseTally.Newest"/>.</summary>
+    /// <summary>No proposal is pending, so a new one may follow <see cref="PromiseTally.Newest"/>.</summary>
     Clear,
 }
 
 /// <summary>
-/// Counts the replies to one prepare of a partition, and decides what the proposer has to do. Pure. Counted by replica, so a reply that comes twice counts once.
+/// Counts the replies to one Paxos prepare and decides the proposer's next step. Does no I/O. A duplicate reply counts once.
 /// </summary>
-/// <param name="voters">The replicas that agree.</param>
-/// <param name="majority">How many of them are one.</param>
+/// <param name="voters">The number of participating replicas.</param>
+/// <param name="majority">The number of replicas that form a majority.</param>
 public sealed class PromiseTally(int voters, int majority)
 {
     private readonly PartitionReply?[] _replies = new PartitionReply?[voters];
     private readonly bool[] _isMissing = new bool[voters];
 
-    /// <summary>Of replicas that stay the same.</summary>
+    /// <summary>Creates a tally for a replica set that is not changing.</summary>
     public PromiseTally(int voters)
         : this(voters, ReplicaCounts.Majority(voters))
     {
     }
 
-    /// <summary>So many of the replicas, from the first on, keep the range now; the others are to come.</summary>
+    /// <summary>How many of the replicas, from the first, currently hold the range. The rest are its future replicas.</summary>
     public int Present { get; init; } = int.MaxValue;
 
-    /// <summary>Who was asked for rows and not for their digest.</summary>
+    /// <summary>The index of the replica that was asked for full rows instead of a digest.</summary>
     public int SlotOfRows { get; init; }
 
-    /// <summary>The last decree that any of the majority knows to be decided; null: none.</summary>
+    /// <summary>The latest proposal that any replica of the majority knows to be decided; null if there is none.</summary>
     public Decree? Newest { get; private set; }
 
-    /// <summary>The newest timestamp that any of the majority knows to be decided on, in microseconds.</summary>
+    /// <summary>The newest committed write timestamp known to any replica of the majority, in microseconds.</summary>
     public long Written => Granted.Max(static one => one.Reply.State.Written);
 
-    /// <summary>Of what they have accepted after it the one that may have been decided; null: nothing.</summary>
+    /// <summary>The proposal accepted after the latest commit that may have been decided; null if there is none.</summary>
     public Decree? InDoubt { get; private set; }
 
-    /// <summary>Of what they have accepted after it one that cannot have been decided, where nothing else is in doubt; null: nothing.</summary>
+    /// <summary>
+    /// An accepted proposal that cannot have been decided; null if there is none, or if another one may have been decided.
+    /// </summary>
     public Decree? Leftover { get; private set; }
 
-    /// <summary>Those that have promised, and what they said.</summary>
+    /// <summary>The replicas that promised, with their replies.</summary>
     public IEnumerable<(int Slot, PartitionReply Reply)> Granted =>
         _replies.Select(static (reply, slot) => (slot, reply)).Where(static one => one.reply is { IsGranted: true }).Select(static one => (one.slot, one.reply!.Value));
 
-    /// <summary>The greatest promise and decree that was told of.</summary>
+    /// <summary>The highest ballot round or proposal sequence number in any reply.</summary>
     public long HighestRound { get; private set; }
 
-    /// <param name="reply">Null: there will be none.</param>
+    /// <param name="reply">Null if the replica will not reply.</param>
     public PromiseOutcome Add(int slot, in PartitionReply? reply)
     {
         if (reply is { } given)

@@ -3,18 +3,18 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>Goes through all partitions of which another replica remembers something (<see cref="PartitionNames"/>), some at a time.</summary>
+/// <summary>Visits, in batches, every partition for which another replica has Paxos state (<see cref="PartitionNames"/>).</summary>
 public static class RememberedPartitions
 {
     private const int AtOnce = 64;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <param name="of">Who remembers.</param>
-    /// <param name="isWanted">Given a partition as keys of its data begin; the others are passed over.</param>
-    /// <param name="visit">False: it did not come to its end.</param>
-    /// <returns>True: the replica told of all, and each came to its end.</returns>
-    /// <exception cref="Model.MalformedDataException">It did not answer with names.</exception>
+    /// <param name="of">The replica to query.</param>
+    /// <param name="isWanted">Filters partitions by their storage key prefix.</param>
+    /// <param name="visit">Processes one partition; returns false if it did not complete.</param>
+    /// <returns>True if the replica listed all its partitions and every visit completed.</returns>
+    /// <exception cref="Model.MalformedDataException">The reply was not a list of partitions.</exception>
     public static async Task<bool> TryVisitAsync(
         IMessenger messenger, NodeId of, Func<ReadOnlyMemory<byte>, bool> isWanted, Func<ReadOnlyMemory<byte>, Task<bool>> visit, CancellationToken cancellationToken)
     {

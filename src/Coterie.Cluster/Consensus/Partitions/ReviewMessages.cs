@@ -4,7 +4,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>Partitions in which a replica has accepted a decree long ago, and has not heard whether it was decided. Format: docs/formats.md.</summary>
+/// <summary>Partitions in which a replica accepted a proposal long ago and has not learned the outcome. Format: docs/formats.md.</summary>
 public readonly record struct PartitionReview(IReadOnlyList<PartitionDoubt> Partitions) : IWritable
 {
     public const int PartitionsMax = 1_000;
@@ -20,7 +20,7 @@ public readonly record struct PartitionReview(IReadOnlyList<PartitionDoubt> Part
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such an answer.</exception>
+    /// <exception cref="MalformedDataException">The reply is malformed.</exception>
     public static PartitionReview Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -35,8 +35,10 @@ public readonly record struct PartitionReview(IReadOnlyList<PartitionDoubt> Part
     }
 }
 
-/// <summary>A partition in which a replica has accepted a decree, and does not know whether it was decided.</summary>
-/// <param name="Key">As keys of its data begin (<see cref="Model.Keys.DataKey"/>).</param>
-/// <param name="IsLocal">Whether the replicas of one data centre agree on it.</param>
-/// <param name="Age">Since it was accepted; <see cref="TimeSpan.MaxValue"/>: somebody waits for its end.</param>
+/// <summary>A partition in which a replica has accepted a proposal and does not know whether it was decided.</summary>
+/// <param name="Key">The prefix of the partition's storage keys (<see cref="Model.Keys.DataKey"/>).</param>
+/// <param name="IsLocal">Whether Paxos runs among the replicas of one data centre only.</param>
+/// <param name="Age">
+/// The time since the proposal was accepted; <see cref="TimeSpan.MaxValue"/> if a request is waiting for the outcome.
+/// </param>
 public readonly record struct PartitionDoubt(ReadOnlyMemory<byte> Key, bool IsLocal, TimeSpan Age);

@@ -1,19 +1,19 @@
 namespace Coterie.Cluster.Consensus.Paxos;
 
 /// <summary>
-/// The acceptor of single-decree Paxos (Lamport, "Paxos Made Simple", 2001, §2.2), as two pure functions: state and request in, state
-/// and reply out. Whoever calls makes the new state durable before the reply leaves: what an acceptor has said it must still know after
-/// a crash, or two values can be chosen.
+/// The acceptor of single-decree Paxos (Lamport, "Paxos Made Simple", 2001, §2.2), as two pure functions from state and request to state
+/// and reply. The caller must make the new state durable before it sends the reply: if an acceptor forgets a reply in a crash, two values
+/// can be chosen.
 /// </summary>
 public static class Acceptor
 {
     /// <summary>
-    /// Phase 1b. Promises to take part in nothing below <paramref name="ballot"/> if it is above all it has promised, and says what it
-    /// has accepted.
+    /// Phase 1b. If <paramref name="ballot"/> exceeds every earlier promise, promises to reject lower ballots and reports the last accepted
+    /// value.
     /// </summary>
     /// <remarks>
-    /// Strictly above: a proposer that lost its memory in a crash may try a ballot again with another value, and must not collect
-    /// promises for it a second time.
+    /// The ballot must be strictly greater: a proposer that lost its memory in a crash may reuse a ballot with another value, and must not
+    /// collect promises for it a second time.
     /// </remarks>
     public static (AcceptorState State, PrepareReply Reply) Prepare(AcceptorState state, Ballot ballot)
     {
@@ -25,7 +25,7 @@ public static class Acceptor
         return (state with { Promised = ballot }, new PrepareReply(ballot, true, ballot, state.Accepted, state.Value));
     }
 
-    /// <summary>Phase 2b. Accepts unless it has promised not to.</summary>
+    /// <summary>Phase 2b. Accepts the value unless a higher ballot was promised.</summary>
     public static (AcceptorState State, AcceptReply Reply) Accept(AcceptorState state, Ballot ballot, ReadOnlyMemory<byte> value)
     {
         return ballot < state.Promised
@@ -34,16 +34,16 @@ public static class Acceptor
     }
 }
 
-/// <summary>Phase 1b's answer.</summary>
-/// <param name="Ballot">The one asked about.</param>
-/// <param name="Granted">Promised.</param>
-/// <param name="Promised">The highest that it has promised now.</param>
-/// <param name="Accepted">If granted: the attempt whose value it accepted last, or none.</param>
-/// <param name="Value">That value.</param>
+/// <summary>The reply to a Paxos prepare (phase 1b).</summary>
+/// <param name="Ballot">The ballot of the request.</param>
+/// <param name="Granted">Whether the acceptor promised.</param>
+/// <param name="Promised">The highest ballot that the acceptor has promised.</param>
+/// <param name="Accepted">If granted, the ballot of the last accepted value, or none.</param>
+/// <param name="Value">The last accepted value.</param>
 public readonly record struct PrepareReply(Ballot Ballot, bool Granted, Ballot Promised, Ballot Accepted, ReadOnlyMemory<byte> Value);
 
-/// <summary>Phase 2b's answer.</summary>
-/// <param name="Ballot">The one asked about.</param>
-/// <param name="Granted">Accepted.</param>
-/// <param name="Promised">The highest that it has promised now.</param>
+/// <summary>The reply to a Paxos accept (phase 2b).</summary>
+/// <param name="Ballot">The ballot of the request.</param>
+/// <param name="Granted">Whether the acceptor accepted.</param>
+/// <param name="Promised">The highest ballot that the acceptor has promised.</param>
 public readonly record struct AcceptReply(Ballot Ballot, bool Granted, Ballot Promised);

@@ -5,12 +5,10 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Paxos;
 
-/// <summary>
-/// All that an acceptor must remember of one instance, through a crash too.
-/// </summary>
-/// <param name="Promised">It takes part in no attempt below this one. Only rises. Invariant: ≥ <paramref name="Accepted"/>.</param>
-/// <param name="Accepted">The attempt whose value it accepted last; <see cref="Ballot.None"/>: none yet.</param>
-/// <param name="Value">That value. Empty if there is none.</param>
+/// <summary>The durable state of a Paxos acceptor for one instance.</summary>
+/// <param name="Promised">The acceptor rejects ballots below this one. It only rises. Invariant: ≥ <paramref name="Accepted"/>.</param>
+/// <param name="Accepted">The ballot of the last accepted value; <see cref="Ballot.None"/> if there is none.</param>
+/// <param name="Value">The last accepted value; empty if there is none.</param>
 public readonly record struct AcceptorState(Ballot Promised, Ballot Accepted, ReadOnlyMemory<byte> Value) : IWritable
 {
     private const byte Version = 1;
@@ -25,7 +23,7 @@ public readonly record struct AcceptorState(Ballot Promised, Ballot Accepted, Re
         destination.WriteCounted(Value.Span);
     }
 
-    /// <exception cref="MalformedDataException">Not what <see cref="Write"/> wrote.</exception>
+    /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Write"/>.</exception>
     public static AcceptorState Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);

@@ -6,14 +6,14 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Consensus.Paxos;
 
 /// <summary>
-/// The number of one attempt, different for every attempt of every proposer: a round, and the proposer to break ties. Ordered by round first.
+/// A Paxos ballot number, unique to each attempt of each proposer. Ordered by round, with the proposer's id breaking ties.
 /// </summary>
 public readonly record struct Ballot(long Round, NodeId Proposer) : IComparable<Ballot>, IWritable
 {
-    /// <summary>As it is written.</summary>
+    /// <summary>The serialized size.</summary>
     public const int Bytes = sizeof(long) + 16;
 
-    /// <summary>Lower than any attempt's.</summary>
+    /// <summary>A ballot lower than any that a proposer uses.</summary>
     public static Ballot None => default;
 
     public int CompareTo(Ballot other) => Round != other.Round ? Round.CompareTo(other.Round) : Proposer.CompareTo(other.Proposer);
@@ -38,7 +38,7 @@ public readonly record struct Ballot(long Round, NodeId Proposer) : IComparable<
         var round = reader.ReadInt64();
         var proposer = reader.ReadNode();
 
-        // Far from the end of the numbers, so that a proposer can always go above what it has seen.
+        // Reject rounds anywhere near overflow, so that a proposer can always pick a higher one.
         return round is >= 0 and < long.MaxValue / 2 ? new Ballot(round, proposer) : throw new MalformedDataException($"ballot: round {round}");
     }
 }

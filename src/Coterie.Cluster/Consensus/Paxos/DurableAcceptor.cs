@@ -5,15 +5,14 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Consensus.Paxos;
 
 /// <summary>
-/// The shell of <see cref="Acceptor"/>: reads an instance's state, takes the step, makes the new state durable, and only then answers.
-/// One step at a time. If the store fails nothing is answered; the state may be the old or the new one, and either is safe, since
-/// nobody was told.
+/// Adds persistence to <see cref="Acceptor"/>: loads an instance's state, runs one step, and makes the new state durable before replying.
+/// Steps run one at a time. If the store fails, no reply is sent, so either the old or the new state is safe.
 /// </summary>
 public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    /// <exception cref="IOException">The promise could not be made durable: do not answer.</exception>
+    /// <exception cref="IOException">The promise could not be made durable; the caller must not reply.</exception>
     public async Task<PrepareReply> PrepareAsync(InstanceKey instance, Ballot ballot)
     {
         await _turn.WaitAsync();
@@ -30,7 +29,7 @@ public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
         }
     }
 
-    /// <exception cref="IOException">The value could not be made durable: do not answer.</exception>
+    /// <exception cref="IOException">The value could not be made durable; the caller must not reply.</exception>
     public async Task<AcceptReply> AcceptAsync(InstanceKey instance, Ballot ballot, ReadOnlyMemory<byte> value)
     {
         await _turn.WaitAsync();
@@ -49,13 +48,12 @@ public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
 
     public void Dispose() => _turn.Dispose();
 
-    /// <summary>What was promised and accepted, as it is durable.</summary>
+    /// <summary>Loads an instance's durable promise and accepted value.</summary>
     internal static AcceptorState Load(IMetadataStore store, InstanceKey instance) => store.Get(StoreKey(instance)) is { } bytes ? AcceptorState.Read(bytes) : AcceptorState.Initial;
 
     private Task SaveAsync(InstanceKey instance, AcceptorState before, AcceptorState after)
     {
-        // A message that came twice changes nothing, and what is unchanged is durable already. Values are compared by their ballot:
-        // a ballot has one value.
+        // A duplicate message changes nothing, and unchanged state is already durable. Comparing ballots is enough: each has one value.
         var unchanged = before.Promised == after.Promised && before.Accepted == after.Accepted;
         return unchanged ? Task.CompletedTask : store.PutAsync(StoreKey(instance), after.ToBytes());
     }
@@ -63,10 +61,10 @@ public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
     internal static string StoreKey(InstanceKey instance) => $"paxos/{instance.Name}";
 }
 
-/// <summary>Names one decision: an epoch of the metadata log; one day the state of one partition. Instances know nothing of each other.</summary>
+/// <summary>Identifies one Paxos instance, such as an epoch of the metadata log. Instances are independent.</summary>
 public readonly record struct InstanceKey(string Name)
 {
-    /// <summary>The entry of the metadata log that makes this epoch.</summary>
+    /// <summary>The instance that decides the metadata log entry for this epoch.</summary>
     public static InstanceKey Of(Epoch epoch) => new(epoch.ToString());
 
     public override string ToString() => Name;

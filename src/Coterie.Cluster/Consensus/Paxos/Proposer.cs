@@ -4,14 +4,14 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Consensus.Paxos;
 
 /// <summary>
-/// The proposer of single-decree Paxos (Lamport, "Paxos Made Simple", 2001, §2.2): tries to have a value chosen, and finds out what was.
-/// A pure core: replies and missing replies in, what to send out. Acceptors are numbered from 0.
+/// The proposer of single-decree Paxos (Lamport, "Paxos Made Simple", 2001, §2.2): tries to get a value chosen and learns which one was.
+/// Does no I/O: it is fed replies and timeouts, and returns the next action. Acceptors are numbered from 0.
 /// </summary>
 /// <remarks>
-/// What makes it safe: in phase 1 a quorum promises and says what it has accepted; if any of them accepted something, the value of
-/// the highest ballot among them <em>must</em> be proposed instead of one's own, for it may have been chosen already. Any two
-/// quorums meet, so a chosen value is always seen. Losing a reply, or having one twice, late or out of order, costs time only:
-/// replies to other ballots and phases are ignored, and each acceptor counts once.
+/// Safety: in phase 1 a quorum promises and reports its accepted values. If there are any, the one with the highest ballot <em>must</em> be
+/// proposed instead of the proposer's own, because it may have been chosen already. Any two quorums intersect, so a chosen value is always
+/// seen. Lost, duplicate, late or reordered replies only cost time: replies to other ballots and phases are ignored, and each acceptor
+/// counts once.
 /// </remarks>
 public sealed class Proposer
 {
@@ -23,9 +23,9 @@ public sealed class Proposer
     private Ballot _highestAccepted;
     private long _highestRound;
 
-    /// <param name="quorum">How many acceptors must agree. Any two such sets must meet: a majority.</param>
-    /// <param name="value">What this proposer would like to be chosen.</param>
-    /// <param name="aboveRound">Begin above this round: one that is known to have been tried.</param>
+    /// <param name="quorum">How many acceptors must agree. Any two quorums must intersect, so this is a majority.</param>
+    /// <param name="value">The value that this proposer wants chosen.</param>
+    /// <param name="aboveRound">A round known to have been tried; the proposer starts above it.</param>
     public Proposer(NodeId self, int acceptors, int quorum, ReadOnlyMemory<byte> value, long aboveRound)
     {
         _self = self;
@@ -50,16 +50,16 @@ public sealed class Proposer
         No,
     }
 
-    /// <summary>The current attempt.</summary>
+    /// <summary>The ballot of the current attempt.</summary>
     public Ballot Ballot { get; private set; }
 
-    /// <summary>What phase 2 proposes, and in the end what was decided.</summary>
+    /// <summary>The value proposed in phase 2, and finally the decided value.</summary>
     public ReadOnlyMemory<byte> Value { get; private set; }
 
     /// <summary>The highest round seen anywhere: the next attempt will be above it.</summary>
     public long HighestRound => _highestRound;
 
-    /// <summary>A new attempt, above all that were seen.</summary>
+    /// <summary>Starts a new attempt with a ballot above all seen so far.</summary>
     public ProposerOutput Begin()
     {
         Check.That(_phase != Phase.Decided);
@@ -131,8 +131,8 @@ public sealed class Proposer
     }
 
     /// <summary>
-    /// No answer will come from this acceptor to what was sent last: lost, too late, refused, or it could not. If one comes after all
-    /// (a prepare that arrived twice is granted and then refused, and the two replies may change places) it still counts.
+    /// Records that the last request to this acceptor was lost, timed out, was refused or failed. A later grant still counts: a duplicated
+    /// prepare is first granted and then refused, and the two replies may be reordered.
     /// </summary>
     public ProposerOutput OnNoAnswer(int acceptor)
     {
@@ -165,10 +165,10 @@ public sealed class Proposer
     }
 }
 
-/// <summary>What the proposer wants done after it was given something.</summary>
+/// <summary>The action that the proposer requests after an input.</summary>
 public enum ProposerOutput : byte
 {
-    /// <summary>Go on waiting.</summary>
+    /// <summary>Keep waiting.</summary>
     None = 0,
 
     /// <summary>Send a prepare with <see cref="Proposer.Ballot"/> to every acceptor.</summary>
@@ -177,9 +177,12 @@ public enum ProposerOutput : byte
     /// <summary>Send an accept with <see cref="Proposer.Ballot"/> and <see cref="Proposer.Value"/> to every acceptor.</summary>
     SendAccept,
 
-    /// <summary><see cref="Proposer.Value"/> is chosen, for ever. It may be someone else's.</summary>
+    /// <summary><see cref="Proposer.Value"/> is chosen permanently. It may be another proposer's value.</summary>
     Decided,
 
-    /// <summary>A majority cannot be had for this ballot any more. Pause at random, so that rivals do not go on tripping each other, and begin again.</summary>
+    /// <summary>
+    /// This ballot cannot reach a majority any more. Back off for a random time, so that proposers do not keep preempting each other, and
+    /// retry.
+    /// </summary>
     Failed,
 }
