@@ -1,12 +1,12 @@
 namespace Coterie.Quorum;
 
 /// <summary>
-/// Chances of so many of n replicas being up, each by itself with the same chance. Sums what is small (being down), so that twelve nines are not lost
-/// in the rounding of a number next to 1.
+/// Binomial probabilities for n replicas that fail independently. Sums the small failure probabilities, so that twelve nines are not lost
+/// to rounding near 1.
 /// </summary>
 public static class Binomial
 {
-    /// <summary>The number of ways to take k of n; 0 if there is none.</summary>
+    /// <summary>The number of ways to choose k of n; 0 if k is out of range.</summary>
     public static long Choose(int n, int k)
     {
         if (k < 0 || k > n)
@@ -23,8 +23,8 @@ public static class Binomial
         return ways;
     }
 
-    /// <summary>The chance that fewer than <paramref name="required"/> of <paramref name="n"/> are up.</summary>
-    /// <param name="up">The chance of each to be up, 0 to 1.</param>
+    /// <summary>The probability that fewer than <paramref name="required"/> of <paramref name="n"/> replicas are up.</summary>
+    /// <param name="up">The probability that one replica is up, from 0 to 1.</param>
     public static double FewerThan(int required, int n, double up)
     {
         var chance = 0.0;

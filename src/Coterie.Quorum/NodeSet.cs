@@ -23,7 +23,7 @@ public readonly record struct NodeSet(ulong Bits)
         return new NodeSet(bits);
     }
 
-    /// <summary><paramref name="count"/> replicas from <paramref name="first"/> on.</summary>
+    /// <summary>The set of <paramref name="count"/> consecutive replicas starting at <paramref name="first"/>.</summary>
     public static NodeSet Range(int first, int count) => new(((1UL << count) - 1) << first);
 
     public bool Contains(int node) => (Bits & (1UL << node)) != 0;
@@ -36,10 +36,10 @@ public readonly record struct NodeSet(ulong Bits)
 
     public NodeSet Except(NodeSet other) => new(Bits & ~other.Bits);
 
-    /// <summary>In it if it was not, out of it if it was.</summary>
+    /// <summary>Returns the set with the replica added if it was absent, or removed if it was present.</summary>
     public NodeSet Toggle(int node) => new(Bits ^ (1UL << node));
 
-    /// <summary>The lowest so many of them, or all if there are fewer.</summary>
+    /// <summary>The given number of lowest-numbered replicas, or all if there are fewer.</summary>
     public NodeSet Lowest(int count)
     {
         var left = Bits;
@@ -51,10 +51,10 @@ public readonly record struct NodeSet(ulong Bits)
         return new NodeSet(Bits & ~left);
     }
 
-    /// <summary>The highest so many of them, or all if there are fewer.</summary>
+    /// <summary>The given number of highest-numbered replicas, or all if there are fewer.</summary>
     public NodeSet Highest(int count) => Except(Lowest(Math.Max(0, Count - count)));
 
-    /// <summary>In order.</summary>
+    /// <summary>The replica numbers in ascending order.</summary>
     public IEnumerable<int> Nodes()
     {
         for (var left = Bits; left != 0; left &= left - 1)

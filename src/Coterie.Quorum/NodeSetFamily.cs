@@ -1,22 +1,22 @@
 namespace Coterie.Quorum;
 
 /// <summary>
-/// A family of sets of replicas, none of which contains another, written down by how many of which group they have: "any 2 of these 3", "any 2 of
-/// these and any 2 of those", or one of several such choices. Forty-five replicas have more sets than can be listed; they never need to be.
+/// A family of replica sets, none of which contains another, described by counts per group: "any 2 of these 3", "any 2 of these and any 2
+/// of those", or several such alternatives. This avoids listing the sets, which is infeasible for 45 replicas.
 /// </summary>
-/// <param name="Choices">Each is a choice of sets: so many from each of its groups, which have no replica in common.</param>
+/// <param name="Choices">The alternatives. Each takes a given number of replicas from each of its disjoint groups.</param>
 public sealed record NodeSetFamily(IReadOnlyList<IReadOnlyList<QuorumPart>> Choices)
 {
-    /// <summary>How large the smallest of them is; null: there is none.</summary>
+    /// <summary>The size of the smallest set; null if the family is empty.</summary>
     public int? Smallest => Choices.Count == 0 ? null : Choices.Min(static parts => parts.Sum(static part => part.Count));
 
     /// <summary>How many sets there are.</summary>
     public long SetCount => Choices.Sum(static parts => parts.Aggregate(1L, static (product, part) => product * Binomial.Choose(part.Group.Count, part.Count)));
 
-    /// <summary>Whether this set contains one of them.</summary>
+    /// <summary>Whether the given set contains a set of this family.</summary>
     public bool IsWithin(NodeSet set) => Choices.Any(parts => parts.All(part => part.Group.And(set).Count >= part.Count));
 
-    /// <summary>The sets themselves, one after the other.</summary>
+    /// <summary>Enumerates the sets of the family.</summary>
     public IEnumerable<NodeSet> Sets() => Choices.SelectMany(static parts => Sets(parts, 0));
 
     private static IEnumerable<NodeSet> Sets(IReadOnlyList<QuorumPart> parts, int index) =>

@@ -2,18 +2,18 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Quorum;
 
-/// <summary>What a read may count on.</summary>
+/// <summary>The consistency guarantee that a read has.</summary>
 public enum QuorumPromise
 {
-    /// <summary>A read meets the latest acknowledged write, wherever the two are asked for.</summary>
+    /// <summary>A read sees the latest acknowledged write, whichever data centres coordinate them.</summary>
     [JsonStringEnumMemberName("strong")]
     Strong,
 
-    /// <summary>It does if both are asked for in the same data centre, whichever that is; not otherwise.</summary>
+    /// <summary>A read is sure to see the latest acknowledged write only if both are coordinated in the same data centre.</summary>
     [JsonStringEnumMemberName("strongWithinDatacenter")]
     StrongWithinDatacenter,
 
-    /// <summary>It may miss it.</summary>
+    /// <summary>A read may miss the latest acknowledged write.</summary>
     [JsonStringEnumMemberName("eventual")]
     Eventual,
 }

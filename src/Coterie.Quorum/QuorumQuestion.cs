@@ -5,25 +5,24 @@ using Coterie.Quorum.Staleness;
 namespace Coterie.Quorum;
 
 /// <summary>
-/// What is asked of the calculator, checked. The command line, the console's API and a link to the console's page all say it in the same words, which
-/// are read here and nowhere else.
+/// A validated input to the quorum calculator. The command line, the console's API and console links share one syntax, parsed only here.
 /// </summary>
 /// <param name="NodeUp">The availability of each node, more than 0 and less than 1.</param>
-/// <param name="Delays">Between nodes.</param>
-/// <param name="RemoteMilliseconds">What one message between two data centres takes longer.</param>
+/// <param name="Delays">The model of message delays between nodes.</param>
+/// <param name="RemoteMilliseconds">The extra delay of a message between two data centres.</param>
 public sealed record QuorumQuestion(
     ReplicaLayout Layout, QuorumSide Read, QuorumSide Write, double NodeUp, DelayModel Delays, double RemoteMilliseconds, NodeSet Dead)
 {
     public const double RemoteMillisecondsMax = 10_000;
 
-    /// <param name="question">Null if something is wrong.</param>
-    /// <param name="problems">What is wrong, a sentence each; empty: nothing is.</param>
+    /// <param name="question">The parsed input; null if it is invalid.</param>
+    /// <param name="problems">One sentence per validation error; empty if there are none.</param>
     public static bool TryParse(QuorumWords words, out QuorumQuestion? question, out IReadOnlyList<string> problems) =>
         TryParse(words, null, out question, out problems);
 
-    /// <param name="measured">The delays that were measured, for who asks for these; null: none.</param>
-    /// <param name="question">Null if something is wrong.</param>
-    /// <param name="problems">What is wrong, a sentence each; empty: nothing is.</param>
+    /// <param name="measured">The measured delays, used if the input selects them; null if there are none.</param>
+    /// <param name="question">The parsed input; null if it is invalid.</param>
+    /// <param name="problems">One sentence per validation error; empty if there are none.</param>
     public static bool TryParse(QuorumWords words, DelayModel? measured, out QuorumQuestion? question, out IReadOnlyList<string> problems)
     {
         question = null;
@@ -61,7 +60,7 @@ public sealed record QuorumQuestion(
         return true;
     }
 
-    /// <summary>The same in words again, as short as they can be said.</summary>
+    /// <summary>Formats the input as text again, in its shortest form.</summary>
     public QuorumWords ToWords() => new()
     {
         Replicas = string.Join(',', Layout.Datacenters.Select(static (datacenter, index) =>
@@ -152,22 +151,22 @@ public sealed record QuorumQuestion(
     }
 }
 
-/// <summary>A question to the calculator as somebody wrote it; what is not said is as it is usual.</summary>
+/// <summary>The unparsed input to the quorum calculator, with defaults for omitted values.</summary>
 public sealed record QuorumWords
 {
-    /// <summary><c>3</c>, or <c>3,3</c>, or <c>east:3,west:2</c>.</summary>
+    /// <summary>The replicas per data centre: <c>3</c>, <c>3,3</c> or <c>east:3,west:2</c>.</summary>
     public string Replicas { get; init; } = "3";
 
-    /// <summary>A number, or a level of CQL.</summary>
+    /// <summary>A number of replicas or a CQL consistency level.</summary>
     public string Read { get; init; } = "QUORUM";
 
-    /// <summary>A number, or a level of CQL.</summary>
+    /// <summary>A number of replicas or a CQL consistency level.</summary>
     public string Write { get; init; } = "QUORUM";
 
-    /// <summary>The data centre whose coordinators are asked to read; null: the first.</summary>
+    /// <summary>The data centre that coordinates reads; null for the first.</summary>
     public string? ReadFrom { get; init; }
 
-    /// <summary>The data centre whose coordinators are asked to write; null: the first.</summary>
+    /// <summary>The data centre that coordinates writes; null for the first.</summary>
     public string? WriteFrom { get; init; }
 
     public string NodeAvailability { get; init; } = "0.99";

@@ -4,30 +4,30 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Quorum;
 
-/// <summary>What reads, or writes, were asked to need: a number of replicas, or a level of CQL.</summary>
-/// <param name="Level">The level that was named; null: a number was.</param>
+/// <summary>The requirement given for reads or for writes: a number of replicas or a CQL consistency level.</summary>
+/// <param name="Level">The consistency level; null if a number was given.</param>
 public sealed record QuorumSide(RequestQuorum Quorum, ConsistencyLevel? Level)
 {
-    // The names that people use first: QUORUM rather than TWO, ALL rather than THREE, and one that says where only when none says it without.
+    // The most familiar names first: QUORUM before TWO, ALL before THREE, and data-centre levels only if no other matches.
     private static readonly ConsistencyLevel[] ByPreference =
     [
         ConsistencyLevel.One, ConsistencyLevel.Quorum, ConsistencyLevel.All, ConsistencyLevel.Two, ConsistencyLevel.Three,
         ConsistencyLevel.LocalOne, ConsistencyLevel.LocalQuorum, ConsistencyLevel.EachQuorum, ConsistencyLevel.Any,
     ];
 
-    /// <summary>As it was asked for: <c>2</c>, <c>LOCAL_QUORUM</c>.</summary>
+    /// <summary>The requirement as it was given, such as <c>2</c> or <c>LOCAL_QUORUM</c>.</summary>
     public string Text => Level is { } level ? ConsistencyLevelNames.Format(level) : Quorum.Requirement.Count.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The level that stands for it in CQL: the one named, or the most usual one that means this number; null: none does.</summary>
+    /// <summary>The given CQL level, or the most common one that is equivalent to the given number; null if none is.</summary>
     public ConsistencyLevel? CqlLevel => Level ?? ByPreference.Where(IsSame).Cast<ConsistencyLevel?>().FirstOrDefault();
 
-    /// <summary>The same, asked from a data centre: a local majority is another number there.</summary>
+    /// <summary>The quorum for a coordinator in the given data centre, where a local majority may have a different size.</summary>
     public RequestQuorum From(int datacenter) => new(
         Quorum.Layout,
         Level is { } level ? ReplicaCounts.For(level, Quorum.Layout.ByName, Quorum.Layout.Datacenters[datacenter].Name) : Quorum.Requirement,
         datacenter);
 
-    /// <param name="letter">R or W, for what is said of it.</param>
+    /// <param name="letter">R or W, for error messages.</param>
     public static bool TryParse(string text, char letter, ReplicaLayout layout, int datacenter, out QuorumSide? side, out string? problem)
     {
         side = null;

@@ -1,6 +1,6 @@
 namespace Coterie.Quorum;
 
-/// <summary>What reads and writes that need so many replicas promise together: exact, over all sets of replicas that could answer.</summary>
+/// <summary>The guarantees of a read quorum and a write quorum, computed exactly over all replica sets that could reply.</summary>
 public sealed class QuorumVerdict
 {
     public QuorumVerdict(QuorumQuestion question)
@@ -26,31 +26,33 @@ public sealed class QuorumVerdict
 
     public QuorumPromise Promise { get; }
 
-    /// <summary>How many replicas a read has in common with the latest acknowledged write, at least: R + W − N where both may go anywhere.</summary>
+    /// <summary>
+    /// The minimum overlap between a read and the latest acknowledged write: R + W − N if neither is tied to data centres.
+    /// </summary>
     public int SureToMeet { get; }
 
-    /// <summary>How many two writes have in common, wherever they are asked for, at least; 0: both may succeed without meeting.</summary>
+    /// <summary>The minimum overlap between two writes from any data centres. If 0, both may succeed on disjoint replicas.</summary>
     public int WritesSureToMeet { get; }
 
-    /// <summary>How many two reads have in common, wherever they are asked for, at least; 0: reads may go back.</summary>
+    /// <summary>The minimum overlap between two reads from any data centres. If 0, reads may not be monotonic.</summary>
     public int ReadsSureToMeet { get; }
 
-    /// <summary>The same as <see cref="SureToMeet"/>, for each data centre that could be written and read from.</summary>
+    /// <summary><see cref="SureToMeet"/> for each pair of writing and reading data centre.</summary>
     public IReadOnlyList<DatacenterPair> Pairs { get; }
 
-    /// <summary>While all replicas of one of these are down, reads fail.</summary>
+    /// <summary>The replica sets whose failure makes reads fail.</summary>
     public NodeSetFamily ReadsStop => Question.Read.Quorum.Blocking;
 
-    /// <summary>While all replicas of one of these are down, writes fail.</summary>
+    /// <summary>The replica sets whose failure makes writes fail.</summary>
     public NodeSetFamily WritesStop => Question.Write.Quorum.Blocking;
 
     /// <summary>
-    /// If all replicas of one of these lose what they have, an acknowledged write may be gone: they may be the only ones that have it yet. For ANY it
-    /// takes none of them: the coordinator's hint may be all there is.
+    /// The replica sets whose data loss may lose an acknowledged write, because they may be its only holders. For ANY this is the empty
+    /// set: the coordinator's hint may be the only copy.
     /// </summary>
     public NodeSetFamily DataMayBeLost => Question.Write.Quorum.Enough;
 
-    /// <summary>With the replicas dead that the question names.</summary>
+    /// <summary>Evaluates the quorums with the input's dead replicas down.</summary>
     public DeadVerdict WithDead()
     {
         var alive = Question.Layout.All.Except(Question.Dead);
@@ -59,10 +61,10 @@ public sealed class QuorumVerdict
     }
 
     /// <summary>
-    /// A write and a read that meet in as few replicas as can be: the write acknowledged before the dead died, with as many of them as it could have had; the read
-    /// answered by those that are left.
+    /// Returns a write and a read with the smallest possible overlap. The write used as many of the dead replicas as possible before they
+    /// died, and the read uses only survivors.
     /// </summary>
-    /// <returns>The read's is null if it cannot be answered.</returns>
+    /// <returns>The two replica sets; the read's is null if the read cannot succeed.</returns>
     public (NodeSet Write, NodeSet? Read) WorstCase()
     {
         var (read, write) = (Question.Read.Quorum, Question.Write.Quorum);
@@ -77,7 +79,7 @@ public sealed class QuorumVerdict
             return write.WorstMeeting(read);
         }
 
-        // As in WorstMeeting: whoever is bound to data centres chooses first.
+        // As in WorstMeeting, the side that is tied to data centres chooses first.
         if (write.IsFree)
         {
             var bound = read.Prefer(Question.Layout.All.Except(dead));
@@ -93,9 +95,9 @@ public sealed class QuorumVerdict
             Enumerable.Range(0, layout.Datacenters.Count).Min(second => one.From(first).SureToMeet(other.From(second))));
 }
 
-/// <param name="SureToMeet">How many replicas a read asked for in the one meets of a write asked for in the other, at least.</param>
+/// <param name="SureToMeet">The minimum overlap between a write from the writer's data centre and a read from the reader's.</param>
 public readonly record struct DatacenterPair(int Writer, int Reader, int SureToMeet);
 
-/// <summary>What still holds while some replicas are dead.</summary>
-/// <param name="DataMayBeLost">If they never come back with what they had.</param>
+/// <summary>The guarantees that remain while some replicas are dead.</summary>
+/// <param name="DataMayBeLost">Whether an acknowledged write may be lost if the dead replicas never return with their data.</param>
 public readonly record struct DeadVerdict(bool ReadsWork, bool WritesWork, bool DataMayBeLost);

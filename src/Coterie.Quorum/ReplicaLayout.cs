@@ -3,8 +3,8 @@ using Coterie.Model.Consistency;
 namespace Coterie.Quorum;
 
 /// <summary>
-/// Where the N replicas of a key are: so many in each data centre. They are numbered from 0, data centre by data centre, so that a set of them is a
-/// <see cref="NodeSet"/>.
+/// The distribution of a key's N replicas over data centres. Replicas are numbered from 0, one data centre after another, so that a set of
+/// them is a <see cref="NodeSet"/>.
 /// </summary>
 public sealed class ReplicaLayout
 {
@@ -14,7 +14,9 @@ public sealed class ReplicaLayout
     private readonly int[] _datacenterOf;
     private readonly NodeSet[] _members;
 
-    /// <exception cref="ArgumentException">No data centre or too many, one with no replica or too many, or two of one name.</exception>
+    /// <exception cref="ArgumentException">
+    /// The number of data centres, or of replicas in one, is out of range, or a name is repeated.
+    /// </exception>
     public ReplicaLayout(IReadOnlyList<ReplicaDatacenter> datacenters)
     {
         if (Problem(datacenters) is { } problem)
@@ -38,15 +40,15 @@ public sealed class ReplicaLayout
 
     public IReadOnlyList<ReplicaDatacenter> Datacenters { get; }
 
-    /// <summary>N.</summary>
+    /// <summary>The total number of replicas, N.</summary>
     public int Replicas { get; }
 
     public NodeSet All => NodeSet.Range(0, Replicas);
 
-    /// <summary>As <see cref="ReplicaCounts.For"/> takes it.</summary>
+    /// <summary>The replica count by data centre name, as <see cref="ReplicaCounts.For"/> expects it.</summary>
     public IReadOnlyDictionary<string, int> ByName { get; }
 
-    /// <summary>One data centre, <c>dc1</c>, or several: <c>dc1</c>, <c>dc2</c> and so on.</summary>
+    /// <summary>Creates a layout with data centres named <c>dc1</c>, <c>dc2</c> and so on.</summary>
     public static ReplicaLayout Of(params ReadOnlySpan<int> replicas)
     {
         var datacenters = new ReplicaDatacenter[replicas.Length];
@@ -58,7 +60,7 @@ public sealed class ReplicaLayout
         return new ReplicaLayout(datacenters);
     }
 
-    /// <summary>Why these cannot be, in a sentence; null: they can.</summary>
+    /// <summary>Returns a sentence that says why the data centres are invalid, or null if they are valid.</summary>
     public static string? Problem(IReadOnlyList<ReplicaDatacenter> datacenters) =>
         datacenters.Count is < 1 or > DatacentersMax ? $"there must be from 1 to {DatacentersMax} data centres, not {datacenters.Count}"
         : datacenters.FirstOrDefault(static datacenter => datacenter.Replicas is < 1 or > ReplicasPerDatacenterMax) is { } wrong
@@ -70,7 +72,7 @@ public sealed class ReplicaLayout
 
     public NodeSet In(int datacenter) => _members[datacenter];
 
-    /// <summary>A replica as people call it: <c>3</c> in one data centre, <c>dc2/1</c> in several.</summary>
+    /// <summary>A replica's display name: <c>3</c> with one data centre, <c>dc2/1</c> with several.</summary>
     public string NameOf(int node)
     {
         var datacenter = _datacenterOf[node];

@@ -3,14 +3,14 @@ using Coterie.Model.Consistency;
 namespace Coterie.Quorum;
 
 /// <summary>
-/// What one request needs of the replicas, asked from one data centre: the quorum system of a consistency level, in the sense of Gifford (1979) and of
-/// Garcia-Molina and Barbara (1985). Every level is "so many of this group, and so many of that one", with groups that have nothing in common: all
-/// replicas, one data centre, or each. Everything here is exact over sets of replicas because of that, without listing any.
+/// The quorum system of a consistency level for a coordinator in one data centre, in the sense of Gifford (1979) and of Garcia-Molina and
+/// Barbara (1985). Every level requires a count from each of some disjoint groups: all replicas, one data centre, or each data centre. This
+/// makes all results exact without listing the replica sets.
 /// </summary>
 public sealed class RequestQuorum
 {
-    /// <param name="datacenter">Where the coordinator is; matters to the local levels only.</param>
-    /// <exception cref="ArgumentException">It needs more replicas than there are, or fewer than one.</exception>
+    /// <param name="datacenter">The coordinator's data centre. Only the local levels depend on it.</param>
+    /// <exception cref="ArgumentException">The requirement is for more replicas than exist, or for fewer than one.</exception>
     public RequestQuorum(ReplicaLayout layout, ReplicaRequirement requirement, int datacenter = 0)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(datacenter);
@@ -42,49 +42,46 @@ public sealed class RequestQuorum
 
     public int Datacenter { get; }
 
-    /// <summary>What must answer, all of it; empty for ANY, which a hint satisfies.</summary>
+    /// <summary>The per-group requirements, all of which must be met; empty for ANY, which a hint satisfies.</summary>
     public IReadOnlyList<QuorumPart> Parts { get; }
 
-    /// <summary>Any replicas will do, wherever they are.</summary>
+    /// <summary>Whether any replicas satisfy the quorum, regardless of data centre.</summary>
     public bool IsFree => Parts is [{ Datacenter: null }];
 
-    /// <summary>How many replicas have answered when the request succeeds, at least.</summary>
+    /// <summary>The minimum number of replies to a successful request.</summary>
     public int Size => Parts.Sum(static part => part.Count);
 
-    /// <summary>The smallest sets of replicas that are enough.</summary>
+    /// <summary>The minimal replica sets that satisfy the quorum.</summary>
     public NodeSetFamily Enough => new([Parts]);
 
-    /// <summary>The smallest sets of replicas without which there is never enough: while all of one are down such requests fail. None for ANY.</summary>
+    /// <summary>The minimal replica sets whose failure makes the quorum unreachable. None for ANY.</summary>
     public NodeSetFamily Blocking =>
         new([.. Parts.Select(static IReadOnlyList<QuorumPart> (part) => [part with { Count = part.Group.Count - part.Count + 1 }])]);
 
     public bool IsMetBy(NodeSet alive) => Parts.All(part => part.Group.And(alive).Count >= part.Count);
 
     /// <summary>
-    /// The chance that not enough replicas are up. Data centres are taken to fail node by node; one that fails as a whole is a chance that nobody's
-    /// node availability has in it.
+    /// The probability that too few replicas are up. Nodes are assumed to fail independently; the outage of a whole data centre is not
+    /// modelled.
     /// </summary>
-    /// <param name="nodeUp">The chance of each replica to be up, each by itself.</param>
+    /// <param name="nodeUp">The probability that one replica is up.</param>
     public double Unavailability(double nodeUp)
     {
         var down = 0.0;
         foreach (var part in Parts)
         {
-            // 1 - (1 - a)(1 - b), without the ones.
+            // Equals 1 - (1 - a)(1 - b), but avoids rounding near 1.
             down += Binomial.FewerThan(part.Count, part.Group.Count, nodeUp) * (1 - down);
         }
 
         return down;
     }
 
-    /// <summary>
-    /// Two sets that satisfy the two requests and have as few replicas in common as can be: what a request may meet at worst. How many that are is
-    /// how many it is sure to meet.
-    /// </summary>
+    /// <summary>Returns two replica sets that satisfy this quorum and the other with the smallest possible overlap.</summary>
     public (NodeSet Own, NodeSet Other) WorstMeeting(RequestQuorum other)
     {
-        // Whoever is bound to data centres chooses first: the one who may go anywhere can then avoid it as far as there is room. Within one group
-        // all replicas are alike, so which of them the first one takes makes no difference.
+        // The side tied to data centres chooses first, so that the free side can avoid it as far as possible. Replicas within a group are
+        // interchangeable, so the first side's choice does not matter.
         if (IsFree)
         {
             var bound = other.Choose(static (group, count) => group.Highest(count));
@@ -95,14 +92,16 @@ public sealed class RequestQuorum
         return (own, other.Avoid(own, static (group, count) => group.Highest(count)));
     }
 
-    /// <summary>How many replicas any set that satisfies this and any set that satisfies the other have in common, at least.</summary>
+    /// <summary>The minimum overlap between any set that satisfies this quorum and any that satisfies the other.</summary>
     public int SureToMeet(RequestQuorum other)
     {
         var (own, others) = WorstMeeting(other);
         return own.And(others).Count;
     }
 
-    /// <summary>A smallest set that is enough, from the first of these sets as far as it goes, then from the next, then from all.</summary>
+    /// <summary>
+    /// Builds a minimal set that satisfies the quorum, taking replicas from the preferred sets in order, and then from the rest.
+    /// </summary>
     public NodeSet Prefer(params ReadOnlySpan<NodeSet> preferred)
     {
         var chosen = NodeSet.Empty;

@@ -2,11 +2,11 @@ using Coterie.Quorum.Staleness;
 
 namespace Coterie.Quorum.Reports;
 
-/// <summary>Latency and staleness, predicted. All times in milliseconds.</summary>
-/// <param name="Trials">Each chance has a standard error of at most 0.5/√trials.</param>
-/// <param name="SeenAtOnce">The chance that a read which begins when the write is acknowledged sees it.</param>
-/// <param name="SeenWithin">How long after the acknowledgement a read must begin to see the write with each chance.</param>
-/// <param name="Curve">The chance to see it, over time.</param>
+/// <summary>Predicted latency and staleness. All times are in milliseconds.</summary>
+/// <param name="Trials">The number of simulated trials. Each probability has a standard error of at most 0.5/√trials.</param>
+/// <param name="SeenAtOnce">The probability that a read sees a write if it starts at the moment of the acknowledgement.</param>
+/// <param name="SeenWithin">For each probability, how long after the acknowledgement a read must start to see the write.</param>
+/// <param name="Curve">The probability of seeing the write, as a function of time.</param>
 public sealed record DelayReport(
     string Model,
     int Trials,
@@ -16,7 +16,7 @@ public sealed record DelayReport(
     IReadOnlyList<PercentileReport> SeenWithin,
     IReadOnlyList<CurvePoint> Curve)
 {
-    /// <summary>Enough for the third nine, and few enough that nobody waits for them.</summary>
+    /// <summary>Enough trials to resolve 99.9 %, and few enough to finish without a noticeable wait.</summary>
     public const int UsualTrials = 100_000;
 
     private const int CurvePoints = 60;
@@ -36,14 +36,14 @@ public sealed record DelayReport(
         [.. Chances.Select(chance => new PercentileReport(chance, result.SeenWithin(chance)))],
         CurveOf(result));
 
-    /// <summary>As far as anything happens: until all but one read in a thousand see the write, in even steps.</summary>
+    /// <summary>Samples the curve in even steps, up to the time at which 99.9 % of reads see the write.</summary>
     private static CurvePoint[] CurveOf(WarsResult result)
     {
         var end = NiceEnd(Math.Max(result.SeenWithin(.999), 1));
         return [.. Enumerable.Range(0, CurvePoints + 1).Select(i => end * i / CurvePoints).Select(at => new CurvePoint(at, result.SeenAfter(at)))];
     }
 
-    /// <summary>The next 1, 2 or 5 times a power of ten.</summary>
+    /// <summary>Rounds up to 1, 2 or 5 times a power of ten.</summary>
     private static double NiceEnd(double least)
     {
         var power = Math.Pow(10, Math.Floor(Math.Log10(least)));
@@ -51,7 +51,7 @@ public sealed record DelayReport(
     }
 }
 
-/// <param name="Share">0.99: for 99 in a hundred.</param>
+/// <param name="Share">The percentile as a fraction, such as 0.99.</param>
 public readonly record struct PercentileReport(double Share, double Milliseconds);
 
 public readonly record struct CurvePoint(double Milliseconds, double Seen);

@@ -2,20 +2,20 @@ using System.Globalization;
 
 namespace Coterie.Quorum.Reports;
 
-/// <summary>Shares in per cent. One that is less than 1 never reads as 100 %, nor one that is more than 0 as 0 %.</summary>
+/// <summary>Formats fractions as percentages. A value below 1 is never shown as 100 %, nor one above 0 as 0 %.</summary>
 public static class Percentages
 {
-    // Nobody counts nines in a row that is longer.
+    // A longer run of nines is unreadable.
     private const double LeastMissing = 1e-10;
     private const double LeastShare = 1e-3;
 
-    /// <summary>As many digits as there are nines, and one.</summary>
+    /// <summary>Formats a fraction with one more digit than it has leading nines.</summary>
     public static string Of(double share) => Of(share, 1 - share);
 
-    /// <summary>The share of the time in which requests are answered.</summary>
+    /// <summary>Formats the fraction of time in which requests succeed.</summary>
     public static string Of(AvailabilityReport report) => Of(report.Availability, report.Unavailability);
 
-    /// <param name="missing">To 1: where it is too small to make the share less than 1 in a double, it counts all the same.</param>
+    /// <param name="missing">1 − share, passed separately because it may be too small to survive in the share's double.</param>
     private static string Of(double share, double missing)
     {
         var digits = missing > 0 ? Math.Clamp((int)Math.Ceiling(-Math.Log10(missing)), 1, 12) : 0;

@@ -2,16 +2,16 @@ using Coterie.Quorum.Staleness;
 
 namespace Coterie.Quorum.Reports;
 
-/// <summary>The calculator's answer, for programs: what <c>coterie quorum --json</c> prints and <c>/api/quorum</c> answers.</summary>
-/// <param name="N">Replicas.</param>
-/// <param name="R">How many answer a read, at least.</param>
-/// <param name="W">How many have a write when it is acknowledged, at least; 0 for ANY.</param>
+/// <summary>The calculator's result as JSON: the output of <c>coterie quorum --json</c> and <c>/api/quorum</c>.</summary>
+/// <param name="N">The number of replicas.</param>
+/// <param name="R">The minimum number of replicas that reply to a read.</param>
+/// <param name="W">The minimum number of replicas that have a write when it is acknowledged; 0 for ANY.</param>
 /// <param name="Promise">strong, strongWithinDatacenter or eventual.</param>
-/// <param name="Why">In a sentence or two.</param>
-/// <param name="Cautions">What is not promised all the same.</param>
-/// <param name="SureToMeet">How many replicas a read has in common with the latest acknowledged write, at least.</param>
-/// <param name="Datacenters">The same for each data centre that could be written and read from.</param>
-/// <param name="Delays">Null if they were not asked for.</param>
+/// <param name="Why">A short explanation of the guarantee.</param>
+/// <param name="Cautions">Caveats that apply despite the guarantee.</param>
+/// <param name="SureToMeet">The minimum overlap between a read and the latest acknowledged write.</param>
+/// <param name="Datacenters">The minimum overlap for each pair of writing and reading data centre.</param>
+/// <param name="Delays">Predicted latency and staleness; null if not requested.</param>
 public sealed record QuorumReport(
     QuorumWords Question,
     int N,
@@ -30,7 +30,7 @@ public sealed record QuorumReport(
     AvailabilityReport Writes,
     DelayReport? Delays)
 {
-    /// <param name="delays">From <see cref="WarsSimulation"/>, if wanted.</param>
+    /// <param name="delays">The result of <see cref="WarsSimulation"/>, or null.</param>
     public static QuorumReport Of(QuorumVerdict verdict, DelayReport? delays)
     {
         var question = verdict.Question;
@@ -63,11 +63,13 @@ public sealed record PairReport(string WriteFrom, string ReadFrom, int SureToMee
 
 public sealed record FailureReport(FamilyReport ReadsStop, FamilyReport WritesStop, FamilyReport DataMayBeLost);
 
-/// <summary>Sets of replicas with one consequence, smallest sets only.</summary>
-/// <param name="Smallest">How many replicas it takes; null: there is no such set; 0: it may happen with no replica failing.</param>
-/// <param name="Description">Which sets, in words.</param>
+/// <summary>The minimal replica sets whose failure has a given consequence.</summary>
+/// <param name="Smallest">
+/// The size of the smallest set; null if there is none, 0 if the consequence can occur with no replica failing.
+/// </param>
+/// <param name="Description">The sets, described in words.</param>
 /// <param name="SetCount">How many sets there are.</param>
-/// <param name="Sets">The first of them, each as the names of its replicas.</param>
+/// <param name="Sets">The first sets, each as a list of replica names.</param>
 public sealed record FamilyReport(int? Smallest, string Description, long SetCount, IReadOnlyList<IReadOnlyList<string>> Sets)
 {
     private const int SetsMax = 100;
@@ -79,12 +81,12 @@ public sealed record FamilyReport(int? Smallest, string Description, long SetCou
         [.. family.Sets().Take(SetsMax).Select(IReadOnlyList<string> (set) => [.. set.Nodes().Select(layout.NameOf)])]);
 }
 
-/// <param name="Replicas">The dead ones.</param>
-/// <param name="DataMayBeLost">If they never come back with what they had.</param>
+/// <param name="Replicas">The names of the dead replicas.</param>
+/// <param name="DataMayBeLost">Whether an acknowledged write may be lost if the dead replicas never return with their data.</param>
 public sealed record DeadReport(IReadOnlyList<string> Replicas, bool ReadsWork, bool WritesWork, bool DataMayBeLost);
 
-/// <param name="Unavailability">1 − availability, without its rounding.</param>
-/// <param name="Nines">−log₁₀ of that; null: it is never unavailable.</param>
+/// <param name="Unavailability">1 − availability, computed directly to avoid rounding.</param>
+/// <param name="Nines">−log₁₀ of the unavailability; null if that is zero.</param>
 public sealed record AvailabilityReport(double Availability, double Unavailability, double? Nines, double MinutesDownAMonth)
 {
     /// <summary>A twelfth of a Gregorian year.</summary>

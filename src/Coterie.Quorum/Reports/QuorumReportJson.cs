@@ -8,5 +8,5 @@ namespace Coterie.Quorum.Reports;
 [JsonSerializable(typeof(QuorumProblems))]
 public sealed partial class QuorumReportJson : JsonSerializerContext;
 
-/// <summary>Why there is no answer.</summary>
+/// <summary>The validation errors returned instead of a report.</summary>
 public sealed record QuorumProblems(IReadOnlyList<string> Problems);

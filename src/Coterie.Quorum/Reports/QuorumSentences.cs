@@ -1,6 +1,6 @@
 namespace Coterie.Quorum.Reports;
 
-/// <summary>The verdicts in words, the same on the command line and on a page.</summary>
+/// <summary>Describes the calculator's results in words, for both the command line and the console.</summary>
 public static class QuorumSentences
 {
     public static string Title(QuorumPromise promise) => promise switch
@@ -22,15 +22,18 @@ public static class QuorumSentences
         {
             var replicas = read.Layout.Replicas;
             return reads.Count + writes.Count > replicas
-                ? $"R + W = {reads.Count} + {writes.Count} = {reads.Count + writes.Count} is more than N = {replicas}: the {Replicas(reads.Count)} that {(reads.Count == 1 ? "answers" : "answer")} a read and the {Replicas(writes.Count)} "
+                ? $"R + W = {reads.Count} + {writes.Count} = {reads.Count + writes.Count} is more than N = {replicas}: "
+                    + $"the {Replicas(reads.Count)} that {(reads.Count == 1 ? "answers" : "answer")} a read "
+                    + $"and the {Replicas(writes.Count)} "
                     + $"that took the latest write have at least {verdict.SureToMeet} in common, no matter which they are."
-                : $"R + W = {reads.Count} + {writes.Count} = {reads.Count + writes.Count} is not more than N = {replicas}: a read may be answered by {Replicas(reads.Count)} that the latest write has not reached yet.";
+                : $"R + W = {reads.Count} + {writes.Count} = {reads.Count + writes.Count} is not more than N = {replicas}: "
+                    + $"a read may be answered by {Replicas(reads.Count)} that the latest write has not reached yet.";
         }
 
         return WhyPlaces(verdict, Describe(read), Describe(write));
     }
 
-    /// <summary>What is not promised all the same.</summary>
+    /// <summary>Lists the caveats that apply despite the guarantee.</summary>
     public static IReadOnlyList<string> Cautions(QuorumVerdict verdict)
     {
         var cautions = new List<string>();
@@ -63,7 +66,7 @@ public static class QuorumSentences
         return cautions;
     }
 
-    /// <summary><c>any 2 of the 3 replicas</c>.</summary>
+    /// <summary>Describes a family of sets in words, such as <c>any 2 of the 3 replicas</c>.</summary>
     public static string Describe(NodeSetFamily family, ReplicaLayout layout) =>
         family.Choices.Count == 0 ? "none"
         : string.Join(", or ", family.Choices.Select(parts => parts.Count == 0 ? "no replica: a hint may be the only copy" : string.Join(" and ", parts.Select(part => Describe(part, layout)))));

@@ -5,19 +5,19 @@ using System.Runtime.Intrinsics;
 
 namespace Coterie.Quorum.Staleness;
 
-/// <summary>How long one kind of message takes, in milliseconds: a distribution, drawn from by inversion.</summary>
+/// <summary>The delay distribution of one kind of message, in milliseconds, sampled by inverse transform.</summary>
 public abstract class Delay
 {
-    /// <summary>As <see cref="DelayText"/> reads it.</summary>
+    /// <summary>The distribution in the syntax that <see cref="DelayText"/> parses.</summary>
     public abstract string Text { get; }
 
-    /// <summary>Turns uniform numbers, more than 0 and at most 1, into delays, in place.</summary>
+    /// <summary>Converts uniform random numbers in (0, 1] into delays, in place.</summary>
     public abstract void Draw(Span<double> uniform);
 
     protected static string Number(double value) => value.ToString("0.######", CultureInfo.InvariantCulture);
 }
 
-/// <summary>Always the same.</summary>
+/// <summary>A fixed delay.</summary>
 public sealed class ConstantDelay(double milliseconds) : Delay
 {
     public override string Text => Number(milliseconds);
@@ -25,7 +25,7 @@ public sealed class ConstantDelay(double milliseconds) : Delay
     public override void Draw(Span<double> uniform) => uniform.Fill(milliseconds);
 }
 
-/// <summary>Any value between two, each as likely.</summary>
+/// <summary>A delay uniformly distributed between two bounds.</summary>
 public sealed class UniformDelay(double least, double most) : Delay
 {
     public override string Text => $"uniform({Number(least)},{Number(most)})";
@@ -40,13 +40,13 @@ public sealed class UniformDelay(double least, double most) : Delay
 }
 
 /// <summary>
-/// A Pareto distribution with this chance, else an exponential one: the body and the tail of what was measured in production, as Bailis and others fit
-/// it (VLDB 2012, table 3). Chance 0 is an exponential distribution, chance 1 a Pareto one.
+/// A mixture of a Pareto body and an exponential tail, as fitted to production measurements by Bailis and others (VLDB 2012, table 3). A
+/// body probability of 0 gives a pure exponential distribution, and 1 a pure Pareto one.
 /// </summary>
-/// <param name="bodyChance">Of the Pareto part.</param>
-/// <param name="least">Its smallest value, xₘ.</param>
-/// <param name="shape">Its α.</param>
-/// <param name="rate">Of the exponential part, λ, per millisecond: its mean is 1/λ.</param>
+/// <param name="bodyChance">The probability of the Pareto component.</param>
+/// <param name="least">The Pareto minimum, xₘ.</param>
+/// <param name="shape">The Pareto shape, α.</param>
+/// <param name="rate">The exponential rate λ, per millisecond; the mean is 1/λ.</param>
 public sealed class ParetoExponentialDelay(double bodyChance, double least, double shape, double rate) : Delay
 {
     public override string Text =>
@@ -59,10 +59,10 @@ public sealed class ParetoExponentialDelay(double bodyChance, double least, doub
     public static ParetoExponentialDelay Pareto(double least, double shape) => new(1, least, shape, 1);
 
     /// <summary>
-    /// One uniform number u says both which part (u at most the chance of the body, or more) and, stretched back to 0 to 1, where in it. With
-    /// v so stretched, −ln v is exponential with mean 1, and xₘ·exp(−ln v / α) is Pareto: a logarithm and an exponential for each, four at a time.
+    /// One uniform number selects the component (the body if it is at most the body's probability) and is then rescaled to v in (0, 1]. −ln
+    /// v is exponential with mean 1, and xₘ·exp(−ln v / α) is Pareto. Processes four values at a time.
     /// </summary>
-    // Compiled once, whole: a page's first answer would otherwise run the slow code that is meant for what runs once.
+    // Skip tiered compilation, or the console's first request would run unoptimized code.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void Draw(Span<double> uniform)
     {
@@ -82,7 +82,7 @@ public sealed class ParetoExponentialDelay(double bodyChance, double least, doub
     {
         var isBody = Vector256.LessThanOrEqual(u, Vector256.Create(bodyChance));
 
-        // The part that is not taken would divide by nothing where there is only one part.
+        // With only one component, the unused branch would otherwise divide by zero.
         var body = u / Vector256.Create(Math.Max(bodyChance, double.Epsilon));
         var tail = (u - Vector256.Create(bodyChance)) / Vector256.Create(bodyChance < 1 ? 1 - bodyChance : 1);
         var exponential = -Vector256.Log(Vector256.ConditionalSelect(isBody, body, tail));
@@ -93,12 +93,12 @@ public sealed class ParetoExponentialDelay(double bodyChance, double least, doub
     }
 }
 
-/// <summary>What was measured: each sample as likely as any other.</summary>
+/// <summary>An empirical distribution that draws uniformly from measured samples.</summary>
 public sealed class SampledDelay : Delay
 {
     private readonly double[] _samples;
 
-    /// <exception cref="ArgumentException">No sample, or one that is no delay.</exception>
+    /// <exception cref="ArgumentException">There are no samples, or one is negative or not finite.</exception>
     public SampledDelay(IReadOnlyList<double> samples)
     {
         if (samples.Count == 0 || samples.Any(static sample => !double.IsFinite(sample) || sample < 0))

@@ -3,13 +3,13 @@ using Coterie.Model;
 namespace Coterie.Quorum.Staleness;
 
 /// <summary>
-/// How long the four messages of a write and a read take (WARS, Bailis and others, VLDB 2012, §4.1): a write on its way to a replica, its
-/// acknowledgement, a read on its way, its answer.
+/// The delays of the four WARS messages (Bailis and others, VLDB 2012, §4.1): the write to a replica, its acknowledgement, the read request
+/// and its reply.
 /// </summary>
-/// <param name="Name">As <see cref="TryParse"/> reads it.</param>
+/// <param name="Name">The model's name, as <see cref="TryParse"/> accepts it.</param>
 public sealed record DelayModel(string Name, string Description, Delay Write, Delay Acknowledge, Delay Read, Delay Answer)
 {
-    /// <summary>The name of what was measured, of which there is one at a time: <see cref="OfRoundTrips"/>.</summary>
+    /// <summary>The name of the single model measured on the cluster (<see cref="OfRoundTrips"/>).</summary>
     public const string MeasuredName = "cluster";
 
     private const int TextLengthMax = 500;
@@ -29,21 +29,21 @@ public sealed record DelayModel(string Name, string Description, Delay Write, De
     public static DelayModel Yammer { get; } =
         new("ymmr", "Yammer", new ParetoExponentialDelay(.939, 3, 3.35, .0028), YammerMessage, YammerMessage, YammerMessage);
 
-    /// <summary>The paper's.</summary>
+    /// <summary>The models from the paper.</summary>
     public static IReadOnlyList<DelayModel> Known { get; } = [LinkedInSsd, LinkedInDisk, Yammer];
 
     /// <summary>
-    /// The sample of a message and the sample of its answer that were measured together are drawn together: <see cref="Write"/> with <see cref="Acknowledge"/>,
-    /// <see cref="Read"/> with <see cref="Answer"/>. All four must then be of samples, each as many as its other.
+    /// Whether a message and its reply are drawn from the same measurement: <see cref="Write"/> with <see cref="Acknowledge"/>,
+    /// <see cref="Read"/> with <see cref="Answer"/>. If so, all four must be sampled delays, with equal sample counts within each pair.
     /// </summary>
     public bool IsPaired { get; private init; }
 
     /// <summary>
-    /// From round trips between coordinators and replicas, in milliseconds, since nobody can measure one way without clocks that agree. A read's is halved. The way
-    /// back of a write is taken to be as long as half a usual read, and at most half its own time: what a write takes longer is the replica's work,
-    /// its disk above all, before which no read sees it.
+    /// Builds a model from coordinator-replica round trips in milliseconds, since one-way delays need synchronized clocks. A read's round
+    /// trip is halved. A write's acknowledgement gets half the median read, and at most half its own round trip. The rest of the write is
+    /// the replica's work, mostly disk, and reads cannot see the write until that is done.
     /// </summary>
-    /// <exception cref="ArgumentException">No sample, or one that is no delay.</exception>
+    /// <exception cref="ArgumentException">There are no samples, or one is negative or not finite.</exception>
     public static DelayModel OfRoundTrips(IReadOnlyList<double> writes, IReadOnlyList<double> reads, string description)
     {
         var half = new SampledDelay([.. reads.Select(static trip => trip / 2)]);
@@ -54,9 +54,10 @@ public sealed record DelayModel(string Name, string Description, Delay Write, De
     }
 
     /// <summary>
-    /// A known model by its name, or one's own: <c>w=exp(5);a=1;r=exp(1);s=1</c>, where <c>ars=</c> says three at once and <c>wars=</c> all four.
+    /// Parses a known model's name or a custom model such as <c>w=exp(5);a=1;r=exp(1);s=1</c>. <c>ars=</c> sets three delays at once, and
+    /// <c>wars=</c> all four.
     /// </summary>
-    /// <param name="measured">What <see cref="MeasuredName"/> means; null: nothing was measured.</param>
+    /// <param name="measured">The model that <see cref="MeasuredName"/> selects; null if none was measured.</param>
     public static bool TryParse(string text, DelayModel? measured, out DelayModel? model, out string? problem)
     {
         text = text.Trim();

@@ -4,25 +4,27 @@ using Coterie.Model;
 namespace Coterie.Quorum.Staleness;
 
 /// <summary>
-/// Delays as people write them, in milliseconds: <c>2</c>, <c>uniform(1,5)</c>, <c>exp(10)</c> with its mean, <c>pareto(0.2,3)</c> with its least
-/// value and shape, <c>mix(0.9,0.2,10,1.7)</c>: with chance 0.9 Pareto of 0.2 and 10, else exponential with rate 1.7 per millisecond.
+/// Parses delay distributions, in milliseconds: <c>2</c>, <c>uniform(1,5)</c>, <c>exp(10)</c> (the mean), <c>pareto(0.2,3)</c> (minimum and
+/// shape), and <c>mix(0.9,0.2,10,1.7)</c>: Pareto(0.2, 10) with probability 0.9, otherwise exponential with rate 1.7 per millisecond.
 /// </summary>
 public static class DelayText
 {
     public const string Forms = "2, uniform(1,5), exp(10), pareto(0.2,3), mix(0.9,0.2,10,1.7)";
 
-    // Beyond these, nothing is said of a database any more, and sums lose their meaning.
+    // Values outside these bounds are unrealistic for a database, and their sums would be meaningless.
     private const double LeastNumber = 1e-6;
     private const double MostNumber = 1e6;
 
-    // The rarest of the numbers drawn, 2⁻⁵³, makes a Pareto delay of least · 2^(53 / shape): with a shape of 0.01 that is more than a double can hold, and the
-    // difference of two such delays is no number. With this one it is at most 10¹⁶⁶, and all sums are finite.
+    // The smallest random number, 2⁻⁵³, gives a Pareto delay of least · 2^(53 / shape). A shape of 0.01 would overflow a double and make
+    // differences NaN. With this minimum, delays are at most 10¹⁶⁶ and all sums are finite.
     private const double LeastShape = 0.1;
 
-    /// <summary>Null if it is none of the forms, or a number in it makes no sense.</summary>
+    /// <summary>Returns null if the text matches none of the forms, or a number is out of range.</summary>
     public static Delay? Parse(string text) => Parse(text, out _);
 
-    /// <param name="problem">Why a delay that has one of the forms is refused all the same, in a sentence; null: it is not, or there is no more to say than what the forms are.</param>
+    /// <param name="problem">
+    /// A sentence that says why a well-formed delay was rejected; null if it was accepted or there is no specific reason.
+    /// </param>
     /// <inheritdoc cref="Parse(string)"/>
     public static Delay? Parse(string text, out string? problem)
     {

@@ -1,11 +1,11 @@
 namespace Coterie.Quorum.Staleness;
 
-/// <summary>Numbers in order: which share of them is at most so large, and how large a share of them is at most.</summary>
+/// <summary>Sorted samples that answer percentile and cumulative-distribution queries.</summary>
 public sealed class SortedSamples
 {
     private readonly double[] _sorted;
 
-    /// <summary>Takes the array over.</summary>
+    /// <summary>Takes ownership of the array and sorts it in place.</summary>
     public SortedSamples(double[] samples)
     {
         Array.Sort(samples);
@@ -14,10 +14,10 @@ public sealed class SortedSamples
 
     public int Count => _sorted.Length;
 
-    /// <summary>Of none, 0.</summary>
+    /// <summary>The fraction of samples at or below the value; 0 if there are none.</summary>
     public double ShareUpTo(double value)
     {
-        // The first that is larger.
+        // Binary search for the first larger sample.
         var (low, high) = (0, _sorted.Length);
         while (low < high)
         {
@@ -28,6 +28,6 @@ public sealed class SortedSamples
         return _sorted.Length == 0 ? 0 : (double)low / _sorted.Length;
     }
 
-    /// <summary>This share of them is at most so large. There must be one.</summary>
+    /// <summary>The percentile: the value that this fraction of the samples does not exceed. Requires at least one sample.</summary>
     public double At(double share) => _sorted[Math.Min(_sorted.Length - 1, (int)(share * _sorted.Length))];
 }

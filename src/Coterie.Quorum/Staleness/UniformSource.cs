@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Coterie.Quorum.Staleness;
 
 /// <summary>
-/// Uniform numbers under a seed: xoshiro256++ (Blackman and Vigna, 2019), begun by SplitMix64. The same seed gives the same numbers on every machine
-/// and version of .NET, which a seeded <see cref="Random"/> does not promise.
+/// A seeded uniform random generator: xoshiro256++ (Blackman and Vigna, 2019), initialized by SplitMix64. Unlike a seeded
+/// <see cref="Random"/>, it gives the same sequence on every machine and version of .NET.
 /// </summary>
 internal struct UniformSource
 {
@@ -23,8 +23,8 @@ internal struct UniformSource
         _d = Mix(ref seed);
     }
 
-    /// <summary>Each more than 0 and at most 1.</summary>
-    // Compiled once, whole: a page's first answer would otherwise run the slow code that is meant for what runs once.
+    /// <summary>Fills the span with numbers in (0, 1].</summary>
+    // Skip tiered compilation, or the console's first request would run unoptimized code.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Fill(Span<double> values)
     {

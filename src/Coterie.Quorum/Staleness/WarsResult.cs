@@ -1,13 +1,13 @@
 namespace Coterie.Quorum.Staleness;
 
-/// <summary>What many trials of a write and a read gave.</summary>
+/// <summary>The results of many simulated write-then-read trials.</summary>
 public sealed class WarsResult
 {
     private readonly SortedSamples _needed;
     private readonly SortedSamples _read;
     private readonly SortedSamples _write;
 
-    /// <summary>Takes the arrays over.</summary>
+    /// <summary>Takes ownership of the arrays.</summary>
     internal WarsResult(double[] needed, double[] read, double[] write)
     {
         _needed = new SortedSamples(needed);
@@ -17,21 +17,23 @@ public sealed class WarsResult
 
     public int Trials => _needed.Count;
 
-    /// <summary>The chance that a read sees a write which was acknowledged so long before the read began.</summary>
+    /// <summary>The probability that a read sees a write acknowledged this long before the read started.</summary>
     public double SeenAfter(double milliseconds) => _needed.ShareUpTo(milliseconds);
 
-    /// <summary>How long after the acknowledgement a read must begin to see the write with this chance, in milliseconds; 0: at once.</summary>
+    /// <summary>
+    /// The milliseconds after the acknowledgement at which a read sees the write with this probability; 0 if it does at once.
+    /// </summary>
     public double SeenWithin(double chance) => Math.Max(0, _needed.At(chance));
 
-    /// <summary>So long, in milliseconds, takes this share of reads at most.</summary>
+    /// <summary>The read latency at this percentile (a fraction), in milliseconds.</summary>
     public double ReadPercentile(double share) => _read.At(share);
 
-    /// <summary>So long, in milliseconds, takes this share of writes at most.</summary>
+    /// <summary>The write latency at this percentile (a fraction), in milliseconds.</summary>
     public double WritePercentile(double share) => _write.At(share);
 
-    /// <summary>The share of reads that take so long at most.</summary>
+    /// <summary>The fraction of reads that complete within this time.</summary>
     public double ReadsWithin(double milliseconds) => _read.ShareUpTo(milliseconds);
 
-    /// <summary>The share of writes that take so long at most.</summary>
+    /// <summary>The fraction of writes that complete within this time.</summary>
     public double WritesWithin(double milliseconds) => _write.ShareUpTo(milliseconds);
 }

@@ -3,18 +3,18 @@ using System.Runtime.CompilerServices;
 namespace Coterie.Quorum.Staleness;
 
 /// <summary>
-/// Predicts latency and staleness by trying: the WARS model of Bailis and others, "Probabilistically Bounded Staleness for Practical Partial Quorums",
-/// VLDB 2012, §4.
+/// Predicts latency and staleness by Monte Carlo simulation of the WARS model: Bailis and others, "Probabilistically Bounded Staleness for
+/// Practical Partial Quorums", VLDB 2012, §4.
 /// </summary>
 /// <remarks>
-/// One trial: a write goes to all replicas at once and is acknowledged when enough have acknowledged it; a read goes to all replicas, t after that, and
-/// is answered when enough have answered. It sees the write if the write had reached one of these before the read did. So each trial gives the
-/// least t with which its read would have seen its write, and the whole curve comes out of one run. Nobody is down in this model, nothing is repaired,
-/// and no other write comes between; ANY is ONE in it, since a hint is for a replica that does not answer.
+/// In each trial, a write goes to all replicas and completes when enough acknowledge it. A time t later, a read goes to all replicas and
+/// completes when enough reply. It sees the write if the write reached one of those first. Each trial yields the smallest such t, so one
+/// run gives the whole curve. The model has no failures, repair or concurrent writes. ANY is treated as ONE, since hints are only for
+/// replicas that do not reply.
 /// </remarks>
 public sealed class WarsSimulation
 {
-    // A block's delays are drawn together, which is what makes them cheap, and stay in the first-level cache.
+    // Delays are drawn in blocks, which is cheaper; a block fits in the L1 cache.
     private const int BlockTrials = 128;
 
     private readonly DelayModel _model;
@@ -24,7 +24,9 @@ public sealed class WarsSimulation
     private readonly double[] _writeRemote;
     private readonly double[] _readRemote;
 
-    /// <param name="remoteMilliseconds">What a message takes longer whose replica is in another data centre than the coordinator.</param>
+    /// <param name="remoteMilliseconds">
+    /// The extra delay of a message when the replica and the coordinator are in different data centres.
+    /// </param>
     public WarsSimulation(DelayModel model, RequestQuorum read, RequestQuorum write, double remoteMilliseconds = 0)
     {
         _model = model;
@@ -35,8 +37,8 @@ public sealed class WarsSimulation
         _readRemote = Remote(read, remoteMilliseconds);
     }
 
-    /// <summary>The same seed, the same result.</summary>
-    // Compiled once, whole: a page's first answer would otherwise run the slow code that is meant for what runs once.
+    /// <summary>Runs the trials. The result is deterministic for a given seed.</summary>
+    // Skip tiered compilation, or the console's first request would run unoptimized code.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public WarsResult Run(int trials, ulong seed)
     {
@@ -67,7 +69,7 @@ public sealed class WarsSimulation
         return new WarsResult(needed, reads, writes);
     }
 
-    /// <summary>A message and the one that comes back; where they were measured together, the two of one measurement.</summary>
+    /// <summary>Draws the delays of a message and its reply; in a paired model, both come from the same measurement.</summary>
     private void Draw(ref UniformSource random, Delay there, double[] intoThere, Delay back, double[] intoBack)
     {
         random.Fill(intoThere);
@@ -84,7 +86,9 @@ public sealed class WarsSimulation
         back.Draw(intoBack);
     }
 
-    /// <summary>When the write is acknowledged; leaves in <paramref name="arrival"/> when it reaches each replica.</summary>
+    /// <summary>
+    /// Returns the time at which the write is acknowledged, and leaves each replica's arrival time in <paramref name="arrival"/>.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private double Commit(Span<double> arrival, ReadOnlySpan<double> acknowledgement, Span<double> times, Span<int> nodes)
     {
@@ -108,7 +112,7 @@ public sealed class WarsSimulation
         return commit;
     }
 
-    /// <summary>When the read is answered, and how long after the write it would have had to begin to see it.</summary>
+    /// <summary>Returns the read's latency, and the minimum delay after the acknowledgement at which it would see the write.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private (double Answered, double Needed) Read(
         ReadOnlySpan<double> arrival, ReadOnlySpan<double> request, ReadOnlySpan<double> answer, double commit, Span<double> times, Span<int> nodes)
@@ -133,8 +137,8 @@ public sealed class WarsSimulation
         return (answered, needed);
     }
 
-    /// <summary>Keeps the smallest <paramref name="most"/> times in order, with whose they are.</summary>
-    /// <param name="seen">How many were offered before.</param>
+    /// <summary>Inserts a time and its replica into the sorted list of the <paramref name="most"/> smallest times.</summary>
+    /// <param name="seen">How many times were offered before this one.</param>
     private static void Keep(Span<double> times, Span<int> nodes, int seen, int most, double time, int node)
     {
         var at = Math.Min(seen, most);
@@ -153,7 +157,7 @@ public sealed class WarsSimulation
         nodes[at] = node;
     }
 
-    /// <summary>A group is all replicas or one data centre, so its numbers follow one another.</summary>
+    /// <summary>A group's range of replica numbers. They are consecutive, because a group is all replicas or one data centre.</summary>
     private static (int First, int Last) Bounds(QuorumPart part)
     {
         var first = System.Numerics.BitOperations.TrailingZeroCount(part.Group.Bits);
