@@ -2,23 +2,25 @@ using Coterie.Repair.Exchanges;
 
 namespace Coterie.Repair;
 
-/// <summary>Holds an exchange to so many rows read a second, and ends it when nobody needs it any more.</summary>
-/// <param name="rowsPerSecond">Null: as fast as it goes.</param>
-/// <param name="isNeeded">False: its ranges are kept by others now, or have taken a step on their way there, and are compared anew.</param>
+/// <summary>Throttles a repair exchange to a rate of rows read, and aborts it once it is obsolete.</summary>
+/// <param name="rowsPerSecond">The rate limit; null for none.</param>
+/// <param name="isNeeded">
+/// Returns false once the ranges have moved, or their move has advanced a step, so that they must be compared again.
+/// </param>
 internal sealed class Pace(TimeProvider time, ExchangeFigures figures, int? rowsPerSecond, Func<bool> isNeeded, CancellationToken cancellationToken)
 {
     private readonly long _started = time.GetTimestamp();
     private readonly long _rowsBefore = figures.RowsRead;
     private int? _rowsPerSecond = rowsPerSecond;
 
-    /// <summary>It goes as fast as it goes.</summary>
+    /// <summary>Whether there is no rate limit.</summary>
     public bool IsFree => _rowsPerSecond is null;
 
-    /// <summary>From now on it does.</summary>
+    /// <summary>Removes the rate limit.</summary>
     public void LetGo() => _rowsPerSecond = null;
 
-    /// <summary>Ends when the exchange may go on.</summary>
-    /// <exception cref="ExchangeFailedException">It is of no use to go on.</exception>
+    /// <summary>Completes when the exchange may continue.</summary>
+    /// <exception cref="ExchangeFailedException">The exchange is obsolete.</exception>
     public async Task WaitAsync()
     {
         cancellationToken.ThrowIfCancellationRequested();

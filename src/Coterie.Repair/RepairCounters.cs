@@ -4,7 +4,9 @@ using Coterie.Repair.Exchanges;
 
 namespace Coterie.Repair;
 
-/// <summary>What the comparisons that a node drove have done since it started, and when each pair was last known to be equal.</summary>
+/// <summary>
+/// Statistics of the repairs that this node has driven since startup, and when each replica pair was last known to be equal.
+/// </summary>
 public sealed class RepairCounters
 {
     private readonly TrackedLock _lock = new();
@@ -16,7 +18,7 @@ public sealed class RepairCounters
 
     public long ExchangesFailed { get; private set; }
 
-    /// <summary>A copy.</summary>
+    /// <summary>Returns a copy of the totals.</summary>
     public ExchangeFigures Total()
     {
         using (_lock.Enter())
@@ -27,7 +29,7 @@ public sealed class RepairCounters
         }
     }
 
-    /// <summary>For each pair that this node drives: when all that both had written before then was the same on both.</summary>
+    /// <summary>For each pair that this node drives, the time up to which both replicas are known to have the same writes.</summary>
     public IReadOnlyList<LastEqual> Equal()
     {
         using (_lock.Enter())
@@ -46,7 +48,7 @@ public sealed class RepairCounters
         }
     }
 
-    /// <summary>When the target was last known to be equal, and why its last comparison failed, each null if there is none.</summary>
+    /// <summary>When the target was last known to be equal, and why its last comparison failed; each is null if there is none.</summary>
     internal (DateTimeOffset? EqualAt, string? Failure) StateOf(string key)
     {
         using (_lock.Enter())
@@ -55,8 +57,8 @@ public sealed class RepairCounters
         }
     }
 
-    /// <param name="key">Of the target.</param>
-    /// <param name="failure">Null: the comparison came to its end.</param>
+    /// <param name="key">The repair target's key.</param>
+    /// <param name="failure">The reason for the failure; null on success.</param>
     internal void Compared(string key, string? failure)
     {
         using (_lock.Enter())
@@ -98,5 +100,5 @@ public sealed class RepairCounters
 }
 
 /// <param name="Peer">The other replica.</param>
-/// <param name="At">When the comparison began that found them equal, or made them so.</param>
+/// <param name="At">The start of the comparison that found the replicas equal or made them so.</param>
 public sealed record LastEqual(string Keyspace, string Table, NodeId Peer, DateTimeOffset At);

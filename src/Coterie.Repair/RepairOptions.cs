@@ -2,24 +2,26 @@ namespace Coterie.Repair;
 
 public sealed record RepairOptions
 {
-    /// <summary>Whether replicas compare by themselves. <c>coterie repair</c> compares in any case.</summary>
+    /// <summary>Whether background anti-entropy runs. <c>coterie repair</c> works either way.</summary>
     public bool Enabled { get; init; } = true;
 
-    /// <summary>How long after one comparison of a table's ranges with a peer the next is due.</summary>
+    /// <summary>The interval between comparisons of a table's ranges with one peer.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long after one that failed.</summary>
+    /// <summary>The pause after a failed comparison.</summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The same, or after one that did not count, where ranges that move wait for it: the other may not have heard of their last step yet.</summary>
+    /// <summary>
+    /// The pause after a failed or inconclusive comparison that a range move is waiting for. The peer may not know the latest step yet.
+    /// </summary>
     public TimeSpan AwaitedRetryPause { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a peer that has come back is given to get its hints before it is compared with.</summary>
+    /// <summary>How long to let a returning peer receive its hints before comparing with it.</summary>
     public TimeSpan PauseAfterReturn { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Entries that both sides together read in a second for the comparisons that this node drives by itself.</summary>
+    /// <summary>The rate limit of this node's background repairs, in entries read per second on both sides together.</summary>
     public int RowsPerSecond { get; init; } = 20_000;
 
-    /// <summary>How long one request between the two may take.</summary>
+    /// <summary>The timeout of one request between the two replicas.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
 }

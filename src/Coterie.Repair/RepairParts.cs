@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Repair;
 
-/// <summary>What anti-entropy is made of: everything that is not its own is handed in.</summary>
+/// <summary>The dependencies of the anti-entropy service.</summary>
 public sealed record RepairParts
 {
     public required NodeId Self { get; init; }
@@ -22,17 +22,17 @@ public sealed record RepairParts
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>For the salts of digests.</summary>
+    /// <summary>Generates digest salts.</summary>
     public required Random Random { get; init; }
 
     public required RepairCounters Counters { get; init; }
 
     public required ILogger Logger { get; init; }
 
-    /// <summary>Called when an invariant broke: whoever owns the node stops it.</summary>
+    /// <summary>Called when an invariant is broken. The node's owner must then stop it.</summary>
     public required Action<Exception> Broken { get; init; }
 
-    /// <summary>How far the clocks of two nodes that talk to each other may differ: what handshakes allow.</summary>
+    /// <summary>The maximum clock skew between connected nodes, as enforced by the handshake.</summary>
     public required TimeSpan ClockSkewMax { get; init; }
 
     public RepairOptions Options { get; init; } = new();

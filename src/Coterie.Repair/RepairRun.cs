@@ -4,10 +4,10 @@ using Coterie.Repair.Exchanges;
 
 namespace Coterie.Repair;
 
-/// <summary>A repair that somebody asked for: what it is about, and how far it is.</summary>
-/// <param name="keyspace">Null: all.</param>
-/// <param name="table">Null: all of the keyspace.</param>
-/// <param name="dryRun">Compare only.</param>
+/// <summary>The scope and progress of a manually requested repair.</summary>
+/// <param name="keyspace">The keyspace to repair; null for all.</param>
+/// <param name="table">The table to repair; null for all tables of the keyspace.</param>
+/// <param name="dryRun">Whether to compare without repairing.</param>
 public sealed class RepairRun(string? keyspace, string? table, bool dryRun)
 {
     private readonly TrackedLock _lock = new();
@@ -19,10 +19,10 @@ public sealed class RepairRun(string? keyspace, string? table, bool dryRun)
 
     public bool DryRun { get; } = dryRun;
 
-    /// <summary>Pairs of replicas to compare, each for one table and one group of ranges; -1 until that is known.</summary>
+    /// <summary>The number of comparisons, one per table, replica group and peer; -1 until it is known.</summary>
     public int PartsTotal { get; internal set; } = -1;
 
-    /// <summary>True when nothing more will be added.</summary>
+    /// <summary>True once the run has ended and no more parts will be added.</summary>
     public bool IsDone { get; internal set; }
 
     public IReadOnlyList<RepairPart> Parts()
@@ -42,21 +42,21 @@ public sealed class RepairRun(string? keyspace, string? table, bool dryRun)
     }
 }
 
-/// <summary>One comparison of a run that has begun.</summary>
-/// <param name="Figures">Rising while it goes on.</param>
+/// <summary>One started comparison of a repair run.</summary>
+/// <param name="Figures">Statistics, updated while the comparison runs.</param>
 public sealed record RepairPart(string Keyspace, string Table, NodeId Peer, ExchangeFigures Figures)
 {
-    /// <summary>Null while it goes on or when it has succeeded; otherwise why it has not.</summary>
+    /// <summary>Why the comparison failed; null while it runs or after it succeeds.</summary>
     public string? Failure { get; internal set; }
 
     public bool IsDone { get; internal set; }
 
-    /// <summary>Of no meaning while there is a <see cref="Failure"/>.</summary>
+    /// <summary>The outcome; meaningless if <see cref="Failure"/> is set.</summary>
     internal ExchangeEnd End { get; set; }
 
     /// <inheritdoc cref="ExchangeFailedException.IsPeerAhead"/>
     internal bool IsPeerAhead { get; set; }
 
-    /// <summary>How long it took; while it goes on, zero.</summary>
+    /// <summary>The comparison's duration; zero while it runs.</summary>
     public TimeSpan Elapsed { get; internal set; }
 }

@@ -13,16 +13,15 @@ using Coterie.Repair.Schedule;
 namespace Coterie.Repair;
 
 /// <summary>
-/// Anti-entropy: compares, all the time and by itself, what this node holds with each other replica of it, and lets each have what it lacks; and does so
-/// at once when somebody asks. One comparison at a time by itself, so that it stays in the background. Tables that nobody writes to are not compared again and again: one question
-/// to each peer says of all of them that they are what they were.
+/// Anti-entropy: compares this node's data with each other replica and repairs both sides, continuously and on request. Background
+/// comparisons run one at a time to limit their load. Idle tables are skipped: one request per peer confirms that they are all unchanged.
 /// </summary>
 public sealed class RepairService : IAsyncDisposable
 {
     private const int AttemptsMax = 30;
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    /// <summary>Marks are asked for again after so long, while there is something to compare.</summary>
+    /// <summary>How long the tables' change marks are reused while comparisons are due.</summary>
     private static readonly TimeSpan MarksAgeMax = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan MarksTimeout = TimeSpan.FromSeconds(2);
@@ -34,7 +33,7 @@ public sealed class RepairService : IAsyncDisposable
     private readonly TrackedLock _lock = new();
     private readonly List<Task> _runs = [];
 
-    // Of the loop alone.
+    // Used only by the background loop.
     private readonly RestingPairs _resting = new();
     private ClusterMetadata? _followed;
     private List<RepairTarget> _targets = [];
@@ -49,7 +48,7 @@ public sealed class RepairService : IAsyncDisposable
 
     private TimeSpan Now => _parts.Time.GetElapsedTime(_started);
 
-    /// <summary>On the caller's scheduler.</summary>
+    /// <summary>Starts the background loop on the caller's scheduler.</summary>
     public void Start()
     {
         _parts.Liveness.Changed += LivenessChanged;
@@ -59,8 +58,10 @@ public sealed class RepairService : IAsyncDisposable
         }
     }
 
-    /// <summary>Compares at once what the run names, as far as this node drives it, as fast as it goes. The run tells how far it is.</summary>
-    /// <returns>False if the node is stopping: nothing has begun.</returns>
+    /// <summary>
+    /// Starts the run's comparisons that this node drives, immediately and unthrottled. Progress is reported through the run.
+    /// </summary>
+    /// <returns>False if the node is stopping and nothing was started.</returns>
     public bool Begin(RepairRun run)
     {
         using (_lock.Enter())
@@ -76,7 +77,7 @@ public sealed class RepairService : IAsyncDisposable
         }
     }
 
-    /// <summary>All that this node drives, by table and peer, and how each stands.</summary>
+    /// <summary>The repair state of every table and peer that this node drives.</summary>
     public IReadOnlyList<RepairPair> Pairs() =>
     [
         .. from target in Targets()
@@ -161,7 +162,8 @@ public sealed class RepairService : IAsyncDisposable
                     _schedule.Forsake(target);
                 }
 
-                // What is new has everything when it has compared with as many as it needs: again only after the next step.
+                // A new replica is complete once it has compared with enough peers, so do not retry early; the next step makes it due
+                // again.
                 _schedule.Ended(target, part.Failure is null && (!part.End.IsRefilling || target.Group.IsMoving), Now);
             }
         }
@@ -187,7 +189,9 @@ public sealed class RepairService : IAsyncDisposable
     private PairMarks? MarksOf(RepairTarget target, Dictionary<NodeId, TableMarks> marks) =>
         PairMarks.Of(target.Table.StorageId.Value, marks.GetValueOrDefault(_parts.Self), marks.GetValueOrDefault(target.Peer));
 
-    /// <summary>Who does not answer, or not in a way that can be understood, is compared with; so is everybody at format level 0, which has no such question.</summary>
+    /// <summary>
+    /// Fetches the live nodes' change marks. A node without a valid reply is left out and so gets compared, as do all at format level 0.
+    /// </summary>
     private async Task<Dictionary<NodeId, TableMarks>> AskMarksAsync()
     {
         var marks = new Dictionary<NodeId, TableMarks>();
@@ -215,7 +219,9 @@ public sealed class RepairService : IAsyncDisposable
         return marks;
     }
 
-    /// <summary>All that rest are known to be equal as of now, due or not: so they are due together from then on, and one question does for all.</summary>
+    /// <summary>
+    /// Marks every idle pair as equal, due or not. They then fall due together, and one request for marks covers them all.
+    /// </summary>
     private void LetRest(Dictionary<NodeId, TableMarks> marks, DateTimeOffset began)
     {
         var now = Now;
@@ -229,7 +235,7 @@ public sealed class RepairService : IAsyncDisposable
         }
     }
 
-    /// <summary>What is next, as of the present metadata, and whether ranges that move wait for it.</summary>
+    /// <summary>The next target under the current metadata, and whether a range move is waiting for it.</summary>
     private (RepairTarget Target, bool IsAwaited)? Next()
     {
         Follow(_parts.Metadata.Current);
@@ -334,8 +340,7 @@ public sealed class RepairService : IAsyncDisposable
         }
         catch (Exception exception) when (exception is not (OperationCanceledException or BrokenInvariantException))
         {
-            // The edge of one exchange: whatever is in the way of this one, a message too large for a frame or memory that is short, is not in the way
-            // of the others, and no reason to stop the node.
+            // A failure such as an oversized message or low memory affects only this exchange, and is no reason to stop the node.
             part.Failure = exception.Message;
             _parts.Logger.ExchangeBroken(target.Table.Keyspace, target.Table.Name, target.Peer, exception);
         }
@@ -364,10 +369,10 @@ public sealed class RepairService : IAsyncDisposable
     }
 }
 
-/// <summary>How a table stands with one other replica of it, over all ranges that the two share.</summary>
+/// <summary>A table's repair state with one other replica, over all ranges that the two share.</summary>
 /// <param name="Peer">The other replica.</param>
 /// <param name="EqualAt">
-/// What both had written before then was the same on both, in every range; null: not known of some range since this node started.
+/// The time up to which both had the same writes in every range; null if some range has not been verified since this node started.
 /// </param>
-/// <param name="Failure">Why the last comparison of some range failed; null: none did.</param>
+/// <param name="Failure">Why the last comparison of some range failed; null if none failed.</param>
 public sealed record RepairPair(string Keyspace, string Table, NodeId Peer, DateTimeOffset? EqualAt, string? Failure);

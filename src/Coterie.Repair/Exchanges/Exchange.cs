@@ -10,15 +10,17 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>What an exchange is about: a table's rows in the ranges that a group of replicas keeps, on two of them.</summary>
-/// <param name="Driver">This node, which is one of the two.</param>
-/// <param name="Peer">The other.</param>
-/// <param name="Cut">Tombstones from before this formation time (milliseconds) travel at once, however recent they are here.</param>
-/// <param name="Horizon">That both sides have swept with, and that repairs carry.</param>
-/// <param name="Incarnations">Of the group's replicas, as the two know them: a repair is for one incarnation of its target.</param>
-/// <param name="WithRecent">One of the two has lost writes: what is recent is not waited for.</param>
-/// <param name="DryRun">Compares only.</param>
-/// <param name="Form">What the hashes that are compared stand for.</param>
+/// <summary>The scope of a repair exchange: one table's rows in a replica group's ranges, on two of its replicas.</summary>
+/// <param name="Driver">This node, which is one of the two replicas.</param>
+/// <param name="Peer">The other replica.</param>
+/// <param name="Cut">Tombstones created before this time (in milliseconds) are sent at once, however recently they arrived.</param>
+/// <param name="Horizon">The purge horizon with which both sides have swept. Repair messages carry it.</param>
+/// <param name="Incarnations">
+/// The incarnation of each replica of the group, as the two know it. A repair is addressed to one incarnation of its target.
+/// </param>
+/// <param name="WithRecent">Whether to send recent rows without waiting for them to arrive, because one side has lost writes.</param>
+/// <param name="DryRun">Whether to compare without repairing.</param>
+/// <param name="Form">The form of the digests that are compared.</param>
 internal sealed record ExchangeTopic(
     StorageId Table,
     ReplicaGroup Group,
@@ -35,22 +37,22 @@ internal sealed record ExchangeTopic(
 }
 
 /// <summary>
-/// Compares what two replicas hold, from the whole to the row, and sends each what it lacks. Asks both by message; reads nothing itself.
-/// See docs/decisions/0004-trees.md.
+/// Compares two replicas' Merkle trees from the root down to rows, and sends each side the rows that it is missing. Reaches both by message
+/// and reads no storage itself. See docs/decisions/0004-trees.md.
 /// </summary>
 /// <remarks>
-/// When it ends without an exception, all that either side had when it began is durable on the other. What was written a moment ago differs between healthy
-/// replicas until it has arrived: it is given that moment, and sent only if it is not there then.
+/// On success, all data that either side had at the start is durable on the other. Very recent writes may still be in flight between
+/// healthy replicas, so they are sent only if they are still missing after a short wait.
 /// </remarks>
 internal sealed class Exchange
 {
-    /// <summary>Rows of one leaf that are looked at again each for itself.</summary>
+    /// <summary>The maximum number of a leaf's rows that are rechecked individually.</summary>
     private const int OneByOneMax = 32;
 
-    /// <summary>So small a part of what the other side has of a range is copied there and not compared.</summary>
+    /// <summary>A range is copied instead of compared if one side's row count is at most the other's divided by this.</summary>
     private const int PartThatIsLittle = 8;
 
-    /// <summary>Ranges asked about in one request.</summary>
+    /// <summary>The maximum number of ranges in one hash request.</summary>
     private const int RangesPerRequest = 64;
 
     private readonly ExchangeTopic _topic;
@@ -64,12 +66,12 @@ internal sealed class Exchange
     private readonly Stack<Item> _left = new();
     private int _cutsForPeer;
 
-    /// <param name="topic">What to compare.</param>
-    /// <param name="replicas">Asks the two.</param>
-    /// <param name="figures">Counted on.</param>
-    /// <param name="salt">Of the short digests; anew for each exchange.</param>
-    /// <param name="pace">Awaited after each step: holds an exchange to so many rows a second.</param>
-    /// <param name="clock">By which rows are given their moment.</param>
+    /// <param name="topic">The scope of the comparison.</param>
+    /// <param name="replicas">Sends requests to the two replicas.</param>
+    /// <param name="figures">The statistics to update.</param>
+    /// <param name="salt">The salt of the short digests, new for each exchange.</param>
+    /// <param name="pace">Awaited after each step, to limit the rows per second.</param>
+    /// <param name="clock">Times the wait for in-flight writes.</param>
     public Exchange(ExchangeTopic topic, ReplicaRequests replicas, ExchangeFigures figures, ulong salt, Func<Task> pace, ExchangeClock clock)
     {
         _topic = topic;
@@ -82,8 +84,8 @@ internal sealed class Exchange
         _copy = new RangeCopy(replicas, figures, _head, _delivery, pace);
     }
 
-    /// <exception cref="ExchangeFailedException">One of the two did not answer, or refused, or is not ready.</exception>
-    /// <exception cref="MalformedDataException">One of the two answered nonsense.</exception>
+    /// <exception cref="ExchangeFailedException">A replica did not reply, refused, or is not ready.</exception>
+    /// <exception cref="MalformedDataException">A replica's reply was malformed.</exception>
     public async Task RunAsync()
     {
         foreach (var span in _topic.Group.Ranges.Reverse())
@@ -109,7 +111,7 @@ internal sealed class Exchange
         await SendMissingAsync();
     }
 
-    /// <summary>The next ranges about which nothing is known yet.</summary>
+    /// <summary>Pops the next batch of ranges that have not been compared yet.</summary>
     private List<KeyRange> TakeSome()
     {
         var ranges = new List<KeyRange>();
@@ -136,7 +138,7 @@ internal sealed class Exchange
         var peer = RangeHashes.Read(there, ranges.Count);
         _figures.Count(rangesCompared: ranges.Count, rowsRead: local.RowsRead + peer.RowsRead);
 
-        // Backwards onto the stack: what differs is gone into in the order of keys, so that a deletion travels before the rows that it shadows, which lie behind it.
+        // Push in reverse, so that differences are resolved in key order and a tombstone is sent before the rows that it shadows.
         for (var i = ranges.Count - 1; i >= 0; i--)
         {
             var mine = local.Hashes[i];
@@ -147,7 +149,7 @@ internal sealed class Exchange
             }
             else if (ranges.Count > 1 && (_topic.WithRecent ? !mine.IsKnown || !theirs.IsKnown : !mine.IsKnown && !theirs.IsKnown))
             {
-                // Perhaps only because one answer had to tell of others too.
+                // The hash may be unknown only because the reply was shared with other ranges, so retry this range alone.
                 _left.Push(new Item(ranges[i]) { Alone = true });
             }
             else
@@ -164,14 +166,14 @@ internal sealed class Exchange
         : DescendAsync(range, mine, theirs);
 
     /// <summary>
-    /// One side has nothing of the range, or, while one of the two is filled, so little that to give each all that the other has costs less than to compare. Otherwise what is recent may be on its way, and is
-    /// looked at row by row.
+    /// Whether copying is cheaper than comparing: one side's range is empty or, during a refill, much smaller. Outside a refill, recent
+    /// rows may be in flight and must be compared individually.
     /// </summary>
     private bool HasLittle(RangeHash one, RangeHash other) => _topic.WithRecent
         ? one.IsKnown && one.Count <= (other.IsKnown ? other.Count : Limits.TreeRowsMax) / PartThatIsLittle
         : one.IsEmpty && other is { IsKnown: true, HasRecent: false };
 
-    /// <summary>The little first: afterwards it is all.</summary>
+    /// <summary>Copies the range both ways, the smaller side first: after the other copy, that side would hold all the rows.</summary>
     private async Task CopyAsync(KeyRange range, NodeId one, RangeHash little, NodeId other, RangeHash much)
     {
         if (!little.IsEmpty)
@@ -186,7 +188,9 @@ internal sealed class Exchange
         }
     }
 
-    /// <summary>Cuts the range where this side says, or, where it is one leaf here, the other; where it is a leaf on both, the rows are compared.</summary>
+    /// <summary>
+    /// Splits the range at this node's bounds or, if it is one leaf here, at the peer's. Compares rows if it is a leaf on both.
+    /// </summary>
     private async Task DescendAsync(KeyRange range, RangeHash mine, RangeHash theirs)
     {
         var request = RangeRequest(range);
@@ -210,8 +214,8 @@ internal sealed class Exchange
         }
     }
 
-    /// <param name="range">One leaf, or less.</param>
-    /// <param name="only">Null: the first look. Otherwise the second: these keys alone.</param>
+    /// <param name="range">A range of at most one leaf.</param>
+    /// <param name="only">The keys to recheck in the second pass; null in the first pass.</param>
     private async Task CompareRowsAsync(KeyRange range, HashSet<byte[]>? only)
     {
         var local = RowSummaries.Read(await _replicas.AskAsync(_topic.Driver, Verb.RowDigests, RangeRequest(range)), range);
@@ -262,7 +266,9 @@ internal sealed class Exchange
         }
     }
 
-    /// <summary>A few rows are looked at one by one, many as they were before: not to read a whole leaf again for one of its rows.</summary>
+    /// <summary>
+    /// Rechecks keys after a repair. A few are checked individually, to avoid rereading the whole leaf; many are checked together.
+    /// </summary>
     private async Task LookAgainAsync(KeyRange range, IReadOnlyList<byte[]> keys)
     {
         if (keys.Count > OneByOneMax)
@@ -277,7 +283,7 @@ internal sealed class Exchange
         }
     }
 
-    /// <summary>Of the rows that were on their way, or seemed to be, sends what has not arrived.</summary>
+    /// <summary>Waits for the rows that seemed to be in flight, and sends those that have not arrived.</summary>
     private async Task SendMissingAsync()
     {
         var (peerLacks, localLacks) = await _onTheirWay.SettleAsync();
@@ -320,11 +326,11 @@ internal sealed class Exchange
         _left.Push(new Item(new KeyRange(range.Lower, cut)));
     }
 
-    /// <summary>A range that is still to be compared, or, where that is known, in which the two differ.</summary>
-    /// <param name="Range">Its keys.</param>
+    /// <summary>A work item: a range still to be compared, or one known to differ.</summary>
+    /// <param name="Range">The key range.</param>
     private sealed record Item(KeyRange Range)
     {
-        /// <summary>Ask about it in a request of its own.</summary>
+        /// <summary>Whether the range must be hashed in a request of its own.</summary>
         public bool Alone { get; init; }
 
         public (RangeHash Mine, RangeHash Theirs)? Differs { get; init; }

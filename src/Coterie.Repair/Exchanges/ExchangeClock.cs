@@ -1,8 +1,8 @@
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>What an exchange knows of time.</summary>
-/// <param name="Now">Of a clock that never goes back.</param>
-/// <param name="WaitAsync">Ends so much later.</param>
+/// <summary>The time source of a repair exchange.</summary>
+/// <param name="Now">Returns the time on a monotonic clock.</param>
+/// <param name="WaitAsync">Waits for the given time.</param>
 internal readonly record struct ExchangeClock(Func<TimeSpan> Now, Func<TimeSpan, Task> WaitAsync)
 {
     public static ExchangeClock Of(TimeProvider time, CancellationToken cancellationToken)

@@ -1,6 +1,8 @@
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>What an exchange has done so far, or several together: its parts count at the same time. Bytes are those between the two nodes, frames and all.</summary>
+/// <summary>
+/// Thread-safe statistics of one or more repair exchanges. Byte counts cover traffic between the two nodes, including frame headers.
+/// </summary>
 public sealed class ExchangeFigures
 {
     private long _rangesCompared;
@@ -13,13 +15,13 @@ public sealed class ExchangeFigures
     /// <summary>Ranges of keys whose hashes were compared.</summary>
     public long RangesCompared => Volatile.Read(ref _rangesCompared);
 
-    /// <summary>Of these, those that no more was to be said about: small enough for one answer, or equal.</summary>
+    /// <summary>Compared ranges whose hashes were equal.</summary>
     public long RangesEqual => Volatile.Read(ref _rangesEqual);
 
     /// <summary>Entries read from the stores of both sides.</summary>
     public long RowsRead => Volatile.Read(ref _rowsRead);
 
-    /// <summary>Rows that were different, whether they travelled or (a dry run) not.</summary>
+    /// <summary>Rows that differed, whether they were sent or, in a dry run, not.</summary>
     public long RowsDifferent => Volatile.Read(ref _rowsDifferent);
 
     /// <summary>Rows sent in either direction.</summary>
@@ -28,7 +30,7 @@ public sealed class ExchangeFigures
     /// <summary>Bytes of all messages between the two nodes.</summary>
     public long BytesSent => Volatile.Read(ref _bytesSent);
 
-    /// <summary>What has come to <paramref name="before"/> until <paramref name="after"/>.</summary>
+    /// <summary>The increase from <paramref name="before"/> to <paramref name="after"/>.</summary>
     internal static ExchangeFigures Difference(ExchangeFigures after, ExchangeFigures before)
     {
         var difference = new ExchangeFigures();

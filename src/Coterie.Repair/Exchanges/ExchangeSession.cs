@@ -11,27 +11,27 @@ using Coterie.Model.Wire;
 namespace Coterie.Repair.Exchanges;
 
 /// <summary>
-/// One exchange from its beginning to its end: both replicas agree on floor, cuts and horizon; then what they hold is compared; then, with all
-/// of it durable on both, the pair's cut rises. See docs/decisions/0003-safe-deletes.md.
+/// Runs one repair exchange: the two replicas agree on floor, cuts and horizon, then compare their data. Once it is all durable on both,
+/// the pair's cut (the time up to which their deletions match) advances. See docs/decisions/0003-safe-deletes.md.
 /// </summary>
 internal sealed class ExchangeSession(
     StorageId table, DeletionRules rules, ReplicaGroup group, NodeId driver, NodeId peer, ReplicaRequests replicas, DigestForm form, ExchangeClock clock)
 {
-    /// <summary>Parts of an exchange that go on side by side, where it goes as fast as it goes.</summary>
+    /// <summary>The number of parts that an unthrottled exchange runs in parallel.</summary>
     private const int LanesMax = 2;
 
-    /// <summary>What it was good for.</summary>
-    /// <param name="begun">Now, by this node's clock.</param>
-    /// <param name="figures">Counted on.</param>
-    /// <param name="salt">Anew for each exchange.</param>
-    /// <param name="pace">Awaited after each step.</param>
-    /// <exception cref="ExchangeFailedException">One of the two did not answer, or refused, or is not ready; the cut stays where it was.</exception>
-    /// <exception cref="MalformedDataException">One of the two answered nonsense.</exception>
+    /// <summary>Runs the exchange and returns its outcome.</summary>
+    /// <param name="begun">The start time, by this node's clock.</param>
+    /// <param name="figures">The statistics to update.</param>
+    /// <param name="salt">The digest salt, new for each exchange.</param>
+    /// <param name="pace">The throttle, awaited after each step.</param>
+    /// <exception cref="ExchangeFailedException">A replica did not reply, refused, or is not ready. The cut is unchanged.</exception>
+    /// <exception cref="MalformedDataException">A replica's reply was malformed.</exception>
     public async Task<ExchangeEnd> RunAsync(FormationTime begun, ExchangeFigures figures, ulong salt, Pace pace)
     {
         if (driver == peer)
         {
-            // Alone in its group, it agrees with itself; what is too old to come is said all the same, or nothing would ever be swept.
+            // A sole replica has nothing to compare, but must still advance its floor and cut, or no tombstone would ever be swept.
             await BeginAtAsync(driver, peer, begun, null);
             await EndAsync(begun);
             return new ExchangeEnd(Counts: true, IsRefilling: false);
@@ -43,7 +43,7 @@ internal sealed class ExchangeSession(
             WithRecent: agreed.IsIncomplete, DryRun: false, form);
         if (agreed.IsIncomplete)
         {
-            // Who has lost writes answers no reads until it has them.
+            // A replica that lost writes serves no reads until it has them back, so remove the throttle.
             pace.LetGo();
         }
 
@@ -56,7 +56,7 @@ internal sealed class ExchangeSession(
         return new ExchangeEnd(Counts: !agreed.IsTooSoon, agreed.IsIncomplete);
     }
 
-    /// <summary>Compares only: agrees on nothing, and changes nothing.</summary>
+    /// <summary>Compares the replicas without negotiating or changing anything.</summary>
     public async Task RunDryAsync(FormationTime begun, ExchangeFigures figures, ulong salt, Pace pace)
     {
         var topic = new ExchangeTopic(table, group, driver, peer, rules.CutOf(begun).Milliseconds, 0, [], WithRecent: false, DryRun: true, form);
@@ -72,14 +72,16 @@ internal sealed class ExchangeSession(
             await ReplicaRequests.EndOf(part);
         }
 
-        // What was in the way of one has not ended the others.
+        // All parts have ended, so a failure can be rethrown.
         foreach (var part in parts)
         {
             await part;
         }
     }
 
-    /// <summary>This side first, then the other, which learns what this side knows, then this side again, which learns the rest.</summary>
+    /// <summary>
+    /// Negotiates the start in three steps (this node, the peer, this node again), so that each learns the other's state.
+    /// </summary>
     private async Task<ExchangeReply> BeginAsync(FormationTime begun)
     {
         var mine = await BeginAtAsync(driver, peer, begun, null);
@@ -108,7 +110,7 @@ internal sealed class ExchangeSession(
 
     private async Task EndAsync(FormationTime begun)
     {
-        // A cut that one of the two knows counts: so nothing may be volatile on either before it is told of.
+        // A cut takes effect once either replica knows it, so both must make their data durable first.
         foreach (var verb in new[] { Verb.TreeBarrier, Verb.TreeEnd })
         {
             foreach (var (node, other) in driver == peer ? [(driver, driver)] : new[] { (driver, peer), (peer, driver) })
@@ -121,7 +123,11 @@ internal sealed class ExchangeSession(
     private static bool SameIncarnations(PairCuts left, PairCuts right) => left.Incarnations().AsSpan().SequenceEqual(right.Incarnations().AsSpan());
 }
 
-/// <summary>What an exchange was good for that came to its end.</summary>
-/// <param name="Counts">Both know that they have all that the other had. Otherwise rows were sent, and that is all.</param>
-/// <param name="IsRefilling">One of the two had lost writes: there is reason to compare again soon, until it has them all back.</param>
+/// <summary>The outcome of a completed repair exchange.</summary>
+/// <param name="Counts">
+/// Whether both replicas know that they have all of the other's data. If false, the exchange only transferred rows.
+/// </param>
+/// <param name="IsRefilling">
+/// Whether one replica had lost writes, so that the pair should be compared again soon until it is complete.
+/// </param>
 internal readonly record struct ExchangeEnd(bool Counts, bool IsRefilling);

@@ -5,14 +5,16 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>Rows that one side gave to be sent to the other, as far as they can be what was asked for. What is in them the other side checks.</summary>
+/// <summary>
+/// Rows fetched from one replica for the other. Their keys are checked against the request; the receiver validates their contents.
+/// </summary>
 /// <param name="Entries">An <see cref="EntryList"/>.</param>
-/// <param name="Rows">In it.</param>
-/// <param name="Keys">How many of the keys asked for are done with: those in it, and those that are gone.</param>
-/// <param name="Next">Of a page: the key to go on at; null: none is left.</param>
+/// <param name="Rows">The number of rows in the entry list.</param>
+/// <param name="Keys">How many of the requested keys the reply covers, including those whose rows are gone.</param>
+/// <param name="Next">For a scan, the key at which the next page starts; null on the last page.</param>
 internal readonly record struct FetchedRows(ReadOnlyMemory<byte> Entries, int Rows, int Keys, byte[]? Next)
 {
-    /// <exception cref="MalformedDataException">Not an answer to a request for these keys.</exception>
+    /// <exception cref="MalformedDataException">The reply does not match a request for these keys.</exception>
     public static FetchedRows OfKeys(byte[] body, List<byte[]> keys)
     {
         var reader = new ByteReader(body);
@@ -27,7 +29,7 @@ internal readonly record struct FetchedRows(ReadOnlyMemory<byte> Entries, int Ro
         var key = 0;
         while (EntryList.TryRead(ref reader, out var found, out _))
         {
-            // In the order asked for, with gaps.
+            // The rows must be in the requested order; some may be absent.
             while (key < (int)done && !found.SequenceEqual(keys[key]))
             {
                 key++;
@@ -45,7 +47,7 @@ internal readonly record struct FetchedRows(ReadOnlyMemory<byte> Entries, int Ro
         return new FetchedRows(entries, rows, (int)done, null);
     }
 
-    /// <exception cref="MalformedDataException">Not an answer to a request for the rows of this range from its start.</exception>
+    /// <exception cref="MalformedDataException">The reply does not match a scan from the start of this range.</exception>
     public static FetchedRows OfPage(byte[] body, KeyRange range)
     {
         var reader = new ByteReader(body);

@@ -6,21 +6,24 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>Gives one side all that the other has in a range, page by page, without comparing.</summary>
+/// <summary>Copies all rows of a range from one replica to the other, page by page, without comparing.</summary>
 /// <remarks>
-/// The next page is read while one is written. Written they are one after the other: a partition's deletions are durable before the rows that they shadow, which lie behind them.
+/// The next page is read while the current one is written. Pages are written in order, so a partition's deletions are durable before the
+/// rows that they shadow.
 /// </remarks>
 internal sealed class RangeCopy(ReplicaRequests replicas, ExchangeFigures figures, TreeRequestHead head, RowDelivery delivery, Func<Task> pace)
 {
-    /// <summary>Rows that a side may have more than twice of what it said.</summary>
+    /// <summary>How many rows a source may send beyond twice its announced count.</summary>
     private const int UnexpectedMax = 1_000_000;
 
-    /// <param name="expected">What the source has said that it has; null: it has not said.</param>
-    /// <returns>What is left of the range, of which nobody has said how much there is; null: nothing.</returns>
-    /// <exception cref="ExchangeFailedException">The source sends more than it has said, or one of the two did not answer, or refused.</exception>
+    /// <param name="expected">The source's announced row count; null if unknown.</param>
+    /// <returns>The rest of the range, if its size was unknown and the row limit was reached; otherwise null.</returns>
+    /// <exception cref="ExchangeFailedException">
+    /// The source sent far more than it announced, or a replica did not reply or refused.
+    /// </exception>
     public async Task<KeyRange?> RunAsync(KeyRange range, NodeId source, NodeId target, long? expected)
     {
-        // What comes in meanwhile is copied too; a source that never ends is not believed.
+        // Allow for concurrent writes, but do not trust a source that never ends.
         var left = checked((2 * Math.Min(expected ?? 0, long.MaxValue / 4)) + UnexpectedMax);
         var reading = ReadAsync(range, source);
         while (true)
@@ -42,7 +45,7 @@ internal sealed class RangeCopy(ReplicaRequests replicas, ExchangeFigures figure
 
             reading = ReadAsync(range with { Lower = next }, source);
 
-            // Whatever becomes of the one, the other has ended before this does.
+            // Wait for the read first, so that it has ended even if the write throws.
             await ReplicaRequests.EndOf(reading);
             await writing;
             await pace();

@@ -4,13 +4,13 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>Asks the two replicas of an exchange, this node itself by message like the other, and counts what goes between the two.</summary>
+/// <summary>Sends an exchange's requests to its two replicas, including this node, and counts the bytes between them.</summary>
 internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpan timeout, ExchangeFigures figures, CancellationToken cancellationToken)
 {
     private const int AttemptsMax = 5;
 
-    /// <summary>Asks both the same at the same time.</summary>
-    /// <exception cref="ExchangeFailedException">One has not answered, or has refused.</exception>
+    /// <summary>Sends the same request to both replicas in parallel.</summary>
+    /// <exception cref="ExchangeFailedException">A replica did not reply, or refused.</exception>
     public async Task<(byte[] One, byte[] Other)> AskBothAsync(NodeId one, NodeId other, Verb verb, byte[] body)
     {
         var first = AskAsync(one, verb, body);
@@ -20,7 +20,7 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
         return (await first, await second);
     }
 
-    /// <exception cref="ExchangeFailedException">No answer, or a refusal.</exception>
+    /// <exception cref="ExchangeFailedException">The replica did not reply, or refused.</exception>
     public async Task<byte[]> AskAsync(NodeId node, Verb verb, byte[] body)
     {
         for (var attempt = 1; ; attempt++)
@@ -43,13 +43,13 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
         }
     }
 
-    /// <summary>Waits until it has ended, however that was: whoever awaits the task itself afterwards is told.</summary>
+    /// <summary>Waits for the task to end without throwing. Awaiting the task itself afterwards rethrows any failure.</summary>
     public static ConfiguredTaskAwaitable EndOf(Task task) => task.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
 }
 
-/// <summary>An exchange cannot go on now. Nothing is lost: the next one begins anew.</summary>
+/// <summary>A repair exchange cannot continue. No data is lost; the next exchange starts from the beginning.</summary>
 public sealed class ExchangeFailedException(string message) : Exception(message)
 {
-    /// <summary>The other fetches the rows for both, and has not all of them yet.</summary>
+    /// <summary>Whether the peer is fetching the rows for both nodes and does not have them all yet.</summary>
     public bool IsPeerAhead { get; init; }
 }

@@ -2,22 +2,20 @@ using Coterie.Model.Messages;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>
-/// Decides, of the rows of a range in which two replicas differ, which travel in which direction. Pure.
-/// </summary>
+/// <summary>Decides in which direction to send each row that differs between two replicas. Does no I/O.</summary>
 /// <remarks>
-/// A row that one side lacks goes there. Of a row that both have, the newer version goes to the older side first, where it is merged: often that is all. What the
-/// older side had that the newer one lacked shows at the second look at the same keys: then each gets the other's, whichever is newer by then, so that
-/// what either had at the first look is on both for certain.
-/// A row written a moment ago, on either side, is on its way anyhow: it waits (<see cref="RowsOnTheirWay"/>), unless it holds a tombstone from before the cut,
-/// which nothing need be waited for.
+/// A row missing on one side is sent there. If both have it, the newer version is first merged into the older side, which is often enough.
+/// A second pass over those keys sends any that still differ both ways, so both sides end up with all that either had. A recently written
+/// row is probably in flight, so it waits (<see cref="RowsOnTheirWay"/>), unless it holds a tombstone from before the cut.
 /// </remarks>
 public static class RowComparison
 {
-    /// <param name="local">The rows of the driving side, in order of keys.</param>
-    /// <param name="unknown">Indexes into <paramref name="local"/>: rows that the other side does not have like this.</param>
-    /// <param name="others">The rows of the other side that the driving side does not have like this.</param>
-    /// <param name="again">The second look: these keys were sent already in this exchange, so that it does not matter that they are recent.</param>
+    /// <param name="local">The driving replica's rows, in key order.</param>
+    /// <param name="unknown">The indexes into <paramref name="local"/> of rows that are missing or different on the peer.</param>
+    /// <param name="others">The peer's rows that are missing or different on the driving replica.</param>
+    /// <param name="again">
+    /// True in the second pass. Its keys were already sent in this exchange, so being recent is no reason to wait.
+    /// </param>
     public static RowTransfers Compare(IReadOnlyList<RowSummary> local, IReadOnlyList<int> unknown, IReadOnlyList<RowSummary> others, bool again)
     {
         var theirs = others.ToDictionary(static row => row.Key, KeyComparer.Instance);
@@ -66,10 +64,10 @@ public static class RowComparison
         (row.IsRecent || other is { IsRecent: true }) && !row.HasOldTombstone && other is not { HasOldTombstone: true };
 }
 
-/// <param name="ToPeer">Keys of rows that the driving side sends.</param>
-/// <param name="ToLocal">Keys of rows that it fetches.</param>
-/// <param name="LookAgain">Keys that may still differ when that is done.</param>
-/// <param name="Waiting">Keys that differ because they were written a moment ago, or for some other reason: which of the two shows in a moment.</param>
+/// <param name="ToPeer">The keys of rows that the driving replica sends.</param>
+/// <param name="ToLocal">The keys of rows that the driving replica fetches.</param>
+/// <param name="LookAgain">The keys that may still differ after these transfers.</param>
+/// <param name="Waiting">The keys of recently written rows, which may differ only because a write is in flight.</param>
 public sealed record RowTransfers(
     IReadOnlyList<byte[]> ToPeer, IReadOnlyList<byte[]> ToLocal, IReadOnlyList<byte[]> LookAgain, IReadOnlyList<byte[]> Waiting);
 

@@ -5,11 +5,11 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>Has one of the two replicas write rows of the other.</summary>
+/// <summary>Writes rows from one replica to the other.</summary>
 internal sealed class RowDelivery(ExchangeTopic topic, ReplicaRequests replicas, ExchangeFigures figures)
 {
-    /// <summary>When it ends they are durable.</summary>
-    /// <exception cref="ExchangeFailedException">They are not, as far as is known.</exception>
+    /// <summary>Completes when the rows are durable on the target.</summary>
+    /// <exception cref="ExchangeFailedException">The target did not confirm that the rows are durable.</exception>
     public async Task SendAsync(NodeId target, FetchedRows rows)
     {
         if (rows.Rows == 0)

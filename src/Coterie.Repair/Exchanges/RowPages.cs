@@ -5,17 +5,17 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>What two replicas have of some rows, one row after the other, in the order asked for.</summary>
+/// <summary>Iterates over the given keys in order, yielding each row's version on both replicas.</summary>
 /// <remarks>
-/// Invariant: of each side no more is in memory than one answer. Who is behind is asked, whoever that is: where one side has many small rows and the other
-/// few large ones, neither is read far ahead of the other, and none twice.
+/// Invariant: at most one reply per side is in memory. Each side is paged on demand, so even if their row sizes differ widely, neither is
+/// read far ahead of the other and no row is read twice.
 /// </remarks>
 internal sealed class RowPages(IReadOnlyList<byte[]> keys, int from, RowPages.Side driver, RowPages.Side peer)
 {
     /// <summary>Index of the next row.</summary>
     public int Done { get; private set; } = from;
 
-    /// <summary>Null: there are no more.</summary>
+    /// <summary>Returns the next row, or null at the end.</summary>
     public async Task<Row?> NextAsync()
     {
         if (Done == keys.Count)
@@ -30,13 +30,13 @@ internal sealed class RowPages(IReadOnlyList<byte[]> keys, int from, RowPages.Si
         return new Row(key, local, remote);
     }
 
-    /// <param name="Local">Null: the driving side has no such row.</param>
-    /// <param name="Peer">Null: the other has none.</param>
+    /// <param name="Local">The driving replica's version; null if it has none.</param>
+    /// <param name="Peer">The peer's version; null if it has none.</param>
     internal sealed record Row(byte[] Key, byte[]? Local, byte[]? Peer);
 
-    /// <summary>One of the two, and what it has answered last.</summary>
-    /// <param name="node">Who it is.</param>
-    /// <param name="fetch">Asks for the rows with the keys from an index on.</param>
+    /// <summary>One replica and its current page of rows.</summary>
+    /// <param name="node">The replica's id.</param>
+    /// <param name="fetch">Fetches the rows for the keys from a given index on.</param>
     internal sealed class Side(NodeId node, Func<NodeId, IReadOnlyList<byte[]>, int, Task<FetchedRows>> fetch)
     {
         private readonly Dictionary<byte[], byte[]> _rows = new(KeyComparer.Instance);

@@ -9,14 +9,12 @@ using Coterie.Model.Wire;
 namespace Coterie.Repair.Exchanges;
 
 /// <summary>
-/// Rows in which two replicas differ, and which were written a moment ago on one of them: a healthy cluster brings the write to the other by itself, and then
-/// there is nothing to send. What each side had is kept and held against what the other has a little later, and a last time when any write
-/// has arrived that will arrive.
+/// Tracks differing rows that were written so recently that the write may still be in flight, in which case no repair is needed. Saves each
+/// side's version and checks it against the other side a few times, until any such write must have arrived.
 /// </summary>
 /// <remarks>
-/// What is asked is not whether the two are equal, which a row that is written all the time may never be found to be, but whether the one has all that the other
-/// had before: whether to merge that into it would change it.
-/// Tried and rejected: to leave such rows for the next exchange. One that is written every few seconds is left for ever.
+/// The test is not equality, which a constantly written row may never show, but whether merging the saved version into the other side would
+/// change it. Deferring such rows to the next exchange would never repair a row written every few seconds.
 /// </remarks>
 internal sealed class RowsOnTheirWay(
     ExchangeTopic topic, ReplicaRequests replicas, ExchangeFigures figures, TreeRequestHead head, ExchangeClock clock)
@@ -24,20 +22,22 @@ internal sealed class RowsOnTheirWay(
     private const int RowsMax = 16_384;
     private const int BytesMax = 16 * 1024 * 1024;
 
-    /// <summary>Longer than a write may take to reach all its replicas: as long as they call it recent.</summary>
+    /// <summary>Longer than a write can take to reach all replicas. Equals the time for which replicas flag a row as recent.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(5);
 
-    /// <summary>When to look, after the last row was added: nearly all of a healthy cluster's writes have arrived at the first.</summary>
+    /// <summary>
+    /// The check times, counted from the last added row. In a healthy cluster, nearly all writes have arrived by the first.
+    /// </summary>
     private static readonly TimeSpan[] Looks = [TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1), Moment];
 
     private readonly SortedDictionary<byte[], Held> _held = new(ByteOrder.Instance);
     private int _bytes;
     private TimeSpan _added;
 
-    /// <summary>No more must be added before these have settled.</summary>
+    /// <summary>Whether the tracked rows must be resolved before more are added.</summary>
     public bool IsFull => _held.Count >= RowsMax || _bytes >= BytesMax;
 
-    /// <summary>Keeps what each side has now of the rows with these keys, from an index on, until it is full. Returns the index to go on at.</summary>
+    /// <summary>Saves both sides' versions of the rows, from the given index until full. Returns the index at which to continue.</summary>
     public async Task<int> AddAsync(IReadOnlyList<byte[]> keys, int from)
     {
         var pages = Pages(keys, from);
@@ -52,7 +52,9 @@ internal sealed class RowsOnTheirWay(
         return pages.Done;
     }
 
-    /// <summary>Waits until all of them have arrived, or have had the time to, and forgets them. In order of keys, those that have not.</summary>
+    /// <summary>
+    /// Waits until all tracked writes have arrived or timed out, then clears them. Returns the keys still missing on each side, in order.
+    /// </summary>
     public async Task<(IReadOnlyList<byte[]> PeerLacks, IReadOnlyList<byte[]> LocalLacks)> SettleAsync()
     {
         foreach (var look in Looks)
@@ -106,7 +108,7 @@ internal sealed class RowsOnTheirWay(
         return fetched;
     }
 
-    /// <summary>What each side had, null once the other has it too, and where it had nothing.</summary>
+    /// <summary>Each side's saved version of a row; null if it had none, or once the other side contains it.</summary>
     private readonly record struct Held(byte[]? Local, byte[]? Peer)
     {
         public bool IsNothing => Local is null && Peer is null;

@@ -4,10 +4,10 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>Shares ranges out evenly by their tokens, so that parts of an exchange can go on side by side. No partition is in two parts.</summary>
+/// <summary>Splits token ranges evenly so that parts of an exchange can run in parallel. No partition spans two parts.</summary>
 internal static class TokenLanes
 {
-    /// <summary>At most so many parts, none empty, each in order of tokens.</summary>
+    /// <summary>Returns at most the given number of non-empty parts, each in token order.</summary>
     public static List<ImmutableArray<TokenSpan>> Of(ImmutableArray<TokenSpan> ranges, int lanes)
     {
         var share = (ranges.Aggregate(UInt128.Zero, static (sum, span) => sum + WidthOf(span)) / (uint)lanes) + 1;

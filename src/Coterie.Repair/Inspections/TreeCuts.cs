@@ -3,10 +3,10 @@ using Coterie.Model.Messages;
 
 namespace Coterie.Repair.Inspections;
 
-/// <summary>How a look cuts a range and compares what is in it. Pure.</summary>
+/// <summary>Helpers that split and compare ranges for a Merkle tree inspection.</summary>
 internal static class TreeCuts
 {
-    /// <summary>What of a range lies in spans of keys that rise and do not overlap.</summary>
+    /// <summary>Intersects a range with ascending, non-overlapping key spans.</summary>
     public static List<KeyRange> Within(IEnumerable<KeyRange> spans, KeyRange range) =>
     [
         .. from span in spans
@@ -14,7 +14,7 @@ internal static class TreeCuts
            select span.Within(range.Lower, range.Upper),
     ];
 
-    /// <summary>At most so many groups of neighbours, as even as can be.</summary>
+    /// <summary>Divides the pieces as evenly as possible into at most the given number of contiguous groups.</summary>
     public static List<List<KeyRange>> Group(List<KeyRange> pieces, int groupsMax)
     {
         var groups = new List<List<KeyRange>>();
@@ -29,7 +29,7 @@ internal static class TreeCuts
         return groups;
     }
 
-    /// <summary>The sum; unknown if one of them is.</summary>
+    /// <summary>Adds up range hashes. The sum is unknown if any of them is.</summary>
     public static RangeHash Sum(IEnumerable<RangeHash> hashes)
     {
         var sum = new RangeHash(true, 0, 0, false);
@@ -46,9 +46,9 @@ internal static class TreeCuts
         return sum;
     }
 
-    /// <param name="left">In order of keys.</param>
-    /// <param name="right">In order of keys, with digests of the same salt.</param>
-    /// <param name="rowsMax">So many of those that differ are named; all are counted.</param>
+    /// <param name="left">One replica's rows, in key order.</param>
+    /// <param name="right">The other replica's rows, in key order and with the same digest salt.</param>
+    /// <param name="rowsMax">The maximum number of differing rows to list. All are counted.</param>
     public static LeafLook Compare(IReadOnlyList<RowSummary> left, IReadOnlyList<RowSummary> right, int rowsMax)
     {
         var named = new List<RowPair>();

@@ -11,24 +11,24 @@ using Coterie.Repair.Exchanges;
 namespace Coterie.Repair.Inspections;
 
 /// <summary>
-/// Looks at the trees of two replicas, one range at a time, for somebody who wants to see what an exchange would find. Asks the very questions that an
-/// <see cref="Exchange"/> asks, and changes nothing. What was written a moment ago counts as any other: it is shown as it is.
+/// Inspects two replicas' Merkle trees one range at a time, to show a user what a repair would find. Sends the same requests as an
+/// <see cref="Exchange"/> but changes nothing. Recent writes are shown like any others.
 /// </summary>
-/// <param name="messenger">Both are asked by message, this node itself too if it is one of them.</param>
+/// <param name="messenger">Reaches both replicas by message, even if one is this node.</param>
 /// <param name="self">This node.</param>
-/// <param name="table">Whose rows.</param>
-/// <param name="shared">The tokens that both replicas keep, in order.</param>
+/// <param name="table">The table to inspect.</param>
+/// <param name="shared">The token ranges that both replicas hold, in order.</param>
 /// <param name="left">One replica.</param>
-/// <param name="right">The other.</param>
-/// <param name="salt">Of the digests; anew for each look.</param>
-/// <param name="form">What they stand for.</param>
+/// <param name="right">The other replica.</param>
+/// <param name="salt">The digest salt, new for each inspection.</param>
+/// <param name="form">The form of the digests.</param>
 public sealed class TreeInspection(
     IMessenger messenger, NodeId self, StorageId table, IReadOnlyList<TokenSpan> shared, NodeId left, NodeId right, ulong salt, DigestForm form)
 {
-    /// <summary>Parts that one look brings: few, since they are for people.</summary>
+    /// <summary>The maximum number of subranges per step; small, because they are displayed to a user.</summary>
     public const int PartsMax = 4;
 
-    /// <summary>Rows that differ which one look names.</summary>
+    /// <summary>The maximum number of differing rows listed per step.</summary>
     public const int RowsMax = 50;
 
     private const int RangesPerRequest = 64;
@@ -39,8 +39,8 @@ public sealed class TreeInspection(
     /// <summary>All keys of the table.</summary>
     public KeyRange Whole { get; } = KeyRange.OfTokens(table, Token.Minimum, new Token(long.MaxValue));
 
-    /// <exception cref="ExchangeFailedException">One of the two did not answer.</exception>
-    /// <exception cref="MalformedDataException">One of the two answered nonsense.</exception>
+    /// <exception cref="ExchangeFailedException">A replica did not reply.</exception>
+    /// <exception cref="MalformedDataException">A replica's reply was malformed.</exception>
     public async Task<TreeLook> LookAsync(KeyRange range, CancellationToken cancellationToken)
     {
         var replicas = Replicas(cancellationToken);
@@ -62,9 +62,9 @@ public sealed class TreeInspection(
         return new TreeLook(range, TreeCuts.Sum(parts.Select(static part => part.Left)), TreeCuts.Sum(parts.Select(static part => part.Right)), parts, null);
     }
 
-    /// <summary>The row with this key as each of the two has it; null: it has none.</summary>
-    /// <exception cref="ExchangeFailedException">One of the two did not answer.</exception>
-    /// <exception cref="MalformedDataException">One of the two answered nonsense.</exception>
+    /// <summary>Fetches a row from both replicas. A side is null if that replica does not have it.</summary>
+    /// <exception cref="ExchangeFailedException">A replica did not reply.</exception>
+    /// <exception cref="MalformedDataException">A replica's reply was malformed.</exception>
     public async Task<(byte[]? Left, byte[]? Right)> RowAsync(byte[] key, CancellationToken cancellationToken)
     {
         var replicas = Replicas(cancellationToken);
@@ -73,7 +73,7 @@ public sealed class TreeInspection(
 
     private ReplicaRequests Replicas(CancellationToken cancellationToken) => new(messenger, self, Patience, new ExchangeFigures(), cancellationToken);
 
-    /// <summary>Where one of the two says; the other is asked if it is one leaf for the first.</summary>
+    /// <summary>Splits the range at the first replica's bounds or, if it is one leaf there, at the second's.</summary>
     private async Task<List<KeyRange>> CutAsync(ReplicaRequests replicas, KeyRange range)
     {
         foreach (var node in new[] { left, right })
@@ -118,7 +118,7 @@ public sealed class TreeInspection(
         return (mine, theirs);
     }
 
-    /// <summary>The rows of a leaf; or, if one of the two has more of them than an answer holds, where it is to be cut.</summary>
+    /// <summary>Compares a leaf's rows, or returns a split key if one replica has too many for one reply.</summary>
     private async Task<(LeafLook? Leaf, byte[]? Cut)> LeafAsync(ReplicaRequests replicas, KeyRange range)
     {
         var mine = await RowsAsync(replicas, left, range);
@@ -145,29 +145,29 @@ public sealed class TreeInspection(
     private byte[] RangeRequest(KeyRange range) => new TreeRangeRequest(_head, range).ToBytes();
 }
 
-/// <summary>Two replicas' trees at one range: parts of it with the hashes of both, or, where it is one leaf, its rows.</summary>
-/// <param name="Range">What was asked about.</param>
-/// <param name="Left">The whole range on one replica; unknown if some part is.</param>
-/// <param name="Right">And on the other.</param>
-/// <param name="Parts">In order of keys; none where it is one leaf.</param>
-/// <param name="Leaf">Null: there are parts.</param>
+/// <summary>Two replicas' Merkle trees at one range: its subranges with both hashes or, for a leaf, its rows.</summary>
+/// <param name="Range">The inspected range.</param>
+/// <param name="Left">The whole range's hash on one replica; unknown if any subrange's is.</param>
+/// <param name="Right">The whole range's hash on the other replica.</param>
+/// <param name="Parts">The subranges in key order; empty for a leaf.</param>
+/// <param name="Leaf">The row comparison; null unless the range is a leaf.</param>
 public sealed record TreeLook(KeyRange Range, RangeHash Left, RangeHash Right, IReadOnlyList<TreePart> Parts, LeafLook? Leaf);
 
-/// <summary>A part of a range, on both replicas.</summary>
+/// <summary>A subrange with its hash on each replica.</summary>
 public sealed record TreePart(KeyRange Range, RangeHash Left, RangeHash Right)
 {
-    /// <summary>Known to be: where one does not know its hash, it is not said to be equal.</summary>
+    /// <summary>Whether both hashes are known and equal.</summary>
     public bool IsEqual => Left.IsKnown && Right.IsKnown && Left.Hash == Right.Hash && Left.Count == Right.Count;
 }
 
-/// <summary>The rows of a leaf.</summary>
-/// <param name="Left">How many one replica has.</param>
-/// <param name="Right">How many the other has.</param>
-/// <param name="Different">How many differ, or are on one only.</param>
-/// <param name="Rows">The first of those that differ, in order of keys.</param>
+/// <summary>The comparison of one Merkle leaf's rows on two replicas.</summary>
+/// <param name="Left">The row count on one replica.</param>
+/// <param name="Right">The row count on the other replica.</param>
+/// <param name="Different">The number of rows that differ or exist on one side only.</param>
+/// <param name="Rows">The first differing rows, in key order.</param>
 public sealed record LeafLook(int Left, int Right, int Different, IReadOnlyList<RowPair> Rows);
 
-/// <summary>A row that two replicas do not have alike.</summary>
-/// <param name="Left">Null: that replica has none.</param>
-/// <param name="Right">Null: that replica has none.</param>
+/// <summary>A row that differs between two replicas.</summary>
+/// <param name="Left">One replica's version; null if it has none.</param>
+/// <param name="Right">The other replica's version; null if it has none.</param>
 public sealed record RowPair(byte[] Key, RowSummary? Left, RowSummary? Right);

@@ -3,10 +3,8 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Repair.Schedule;
 
-/// <summary>
-/// Knows for which comparisons ranges wait that are on their way to other replicas: those without which they do not take their next step. Pure.
-/// </summary>
-/// <remarks>A group of ranges has another name after each step, so what was compared before it does not count.</remarks>
+/// <summary>Tracks the comparisons that moving ranges need before they can take their next step. Does no I/O.</summary>
+/// <remarks>A replica group gets a new name at each step, so earlier comparisons do not count.</remarks>
 internal sealed class AwaitedPairs(NodeId self)
 {
     private readonly Dictionary<(StorageId Table, UInt128 Group), ImmutableArray<NodeId>> _exchanged = [];
@@ -21,17 +19,20 @@ internal sealed class AwaitedPairs(NodeId self)
     }
 
     /// <summary>
-    /// What comes first, the least. The first comparison brings all rows, and is made with the nearest. Then who leaves is needed in any case, and of the others so many as make a majority.
+    /// The comparison's priority; lowest goes first. The first one copies all rows, so it uses the nearest peer. Then come leaving
+    /// replicas, which are always needed, and then enough others for a majority.
     /// </summary>
-    /// <returns>Null: it is not awaited.</returns>
+    /// <returns>Null if no move is waiting for this comparison.</returns>
     public int? RankOf(RepairTarget target) =>
         IsAwaited(target) ? (IsFirst(target) ? 2 * target.Distance : 0) + (target.Group.Leaving.Contains(target.Peer) ? 0 : 1) : null;
 
-    /// <summary>While another node fetches the rows for this one, too, this one compares with nobody else; afterwards not with that one.</summary>
+    /// <summary>
+    /// Whether the target may run. While another new replica fetches the rows for this node, only that one is used; afterwards it never is.
+    /// </summary>
     public bool IsTurnOf(RepairTarget target, Func<NodeId, bool> isAlive) =>
         target.IsForerunner == (IsFirst(target) && _forerunners.TryGetValue(KeyOf(target), out var forerunner) && isAlive(forerunner));
 
-    /// <summary>An exchange with the peer has ended, and counts.</summary>
+    /// <summary>Records a completed exchange with the peer that counts towards the move.</summary>
     public void Exchanged(RepairTarget target)
     {
         if (target.Group.IsMoving)
@@ -40,10 +41,13 @@ internal sealed class AwaitedPairs(NodeId self)
         }
     }
 
-    /// <summary>Who was to fetch the rows for this node, too, lives and cannot give them: this node fetches them itself.</summary>
+    /// <summary>
+    /// Abandons the node that was to fetch the rows for this one, because it is alive but cannot deliver. This node then fetches them
+    /// itself.
+    /// </summary>
     public void Forsake(RepairTarget forerunner) => _forerunners.Remove(KeyOf(forerunner));
 
-    /// <summary>Forgets all others.</summary>
+    /// <summary>Discards the state of all targets except these.</summary>
     public void Keep(IReadOnlyList<RepairTarget> targets)
     {
         var known = targets.Select(KeyOf).ToHashSet();
@@ -59,7 +63,7 @@ internal sealed class AwaitedPairs(NodeId self)
         }
     }
 
-    /// <summary>Nothing has been copied yet of what the target's ranges had.</summary>
+    /// <summary>Whether this node is a new replica of the target's ranges and has copied nothing yet.</summary>
     private bool IsFirst(RepairTarget target) => target.Group.Joining.Contains(self) && !_exchanged.ContainsKey(KeyOf(target));
 
     private static (StorageId, UInt128) KeyOf(RepairTarget target) => (target.Table.StorageId, target.Group.Name);

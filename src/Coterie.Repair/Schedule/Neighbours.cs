@@ -5,15 +5,20 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Repair.Schedule;
 
-/// <summary>From whom a new replica copies first: from the nearest that has its rows. With the others it then only compares.</summary>
+/// <summary>Chooses a new replica's first source: the nearest node that has the rows. With the others it then only compares.</summary>
 /// <param name="nodes">All members.</param>
 internal sealed class Neighbours(NodeId self, IReadOnlyDictionary<NodeId, NodeInfo> nodes)
 {
-    /// <summary>0: in the same rack; 1: in the same data centre; 2: in another.</summary>
-    public int DistanceTo(NodeId node) => nodes.GetValueOrDefault(self) is not { } mine || nodes.GetValueOrDefault(node) is not { } other || mine.Datacenter != other.Datacenter ? 2 : mine.Rack == other.Rack ? 0 : 1;
+    /// <summary>The distance to a node: 0 in the same rack, 1 in the same data centre, otherwise 2.</summary>
+    public int DistanceTo(NodeId node) =>
+        nodes.GetValueOrDefault(self) is not { } mine || nodes.GetValueOrDefault(node) is not { } other
+        || mine.Datacenter != other.Datacenter
+        ? 2
+        : mine.Rack == other.Rack ? 0 : 1;
 
     /// <summary>
-    /// Where a data centre has no copy yet, one of those that are to come there fetches the rows from afar, and the others copy them from it. Null: this node has nobody to wait for.
+    /// If a data centre has no copy yet, one of its new replicas fetches the rows remotely and the others copy from it. Returns that node,
+    /// or null if this node need not wait for one.
     /// </summary>
     public NodeId? Forerunner(ReplicaGroup group)
     {
@@ -22,7 +27,7 @@ internal sealed class Neighbours(NodeId self, IReadOnlyDictionary<NodeId, NodeIn
             return null;
         }
 
-        // Not the same one for all groups.
+        // Vary the choice by group.
         var here = group.Joining.Where(node => DistanceTo(node) < 2).ToList();
         return here[(int)(group.Name % (uint)here.Count)] is var first && first != self ? first : null;
     }

@@ -3,7 +3,7 @@ using Coterie.Model.Ids;
 namespace Coterie.Repair.Schedule;
 
 /// <summary>
-/// Decides what is compared next: of what is due and can be, first that for which ranges wait that move, then that which has waited longest. Pure; times are of one clock that never goes back.
+/// Picks the next due comparison: first those that a range move is waiting for, then the longest overdue. Does no I/O; times are monotonic.
 /// </summary>
 public sealed class RepairSchedule(NodeId self, RepairOptions options)
 {
@@ -11,7 +11,8 @@ public sealed class RepairSchedule(NodeId self, RepairOptions options)
     private readonly AwaitedPairs _awaited = new(self);
 
     /// <summary>
-    /// Takes over what there is to compare now. What is new is due at once, unless its ranges are moving and do not wait for it: then an interval later, when they may be at rest. What is gone is forgotten.
+    /// Replaces the set of targets. A new one is due at once, unless its ranges are moving without waiting for it; then it is due an
+    /// interval later, when the move may be over.
     /// </summary>
     public void Update(IReadOnlyList<RepairTarget> targets, TimeSpan now)
     {
@@ -28,7 +29,7 @@ public sealed class RepairSchedule(NodeId self, RepairOptions options)
         }
     }
 
-    /// <summary>What is to be compared now; null: nothing.</summary>
+    /// <summary>The target to compare next; null if none is ready.</summary>
     public RepairTarget? Next(TimeSpan now, Func<NodeId, bool> isAlive)
     {
         RepairTarget? first = null;
@@ -46,10 +47,10 @@ public sealed class RepairSchedule(NodeId self, RepairOptions options)
         return first;
     }
 
-    /// <summary>Ranges that move wait for this comparison.</summary>
+    /// <summary>Whether a range move is waiting for this comparison.</summary>
     public bool IsAwaited(RepairTarget target) => _awaited.IsAwaited(target);
 
-    /// <summary>A comparison has ended that counts for ranges that move.</summary>
+    /// <summary>Records a completed comparison that counts towards a range move.</summary>
     public void Exchanged(RepairTarget target) => _awaited.Exchanged(target);
 
     /// <inheritdoc cref="AwaitedPairs.Forsake"/>
@@ -64,7 +65,7 @@ public sealed class RepairSchedule(NodeId self, RepairOptions options)
         }
     }
 
-    /// <summary>The peer has come back: whatever is shared with it is due soon, since it has missed something.</summary>
+    /// <summary>Schedules all targets shared with a returning peer soon, since it has missed writes.</summary>
     public void Returned(NodeId peer, TimeSpan now)
     {
         foreach (var (key, entry) in _entries.Where(pair => pair.Value.Target.Peer == peer).ToList())
@@ -74,6 +75,6 @@ public sealed class RepairSchedule(NodeId self, RepairOptions options)
         }
     }
 
-    /// <param name="IsNew">Not compared yet.</param>
+    /// <param name="IsNew">Whether the target has not been compared successfully yet.</param>
     private sealed record Entry(RepairTarget Target, TimeSpan Due, bool IsNew);
 }

@@ -5,24 +5,27 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Repair.Schedule;
 
-/// <summary>One thing to compare: a table's rows in the ranges of a group, with one of the group's other replicas.</summary>
+/// <summary>A unit of repair: one table's rows in a replica group's ranges, compared with one other replica.</summary>
 public sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeId Peer)
 {
     /// <summary>How far away the peer is (<see cref="Neighbours.DistanceTo"/>).</summary>
     public int Distance { get; init; }
 
-    /// <summary>The peer is new, too, and fetches the rows for both.</summary>
+    /// <summary>Whether the peer is also a new replica, and fetches the rows for both nodes.</summary>
     public bool IsForerunner { get; init; }
 
-    /// <summary>There is nobody to compare with.</summary>
+    /// <summary>Whether this node is the group's only replica.</summary>
     public bool IsAlone => Group.Nodes.Length == 1;
 
-    /// <summary>Says the same of the same target from one epoch to the next, unless its ranges have taken a step to other replicas: then it is due at once.</summary>
+    /// <summary>
+    /// Identifies the target across epochs. It changes when a range move takes a step, which makes the target due at once.
+    /// </summary>
     public string Key { get; } = $"{Table.StorageId.Value} {Peer} {Group.Name:x32} {Group.Ranges[0].Start}";
 
     /// <summary>
-    /// All that this node has to compare: of each pair of replicas the one with the lesser id drives, so that a pair is compared once; but who is new to a range
-    /// fills itself, and two that are new have nothing to give each other, unless one fetches the rows for both. Who is alone in a group has itself for a peer, for the sake of its deletions. In the order of names, the same on every node.
+    /// Lists the comparisons that this node drives, in name order. The replica with the lower id drives a pair, so that it is compared
+    /// once, but a new replica drives its own fill. Two new replicas are not paired unless one fetches the rows for both. A sole replica is
+    /// paired with itself, so that its tombstones can be purged.
     /// </summary>
     public static List<RepairTarget> DrivenBy(NodeId self, ClusterMetadata metadata, ReplicaMaps maps)
     {
@@ -30,7 +33,7 @@ public sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeId 
         var neighbours = new Neighbours(self, metadata.Nodes);
         foreach (var keyspace in metadata.Stored.Values)
         {
-            // The replicas of a leader-based keyspace are kept alike by their log.
+            // The Raft log synchronizes the replicas of a leader-based keyspace.
             if (keyspace.IsLeaderBased || maps.For(keyspace.Name) is not { } map)
             {
                 continue;

@@ -4,12 +4,13 @@ using Coterie.Model.Messages;
 namespace Coterie.Repair.Schedule;
 
 /// <summary>
-/// Knows which pairs of replicas need not be compared, since nobody has written to the table on either since they were found to be equal. Pure; times are of one clock that never goes back.
+/// Tracks the replica pairs that need no comparison because neither side was written to since they were found equal. Does no I/O; times are
+/// monotonic.
 /// </summary>
 /// <remarks>
-/// An exchange does more than compare: each side hears what the other knows of deletions and losses, and the cut rises up to which deletions are swept. So a pair rests only when
-/// several exchanges in a row had nothing to do, by which time all replicas have heard everything; and after a tenth of the table's grace there is another, so that what waits to be swept waits
-/// no longer than that.
+/// An exchange also shares knowledge of deletions and data loss, and advances the time up to which tombstones are swept. So a pair is
+/// skipped only after several idle exchanges in a row, when all replicas have that knowledge. It is compared again after a tenth of the
+/// table's GC grace period, which bounds the delay of sweeps.
 /// </remarks>
 internal sealed class RestingPairs
 {
@@ -18,8 +19,8 @@ internal sealed class RestingPairs
 
     private readonly Dictionary<string, Pair> _pairs = new(StringComparer.Ordinal);
 
-    /// <summary>Both are as they were when they were last found to be equal.</summary>
-    /// <param name="marks">Of the two now; null: one of them has not said, or somebody writes.</param>
+    /// <summary>Whether both replicas are unchanged since they were found equal, so that the comparison can be skipped.</summary>
+    /// <param name="marks">Both replicas' current change marks; null if one did not report them or the table is being written.</param>
     public bool IsAtRest(RepairTarget target, PairMarks? marks, TimeSpan now) =>
         marks is not null
         && _pairs.TryGetValue(target.Key, out var pair)
@@ -27,9 +28,9 @@ internal sealed class RestingPairs
         && pair.Exchanges >= ExchangesMin
         && now - pair.At < Grace(target) / PartOfGrace;
 
-    /// <summary>An exchange has ended.</summary>
-    /// <param name="marks">As they were before it began.</param>
-    /// <param name="hadNothingToDo">It came to its end, and found no difference.</param>
+    /// <summary>Records the result of an exchange.</summary>
+    /// <param name="marks">The change marks from before the exchange began.</param>
+    /// <param name="hadNothingToDo">Whether the exchange completed and found no difference.</param>
     public void Exchanged(RepairTarget target, PairMarks? marks, bool hadNothingToDo, TimeSpan now)
     {
         if (marks is null || !hadNothingToDo)
@@ -42,7 +43,7 @@ internal sealed class RestingPairs
         _pairs[target.Key] = new Pair(marks, before + 1, now);
     }
 
-    /// <summary>Forgets all others.</summary>
+    /// <summary>Discards the state of all targets except these.</summary>
     public void Keep(IReadOnlySet<string> keys)
     {
         foreach (var gone in _pairs.Keys.Where(key => !keys.Contains(key)).ToList())
@@ -57,10 +58,10 @@ internal sealed class RestingPairs
     private sealed record Pair(PairMarks Marks, int Exchanges, TimeSpan At);
 }
 
-/// <summary>What two replicas say of one table.</summary>
+/// <summary>Two replicas' change marks for one table.</summary>
 internal sealed record PairMarks(long MyStart, long Mine, long TheirStart, long Theirs)
 {
-    /// <summary>Null if one of them does not say that it is settled.</summary>
+    /// <summary>Returns null unless both replicas report the table as idle.</summary>
     public static PairMarks? Of(uint table, TableMarks? mine, TableMarks? theirs) =>
         mine is not null && theirs is not null && mine.Tables.TryGetValue(table, out var my) && theirs.Tables.TryGetValue(table, out var their)
             ? new PairMarks(mine.Start, my, theirs.Start, their)
