@@ -1,8 +1,6 @@
 namespace Coterie.Quorum;
 
-/// <summary>
-/// The guarantees that follow from N, R and W. After Gifford, "Weighted Voting for Replicated Data" (1979), with one vote per replica.
-/// </summary>
+/// <summary>The guarantees of N, R and W. After Gifford, "Weighted Voting for Replicated Data" (1979), with equal weights.</summary>
 public static class QuorumMath
 {
     /// <summary>R + W &gt; N: every read quorum overlaps every write quorum, so a read sees the latest acknowledged write.</summary>

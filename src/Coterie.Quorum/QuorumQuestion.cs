@@ -4,9 +4,7 @@ using Coterie.Quorum.Staleness;
 
 namespace Coterie.Quorum;
 
-/// <summary>
-/// A validated input to the quorum calculator. The command line, the console's API and console links share one syntax, parsed only here.
-/// </summary>
+/// <summary>A validated input to the quorum calculator, parsed only here for the command line, the API and console links.</summary>
 /// <param name="NodeUp">The availability of each node, more than 0 and less than 1.</param>
 /// <param name="Delays">The model of message delays between nodes.</param>
 /// <param name="RemoteMilliseconds">The extra delay of a message between two data centres.</param>

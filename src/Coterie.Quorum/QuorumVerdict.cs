@@ -26,9 +26,7 @@ public sealed class QuorumVerdict
 
     public QuorumPromise Promise { get; }
 
-    /// <summary>
-    /// The minimum overlap between a read and the latest acknowledged write: R + W − N if neither is tied to data centres.
-    /// </summary>
+    /// <summary>The minimum overlap of a read and the latest acknowledged write: R + W − N if not tied to data centres.</summary>
     public int SureToMeet { get; }
 
     /// <summary>The minimum overlap between two writes from any data centres. If 0, both may succeed on disjoint replicas.</summary>

@@ -14,9 +14,7 @@ public sealed class ReplicaLayout
     private readonly int[] _datacenterOf;
     private readonly NodeSet[] _members;
 
-    /// <exception cref="ArgumentException">
-    /// The number of data centres, or of replicas in one, is out of range, or a name is repeated.
-    /// </exception>
+    /// <exception cref="ArgumentException">A data centre or replica count is out of range, or a name is repeated.</exception>
     public ReplicaLayout(IReadOnlyList<ReplicaDatacenter> datacenters)
     {
         if (Problem(datacenters) is { } problem)

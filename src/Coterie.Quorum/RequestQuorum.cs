@@ -99,9 +99,7 @@ public sealed class RequestQuorum
         return own.And(others).Count;
     }
 
-    /// <summary>
-    /// Builds a minimal set that satisfies the quorum, taking replicas from the preferred sets in order, and then from the rest.
-    /// </summary>
+    /// <summary>Builds a minimal satisfying set, taking replicas from the preferred sets in order, then from the rest.</summary>
     public NodeSet Prefer(params ReadOnlySpan<NodeSet> preferred)
     {
         var chosen = NodeSet.Empty;

@@ -4,9 +4,7 @@ namespace Coterie.Repair;
 
 /// <summary>Throttles a repair exchange to a rate of rows read, and aborts it once it is obsolete.</summary>
 /// <param name="rowsPerSecond">The rate limit; null for none.</param>
-/// <param name="isNeeded">
-/// Returns false once the ranges have moved, or their move has advanced a step, so that they must be compared again.
-/// </param>
+/// <param name="isNeeded">Returns false once the ranges' move has taken a step, so that they must be compared again.</param>
 internal sealed class Pace(TimeProvider time, ExchangeFigures figures, int? rowsPerSecond, Func<bool> isNeeded, CancellationToken cancellationToken)
 {
     private readonly long _started = time.GetTimestamp();

@@ -4,9 +4,7 @@ using Coterie.Repair.Exchanges;
 
 namespace Coterie.Repair;
 
-/// <summary>
-/// Statistics of the repairs that this node has driven since startup, and when each replica pair was last known to be equal.
-/// </summary>
+/// <summary>Statistics of the repairs this node has driven since startup, and when each pair was last known to be equal.</summary>
 public sealed class RepairCounters
 {
     private readonly TrackedLock _lock = new();

@@ -58,9 +58,7 @@ public sealed class RepairService : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Starts the run's comparisons that this node drives, immediately and unthrottled. Progress is reported through the run.
-    /// </summary>
+    /// <summary>Starts the run's comparisons that this node drives, at once and unthrottled. The run reports progress.</summary>
     /// <returns>False if the node is stopping and nothing was started.</returns>
     public bool Begin(RepairRun run)
     {
@@ -189,9 +187,7 @@ public sealed class RepairService : IAsyncDisposable
     private PairMarks? MarksOf(RepairTarget target, Dictionary<NodeId, TableMarks> marks) =>
         PairMarks.Of(target.Table.StorageId.Value, marks.GetValueOrDefault(_parts.Self), marks.GetValueOrDefault(target.Peer));
 
-    /// <summary>
-    /// Fetches the live nodes' change marks. A node without a valid reply is left out and so gets compared, as do all at format level 0.
-    /// </summary>
+    /// <summary>Fetches the live nodes' change marks. Nodes without a valid reply, and all at format level 0, get compared.</summary>
     private async Task<Dictionary<NodeId, TableMarks>> AskMarksAsync()
     {
         var marks = new Dictionary<NodeId, TableMarks>();
@@ -219,9 +215,7 @@ public sealed class RepairService : IAsyncDisposable
         return marks;
     }
 
-    /// <summary>
-    /// Marks every idle pair as equal, due or not. They then fall due together, and one request for marks covers them all.
-    /// </summary>
+    /// <summary>Marks every idle pair as equal, due or not, so that they fall due together and share one marks request.</summary>
     private void LetRest(Dictionary<NodeId, TableMarks> marks, DateTimeOffset began)
     {
         var now = Now;
@@ -371,8 +365,6 @@ public sealed class RepairService : IAsyncDisposable
 
 /// <summary>A table's repair state with one other replica, over all ranges that the two share.</summary>
 /// <param name="Peer">The other replica.</param>
-/// <param name="EqualAt">
-/// The time up to which both had the same writes in every range; null if some range has not been verified since this node started.
-/// </param>
+/// <param name="EqualAt">The time up to which all ranges are known to match; null if one is unverified since startup.</param>
 /// <param name="Failure">Why the last comparison of some range failed; null if none failed.</param>
 public sealed record RepairPair(string Keyspace, string Table, NodeId Peer, DateTimeOffset? EqualAt, string? Failure);

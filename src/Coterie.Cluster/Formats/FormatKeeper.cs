@@ -105,9 +105,7 @@ public sealed partial class FormatKeeper(
         }
     }
 
-    /// <summary>
-    /// Contacts every unconnected member. Members report their format level on connecting, and in a large cluster most are not connected.
-    /// </summary>
+    /// <summary>Contacts unconnected members, of which a large cluster has many, so that they report their format level.</summary>
     private async Task MeetAllAsync(CancellationToken cancellationToken)
     {
         if (!WatchPlan.IsOfEverybody(metadata.Current))

@@ -11,8 +11,6 @@ public sealed record FormatOptions
     /// <summary>If any member sets this, the level does not rise automatically. An operator can still raise it.</summary>
     public bool Hold { get; init; }
 
-    /// <summary>
-    /// How long all members must be up and support the next level before it rises automatically. This leaves time for a rollback.
-    /// </summary>
+    /// <summary>How long all members must be up and support the next level before it rises. Leaves time for a rollback.</summary>
     public TimeSpan RaiseAfter { get; init; } = TimeSpan.FromMinutes(10);
 }

@@ -5,9 +5,7 @@ namespace Coterie.Cluster.Membership;
 /// <summary>Settings of failure detection.</summary>
 public sealed record FailureDetectionOptions
 {
-    /// <summary>
-    /// The interval between heartbeats to one peer. They share a wake-up with other periodic work: see <see cref="CommonBeat"/>.
-    /// </summary>
+    /// <summary>The interval between heartbeats to one peer, aligned with other timers (<see cref="CommonBeat"/>).</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A heartbeat is abandoned after this time. The timeout itself does not affect suspicion.</summary>
@@ -34,9 +32,7 @@ public sealed record FailureDetectionOptions
     /// <summary>After this long without a reply, connections to the peer are closed and reopened, since they may be half open.</summary>
     public TimeSpan AbortAfter { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// If this node itself is paused (stopped or starved) for longer than this, the gap does not count against its peers.
-    /// </summary>
+    /// <summary>A pause of this node (stopped or starved) that is longer than this does not count against its peers.</summary>
     public TimeSpan OwnPauseMin { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -45,9 +41,7 @@ public sealed record FailureDetectionOptions
     /// </summary>
     public TimeSpan HearsayMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// How much silence is credited to a member that other nodes report as silent. It leaves one second until this node convicts it.
-    /// </summary>
+    /// <summary>The silence assumed for a member that other nodes report as silent. Leaves one second until conviction.</summary>
     public TimeSpan SilenceShared { get; init; } = TimeSpan.FromMilliseconds(1_600);
 
     /// <summary>The minimum time for which a live but suspected member is probed directly.</summary>

@@ -149,9 +149,7 @@ internal sealed class Hearsay(NodeId self)
     }
 
     /// <summary>Merges another node's table, taking its newer entries.</summary>
-    /// <returns>
-    /// True if the change cannot wait for the next round: a member was reported for the first time, or its epoch advanced.
-    /// </returns>
+    /// <returns>True if the change is urgent: a member was reported for the first time, or its epoch advanced.</returns>
     /// <exception cref="MalformedDataException">The bytes are not a gossip table.</exception>
     public bool Join(ReadOnlySpan<byte> bytes, TimeSpan now, out WriteTimestamp stampCeiling)
     {

@@ -7,9 +7,7 @@ namespace Coterie.Cluster.Membership;
 /// <summary>The body of a heartbeat or its reply: 8-byte big-endian fields. The epoch is in the frame (docs/formats.md).</summary>
 /// <param name="Latest">The sender's hybrid clock.</param>
 /// <param name="WallClock">The send time in microseconds since the Unix epoch; null if the sender's version omits it.</param>
-/// <param name="StampCeiling">
-/// An upper bound on all node-assigned timestamps that the sender has acknowledged; 0 if its version omits it.
-/// </param>
+/// <param name="StampCeiling">A bound on all node-assigned timestamps the sender acknowledged; 0 from old versions.</param>
 internal readonly record struct HeartbeatBody(WriteTimestamp Latest, long? WallClock, WriteTimestamp StampCeiling)
 {
     public const int Bytes = 3 * sizeof(long);

@@ -8,8 +8,6 @@ public interface ILeaderView
     /// <summary>Returns null during an election, if this node has not learned the result, or if it is not a member.</summary>
     NodeId? LeaderOf(GroupId group);
 
-    /// <summary>
-    /// Whether this node is leaving the Raft group. The Raft log removes it before the metadata does; after that it learns of no elections.
-    /// </summary>
+    /// <summary>Whether this node is leaving the Raft group. It misses elections once removed from the log, before the metadata.</summary>
     bool IsLeaving(GroupId group) => false;
 }

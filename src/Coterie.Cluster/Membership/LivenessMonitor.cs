@@ -96,9 +96,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         return Find(node) is { IsAlive: true };
     }
 
-    /// <summary>
-    /// Completes when every member's first heartbeat has been answered or has failed. Liveness is meaningful only after that.
-    /// </summary>
+    /// <summary>Completes when every member's first heartbeat has succeeded or failed. Liveness is valid only after that.</summary>
     public async Task FirstRoundAsync(CancellationToken cancellationToken)
     {
         // Await directly instead of using WaitAsync: with asynchronous continuations, combinators run on the thread pool.

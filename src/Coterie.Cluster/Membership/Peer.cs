@@ -54,9 +54,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>
-    /// How far the peer's wall clock was ahead of this node's at its last reply; null if it is dead or does not report its clock.
-    /// </summary>
+    /// <summary>How far the peer's wall clock was ahead at its last reply; null if it is dead or sends no clock.</summary>
     public TimeSpan? ClockIsAheadBy
     {
         get
@@ -101,9 +99,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>
-    /// Stops probing if the state is clear: the peer has replied for a while, or no node has had a reply since it was convicted here.
-    /// </summary>
+    /// <summary>Stops probing if the peer has replied for a while, or no node has had a reply since its conviction here.</summary>
     /// <param name="heard">When any node last had a reply from the peer.</param>
     public bool TryRest(TimeSpan now, TimeSpan? heard)
     {

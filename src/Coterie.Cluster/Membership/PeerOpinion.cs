@@ -53,9 +53,7 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
         return true;
     }
 
-    /// <summary>
-    /// Marks the peer alive because other nodes had a reply from it at the given time, until this node's own probes show otherwise.
-    /// </summary>
+    /// <summary>Marks the peer alive, based on other nodes' reply at the given time, until a probe shows otherwise.</summary>
     public void Believe(TimeSpan heard)
     {
         IsAlive = true;
@@ -104,9 +102,7 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
         return true;
     }
 
-    /// <summary>
-    /// Returns true periodically while a peer that once replied is silent: its connections may be half open and should be reopened.
-    /// </summary>
+    /// <summary>Returns true periodically while a known peer is silent, since its connections may be half open.</summary>
     public bool WantsNewConnection(TimeSpan now)
     {
         if (IsAlive || _detector.Silence(now) < options.AbortAfter || now - _lastAbort < options.AbortAfter)

@@ -58,9 +58,7 @@ internal static class WatchPlan
         return (next ?? least).Node;
     }
 
-    /// <summary>
-    /// Places the j-th of a data centre's or rack's s members at (j + ½) / s of the circle, which interleaves them whatever their sizes.
-    /// </summary>
+    /// <summary>Interleaves data centres or racks of any size: the j-th of s members goes to (j + ½) / s of the circle.</summary>
     private static List<Place> Places(ClusterMetadata metadata, int circle)
     {
         var places = new List<Place>(metadata.Nodes.Count);

@@ -14,9 +14,7 @@ public sealed class AddressKeeper : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>
-    /// How long a refusal is treated as transient: the address's previous owner may be about to move, or this node may be behind.
-    /// </summary>
+    /// <summary>How long a refusal is retried: the address's old owner may be about to move, or this node may be behind.</summary>
     private static readonly TimeSpan RefusedMax = TimeSpan.FromSeconds(15);
 
     private readonly FormationSettings _settings;
@@ -92,9 +90,7 @@ public sealed class AddressKeeper : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Starts correcting the metadata whenever it gets wrong addresses for this node, for example from a proposal made before a restart.
-    /// </summary>
+    /// <summary>Starts correcting this node's addresses whenever a change, such as a pre-restart proposal, overwrites them.</summary>
     public void Start()
     {
         _metadata.Changed += OnChanged;
@@ -161,9 +157,7 @@ public sealed class AddressKeeper : IAsyncDisposable
         return there is null ? reached : throw new FormationException(Twin(self.Id, there, self.PeerAddress));
     }
 
-    /// <returns>
-    /// Why the addresses were not updated (null on success), and whether the cluster refused them as opposed to not replying.
-    /// </returns>
+    /// <returns>Why the update failed (null on success), and whether that was a refusal and not a lack of replies.</returns>
     private async Task<(string? Problem, bool IsRefusal)> TryChangeAsync(int reached, CancellationToken cancellationToken)
     {
         var metadata = _metadata.Current;

@@ -45,9 +45,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         return body.WrittenSpan.ToArray();
     }
 
-    /// <summary>
-    /// Decodes a join reply: the cluster's metadata, or the reason for the refusal and whether it is permanent for this configuration.
-    /// </summary>
+    /// <summary>Decodes a join reply: the cluster's metadata, or the reason for the refusal and whether it is permanent.</summary>
     /// <exception cref="MalformedDataException">The reply is malformed.</exception>
     internal static (ClusterMetadata? Metadata, string Problem, bool IsFinal) Read(ReadOnlySpan<byte> answer)
     {
@@ -106,9 +104,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
     /// Finds the member to replace, or the reason why it cannot be replaced. Returns neither if the node replaces no member, or was already
     /// admitted and is retrying after a lost reply.
     /// </summary>
-    /// <exception cref="MetadataUnavailableException">
-    /// This node knows no such member and cannot check whether its metadata is stale.
-    /// </exception>
+    /// <exception cref="MetadataUnavailableException">The member is unknown here, and the metadata may be stale.</exception>
     private async Task<(NodeId? Gone, string? Problem, bool IsFinal)> ReplacedAsync(NodeInfo node, string named)
     {
         if (named.Length > 0 && !metadata.Current.Nodes.ContainsKey(node.Id) && metadata.Current.MemberNamed(named) is null)

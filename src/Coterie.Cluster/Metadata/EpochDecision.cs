@@ -22,9 +22,7 @@ internal sealed class EpochDecision(IMessenger messenger, Epoch epoch, Immutable
     /// <summary>A voter that reported the epoch as already decided, and that voter's current epoch.</summary>
     public (IPEndPoint Voter, Epoch Epoch)? Ahead { get; private set; }
 
-    /// <summary>
-    /// Runs one ballot. Returns the decided entry, which may be another proposer's, or null if the caller should retry after a pause.
-    /// </summary>
+    /// <summary>Runs one ballot. Returns the decided entry (possibly another proposer's), or null to retry after a pause.</summary>
     public async Task<ReadOnlyMemory<byte>?> AttemptAsync(CancellationToken cancellationToken)
     {
         var output = proposer.Begin();

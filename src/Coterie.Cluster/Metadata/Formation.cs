@@ -23,9 +23,7 @@ public sealed class Formation : IRequestHandler
     /// <summary>Long enough for the metadata change that a join requires.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>
-    /// The pause between rounds of hellos. It grows in proportion to a large cluster's size, because every node contacts the voters.
-    /// </summary>
+    /// <summary>The pause between hello rounds. Scaled up in a large cluster, where every node contacts the voters.</summary>
     private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How often a node logs that it is waiting for an operator.</summary>
@@ -93,9 +91,7 @@ public sealed class Formation : IRequestHandler
 
     /// <summary>Completes when the cluster is formed and this node is a member of it.</summary>
     /// <exception cref="FormationException">The node can never join with its current configuration.</exception>
-    /// <exception cref="LostIdentityException">
-    /// The node is already a member but has lost its store; it must restart under that identity.
-    /// </exception>
+    /// <exception cref="LostIdentityException">The node is a member that lost its store; it must restart under its old id.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (!_metadata.Current.IsFormed)
@@ -303,9 +299,7 @@ public sealed class Formation : IRequestHandler
         }
     }
 
-    /// <summary>
-    /// Wraps a task for <c>WaitAsync</c>: on a source with asynchronous continuations, combinators would run on the thread pool.
-    /// </summary>
+    /// <summary>Wraps a task so that <c>WaitAsync</c> does not continue on the thread pool.</summary>
     private static async Task AwaitedAsync(Task task) => await task;
 
     private static void ThrowIfAny(List<string> problems)

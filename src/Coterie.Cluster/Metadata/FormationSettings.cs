@@ -14,9 +14,7 @@ namespace Coterie.Cluster.Metadata;
 /// <param name="InitialNodes">The peer addresses of all initial members, in the same order on every node.</param>
 public sealed record FormationSettings(NodeInfo Self, string ClusterName, ImmutableArray<IPEndPoint> InitialNodes)
 {
-    /// <summary>
-    /// Whether this node was a cluster member and lost its store. If so, it only rejoins that cluster and never bootstraps another.
-    /// </summary>
+    /// <summary>Whether this node was a member and lost its store. If so, it only rejoins, and never bootstraps a cluster.</summary>
     public bool HasBeenMember { get; init; }
 
     /// <summary>Whether this node joins an existing cluster instead of bootstrapping one.</summary>

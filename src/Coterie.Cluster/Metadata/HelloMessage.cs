@@ -6,9 +6,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>
-/// The body of a Hello request or reply, which identifies a node before there is metadata. Format: <c>docs/formats.md</c>.
-/// </summary>
+/// <summary>A Hello request or reply, which identifies a node before there is metadata. Format: <c>docs/formats.md</c>.</summary>
 /// <param name="Node">The sender, without tokens; bootstrap assigns them.</param>
 /// <param name="ClusterId">None if the sender's cluster is not bootstrapped yet.</param>
 /// <param name="InitialList">An order-sensitive hash of the initial list.</param>

@@ -12,9 +12,7 @@ namespace Coterie.Cluster.Metadata;
 /// removed permanently. Two nodes with one id would count as one replica, so a quorum could miss an acknowledged write. A node cannot
 /// connect to one with its own id, so it asks the other nodes to check.
 /// </summary>
-/// <remarks>
-/// Register it for <see cref="Verb.FindMember"/>. Older versions do not support the verb, but cannot change addresses either.
-/// </remarks>
+/// <remarks>Register it for <see cref="Verb.FindMember"/>. Older versions lack the verb, but cannot change addresses.</remarks>
 /// <param name="told">Returns the address that a member last announced.</param>
 public sealed class MemberSearch(
     MetadataIdentity self, IMetadataView metadata, IMessenger messenger, Func<NodeId, IPEndPoint?> told, ILogger<MemberSearch> logger) : IRequestHandler
@@ -25,9 +23,7 @@ public sealed class MemberSearch(
     /// <summary>Several rounds are tried, because a busy member may miss one.</summary>
     private const int RoundsOfSilence = 3;
 
-    /// <summary>
-    /// Whether the member replies to any node. A member unreachable from here may still be alive and hold the only copy of some data.
-    /// </summary>
+    /// <summary>Whether the member replies to any node. One unreachable from here may be alive and hold unique data.</summary>
     public async Task<bool> AnswersAnyoneAsync(NodeId member, CancellationToken cancellationToken)
     {
         var members = metadata.Current.Nodes.Values.Select(static node => node.PeerAddress).ToList();
@@ -42,9 +38,7 @@ public sealed class MemberSearch(
         return false;
     }
 
-    /// <returns>
-    /// The member's address if it is running elsewhere, and how many nodes replied, including those that do not support the verb.
-    /// </returns>
+    /// <returns>The member's address if it runs elsewhere, and how many nodes replied, even without supporting the verb.</returns>
     public async Task<(IPEndPoint? There, int Reached)> FindElsewhereAsync(NodeId member, IEnumerable<IPEndPoint> nodes, CancellationToken cancellationToken)
     {
         var body = new FindMemberMessage(member, self.PeerAddress, AsksOthers: true).ToBytes();

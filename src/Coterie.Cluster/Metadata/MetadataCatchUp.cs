@@ -17,9 +17,7 @@ internal sealed class MetadataCatchUp(
     private readonly TrackedLock _starting = new();
     private Task? _running;
 
-    /// <summary>
-    /// Pulls from the given node, then from any other, until this node reaches the target epoch. Always returns in bounded time.
-    /// </summary>
+    /// <summary>Pulls from the given node, then from others, up to the target epoch. Always returns in bounded time.</summary>
     public async ValueTask ToAsync(NodeId from, Epoch target)
     {
         // A running pull may have a lower target, so allow a second attempt.
@@ -59,9 +57,7 @@ internal sealed class MetadataCatchUp(
         }
     }
 
-    /// <summary>
-    /// Pulls all entries from the node at this address. Returns false if it did not reply or its entries could not be applied.
-    /// </summary>
+    /// <summary>Pulls all entries from this address. Returns false if there was no reply or they could not be applied.</summary>
     public Task<bool> FromAsync(IPEndPoint from, CancellationToken cancellationToken) =>
         PullAsync((body, token) => new VotersByIdentity(messenger, log.Current).AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), cancellationToken);
 

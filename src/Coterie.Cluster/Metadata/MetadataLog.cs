@@ -68,9 +68,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed;
 
-    /// <summary>
-    /// Raised when the node must stop, for example if one epoch has two different entries or the format level is unreadable.
-    /// </summary>
+    /// <summary>Raised when the node must stop, as when one epoch has two entries or the format level is unreadable.</summary>
     public event Action<Exception>? Broken;
 
     /// <summary>The decided entry of an epoch; null if it is unknown here or has been truncated.</summary>
@@ -161,9 +159,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         }
     }
 
-    /// <summary>
-    /// Raises the store to the format level that a change needs. Must be called before the entry is stored, decided or not.
-    /// </summary>
+    /// <summary>Raises the store to the format level that a change needs. Call before storing the entry, decided or not.</summary>
     /// <exception cref="IOException">The store could not be prepared.</exception>
     public Task PrepareFor(MetadataChange change) => change switch
     {
@@ -178,9 +174,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         _preparing.Dispose();
     }
 
-    /// <summary>
-    /// Whether, before a restart, this node accepted an entry that raises the format level and whose outcome is still unknown.
-    /// </summary>
+    /// <summary>Whether this node restarted with an accepted, still undecided entry that raises the format level.</summary>
     private bool HasAcceptedLaterLevel(Epoch epoch) =>
         DurableAcceptor.Load(_store, InstanceKey.Of(epoch)) is { Value.IsEmpty: false } state
         && LogEntry.Read(state.Value.Span).Change is RaiseFormatLevel or FormCluster;
@@ -293,9 +287,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
             set => _outcome = value;
         }
 
-        /// <summary>
-        /// Whether the entry may be among those skipped by a snapshot. If so, it must not be proposed again: a TRUNCATE would run twice.
-        /// </summary>
+        /// <summary>Whether a snapshot may have skipped the entry. If so, do not propose it again: a TRUNCATE would run twice.</summary>
         public bool IsUnknown => _isUnknown;
 
         /// <summary>Records that a voter may have accepted the entry, so that another proposer could get it decided.</summary>

@@ -144,9 +144,7 @@ internal static class MetadataMessages
         return epoch;
     }
 
-    /// <summary>
-    /// Encodes a pull reply: the replier's epoch and as many entries as fit, from the requested one on (at least one, if any exists).
-    /// </summary>
+    /// <summary>Encodes a pull reply: the replier's epoch and as many requested entries as fit (at least one, if any).</summary>
     public static byte[] Entries(Epoch current, List<byte[]> entries)
     {
         var writer = Begin(current);

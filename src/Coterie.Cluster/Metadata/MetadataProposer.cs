@@ -140,9 +140,7 @@ internal sealed class MetadataProposer(
         return true;
     }
 
-    /// <summary>
-    /// Returns why the change is obsolete because another node got there first, or null. Proposing it would only waste an epoch.
-    /// </summary>
+    /// <summary>Returns why another node's entry has made the change obsolete, or null. Proposing it would waste an epoch.</summary>
     private string? Settled(MetadataChange change) => change switch
     {
         FormCluster => log.Current.IsFormed ? "The cluster is already formed" : null,
@@ -176,9 +174,7 @@ internal sealed class MetadataProposer(
         private int _answered;
         private string? _storeProblem;
 
-        /// <summary>
-        /// Retains the highest reply count, because an attempt cut short by the timeout has fewer replies than the one before.
-        /// </summary>
+        /// <summary>Retains the highest reply count, because the timeout may have cut the last attempt short.</summary>
         public void Report(int voters, int majority, int answered) => (_voters, _majority, _answered) = (voters, majority, Math.Max(_answered, answered));
 
         public void StoreFailed(string problem) => _storeProblem = problem;

@@ -21,9 +21,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 {
     private static readonly TimeSpan RecallPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// How long a voter that lost its votes, and cannot commit that fact, waits before proposing a takeover. Rows are restored first.
-    /// </summary>
+    /// <summary>How long a voter that cannot commit the loss of its votes delays a takeover, so rows are restored first.</summary>
     private static readonly TimeSpan RowsFirst = TimeSpan.FromMinutes(1);
 
     private readonly MetadataIdentity _self;
@@ -43,9 +41,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     private int _waiting;
 
     /// <summary>Replays the log from the store.</summary>
-    /// <param name="initialVoters">
-    /// The first nodes of the initial list, which vote on the first entry. Ignored once that entry exists.
-    /// </param>
+    /// <param name="initialVoters">The voters of the first entry, from the initial list. Ignored once it exists.</param>
     /// <param name="random">Randomizes pauses. Must not be shared.</param>
     /// <exception cref="MalformedDataException">The log in the store is damaged; the message names the entry.</exception>
     public MetadataService(
@@ -91,17 +87,13 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         remove => _log.Changed -= value;
     }
 
-    /// <summary>
-    /// Raised when the node's owner must stop it: consensus is violated, or the cluster uses a format that this program cannot read.
-    /// </summary>
+    /// <summary>Raised when the node must be stopped: consensus is violated, or the cluster's format is unreadable.</summary>
     public event Action<Exception>? Broken;
 
     public ValueTask CatchUpAsync(NodeId from, Epoch target) =>
         _log.Current.Epoch >= target ? ValueTask.CompletedTask : _catchUp.ToAsync(from, target);
 
-    /// <summary>
-    /// Pulls all entries from the node at this address. Returns false if it did not reply or its entries could not be applied.
-    /// </summary>
+    /// <summary>Pulls all entries from this address. Returns false if there was no reply or they could not be applied.</summary>
     public Task<bool> CatchUpFromAsync(IPEndPoint from, CancellationToken cancellationToken) => _catchUp.FromAsync(from, cancellationToken);
 
     /// <summary>Installs the metadata received from the cluster that admitted this node.</summary>
@@ -116,18 +108,14 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         return !ReferenceEquals(before, _log.Current);
     }
 
-    /// <summary>
-    /// Call before a node that lost its store resumes its id, so that it abstains from decisions in which it may already have voted.
-    /// </summary>
+    /// <summary>Call before a node that lost its store resumes its id, so that it abstains where it may already have voted.</summary>
     /// <exception cref="IOException">The marker could not be made durable; the node must not resume its id.</exception>
     public static Task ForgetAsync(IMetadataStore store) => VoterRecovery.BeginAsync(store);
 
     /// <summary>False while this node has lost its votes and does not yet know from which epoch it may vote again.</summary>
     public bool HasRecalled => !_recovery.IsUnresolved;
 
-    /// <summary>
-    /// If this node has lost its votes, starts asking the other voters from which epoch it may vote again. Call once, as a member.
-    /// </summary>
+    /// <summary>If this node lost its votes, starts finding out from which epoch it may vote again. Call once, as a member.</summary>
     public void Recall()
     {
         if (_recovery.IsUnresolved)

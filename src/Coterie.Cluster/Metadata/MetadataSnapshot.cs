@@ -6,9 +6,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>
-/// The metadata at one epoch, so that a node replays only later entries. Since format level 1. Format: <c>docs/formats.md</c>.
-/// </summary>
+/// <summary>The metadata at one epoch, which shortens log replay. Since format level 1. Format: <c>docs/formats.md</c>.</summary>
 /// <param name="FirstKept">The oldest log entry that is still stored beside the snapshot.</param>
 internal readonly record struct MetadataSnapshot(Epoch FirstKept, ClusterMetadata Metadata) : IWritable
 {

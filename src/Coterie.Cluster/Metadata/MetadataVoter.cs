@@ -189,9 +189,7 @@ internal sealed class MetadataVoter(
         _ => false,
     };
 
-    /// <summary>
-    /// Encodes the decided entry with this node's epoch, which shows the proposer how far behind it is. Null if the entry was truncated.
-    /// </summary>
+    /// <summary>Encodes the decided entry and this node's epoch for a lagging proposer; null if the entry was truncated.</summary>
     private byte[]? Decided(Epoch epoch) => log.Entry(epoch) is { } entry ? MetadataMessages.Decided(log.Current.Epoch, entry) : null;
 
     private void Leave()

@@ -41,9 +41,7 @@ public sealed class SecondClusterWatch(
 
     private bool IsAlone => metadata.Current.Nodes.Count == 1;
 
-    /// <summary>
-    /// Whether the caller's cluster has the same name, and lists a member at this node's address that is not running elsewhere.
-    /// </summary>
+    /// <summary>Whether the caller's cluster has the same name and a member at this address that is not running elsewhere.</summary>
     private async Task<bool> MissesThisNodeAsync(IPEndPoint caller)
     {
         await using var messenger = createMessenger();

@@ -44,9 +44,7 @@ internal sealed class VoterRecovery
     /// <summary>Whether the epoch up to which this voter must abstain is still unknown.</summary>
     public bool IsUnresolved => Volatile.Read(ref _until) == Unknown;
 
-    /// <summary>
-    /// Records that the node has lost its store. Must be durable before the node resumes its id, and so before it can vote.
-    /// </summary>
+    /// <summary>Records that the node lost its store. Must be durable before the node resumes its id and can vote.</summary>
     public static Task BeginAsync(IMetadataStore store) => store.PutAsync(Key, Encode(Unknown));
 
     /// <param name="epoch">The epoch being voted on.</param>
@@ -54,9 +52,7 @@ internal sealed class VoterRecovery
     public bool AbstainsFrom(Epoch epoch, ClusterMetadata before) =>
         Volatile.Read(ref _until) is var until && (until == Unknown ? !before.IsFormed || before.Voters.Length > 2 : epoch.Value <= until);
 
-    /// <summary>
-    /// Below format level 7, computes the last epoch from which this node must abstain; null if too few voters have replied.
-    /// </summary>
+    /// <summary>Below format level 7, the last epoch from which this node must abstain; null if too few voters replied.</summary>
     /// <param name="metadata">This node's metadata, after catching up.</param>
     /// <param name="self">This node's peer address.</param>
     /// <param name="applied">The applied epoch of each other voter that replied, by address.</param>

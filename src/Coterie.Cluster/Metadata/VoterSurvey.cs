@@ -35,10 +35,10 @@ internal sealed class VoterSurvey(IMessenger messenger, ILogger logger)
         {
             return new VoterAnswer(
                 voter,
-                    reply.Status == ReplyStatus.Ok
+                reply.Status == ReplyStatus.Ok
                     ? MetadataMessages.ReadSnapshot(reply.Body)?.Epoch ?? MetadataMessages.ReadEntries(reply.Body).Current
                     : null,
-                    reply.Status == ReplyStatus.Failed);
+                reply.Status == ReplyStatus.Failed);
         }
         catch (MalformedDataException problem)
         {

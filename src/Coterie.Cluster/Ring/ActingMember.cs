@@ -4,9 +4,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>
-/// Picks the member that runs a cluster-wide task: the first live one. If two pick themselves, the metadata log accepts only one's change.
-/// </summary>
+/// <summary>Picks the first live member to run a cluster-wide task. If two run it, the metadata log accepts one's change.</summary>
 internal static class ActingMember
 {
     public static bool Is(NodeId self, ClusterMetadata current, ILiveness liveness)

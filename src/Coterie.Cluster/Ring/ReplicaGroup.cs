@@ -29,9 +29,7 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     public RangeKeepers Keepers => new([.. Nodes.Except(Joining)], [.. Nodes.Except(Leaving)], null);
 
     /// <inheritdoc cref="RangeKeepers.Receiving"/>
-    /// <remarks>
-    /// Avoids <see cref="Keepers"/>, which allocates: the repair schedule reads this for every pair of replicas after each comparison.
-    /// </remarks>
+    /// <remarks>Avoids <see cref="Keepers"/>, which allocates: repair reads this for every pair after each comparison.</remarks>
     public ImmutableArray<NodeId> Receiving => Joining.Length < Leaving.Length ? Nodes.RemoveRange(Leaving) : Joining;
 
     /// <summary>Whether the ranges are moving to other replicas.</summary>

@@ -6,9 +6,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>
-/// Maps each token of a keyspace to its replicas, precomputed for one epoch. A lookup is an allocation-free binary search. Immutable.
-/// </summary>
+/// <summary>An immutable map from a keyspace's tokens to replicas for one epoch. Lookups are allocation-free binary searches.</summary>
 /// <remarks>Invariant: <c>_ends</c> is strictly ascending, and <c>_sets[i]</c> keeps the tokens in (<c>_ends[i - 1]</c>, <c>_ends[i]</c>].</remarks>
 public sealed class ReplicaMap
 {
@@ -54,9 +52,7 @@ public sealed class ReplicaMap
     /// <summary>Whether the token is moving to other replicas.</summary>
     public bool IsMoving(Token token) => LookupForWrite(token) is var replicas && (replicas.Answering < replicas.Count || replicas.Present < replicas.Count);
 
-    /// <summary>
-    /// The token's replica group; null before bootstrap. A linear scan, since groups are few: not for use on every request.
-    /// </summary>
+    /// <summary>The token's replica group; null before bootstrap. A linear scan: not for use on every request.</summary>
     public ReplicaGroup? GroupOf(Token token)
     {
         foreach (var group in Groups)

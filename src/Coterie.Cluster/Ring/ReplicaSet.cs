@@ -78,9 +78,7 @@ public sealed class ReplicaSet
 
     public int Count => Nodes.Length;
 
-    /// <summary>
-    /// How many of <see cref="Nodes"/>, from the first, have complete data. The rest receive writes but are not waited for.
-    /// </summary>
+    /// <summary>How many of <see cref="Nodes"/>, from the first, are complete. The rest get writes but are not waited for.</summary>
     public int Answering { get; }
 
     /// <summary>How many of <see cref="Nodes"/>, from the first, are current replicas. The rest are future replicas.</summary>
@@ -114,15 +112,11 @@ public sealed class ReplicaSet
     }
 
     /// <summary>The number of replies required, from all replicas or from those in this node's data centre.</summary>
-    /// <remarks>
-    /// Uses the replication factor that this set was built with, which may have been altered since a statement was compiled.
-    /// </remarks>
+    /// <remarks>Uses this set's own replication factor, which may differ from the one a statement was compiled with.</remarks>
     public int Required(ReplicaRequirement requirement) =>
         _sides.IsEmpty ? requirement.In(requirement.Scope == RequirementScope.LocalDatacenter ? _localFactor : _factor) : RequiredOfSides(requirement);
 
-    /// <summary>
-    /// The node's index in <see cref="Nodes"/>, or -1 if it is not a replica. Sets are small, so a scan beats a hash table.
-    /// </summary>
+    /// <summary>The node's index in <see cref="Nodes"/>, or -1 if it is not a replica. A linear scan, since sets are small.</summary>
     public int IndexOf(NodeId node)
     {
         var nodes = Nodes;

@@ -30,9 +30,7 @@ internal sealed class RingDraft
     private readonly double[] _split;
     private readonly List<int> _touched = [];
 
-    /// <param name="nodes">
-    /// The nodes in id order; other methods refer to them by index. Nodes without tokens are not on the ring yet.
-    /// </param>
+    /// <param name="nodes">The nodes in id order, later referred to by index. Those without tokens are not on the ring yet.</param>
     public RingDraft(IReadOnlyList<NodeInfo> nodes)
     {
         var datacenters = nodes.Select(node => node.Datacenter).Distinct().Order(StringComparer.Ordinal).ToList();
@@ -131,9 +129,7 @@ internal sealed class RingDraft
         _ring.RemoveAt(index);
     }
 
-    /// <summary>
-    /// Finds the position for one more token that best balances the ring, given the part of a fair share that the node should then have.
-    /// </summary>
+    /// <summary>Finds the best position for one more token, given the part of a fair share that the node should then have.</summary>
     /// <param name="tries">How many evenly spread arcs to sample. A large ring has good positions everywhere.</param>
     public Token BestPlace(int node, double part, int tries)
     {
@@ -303,9 +299,7 @@ internal sealed class RingDraft
         return moved;
     }
 
-    /// <summary>
-    /// For each token, the nodes whose shares grow or shrink if it shifts forward. Valid while the token order is unchanged.
-    /// </summary>
+    /// <summary>For each token, the shares that grow or shrink if it shifts forward. Valid until the token order changes.</summary>
     public (Rule Rule, int Node, int Sign)[][] Slides(bool onlyNew)
     {
         var slides = new (Rule, int, int)[_ring.Count][];

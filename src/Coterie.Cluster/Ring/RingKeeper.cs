@@ -53,9 +53,7 @@ public sealed class RingKeeper(
         }
     }
 
-    /// <summary>
-    /// Returns the change that records this node's configured rack; null if the metadata has that rack or a move to it is pending.
-    /// </summary>
+    /// <summary>The change that records this node's configured rack; null if it is already recorded or pending.</summary>
     private ChangeRack? OwnRack(ClusterMetadata current) =>
         current.Nodes.TryGetValue(self, out var known) && current.Ring.Racks.GetValueOrDefault(self, known.Rack) != rack ? new ChangeRack(self, rack) : null;
 

@@ -14,8 +14,6 @@ public sealed record RingOptions
     /// <summary>How long a replica may be unreachable in the joint state before the move goes back one step.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// How long ranges being filled wait for an unreachable member before the others proceed without it. Longer than a restart.
-    /// </summary>
+    /// <summary>How long a fill waits for an unreachable member before other ranges proceed. Longer than a restart.</summary>
     public TimeSpan AbsenceMax { get; init; } = TimeSpan.FromSeconds(30);
 }

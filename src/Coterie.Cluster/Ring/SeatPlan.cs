@@ -10,17 +10,13 @@ namespace Coterie.Cluster.Ring;
 /// Plans Raft group membership for leader-based keyspaces: replaces leaving and overloaded nodes, and adds or removes members when the
 /// replication factor changes. Does no I/O.
 /// </summary>
-/// <remarks>
-/// A replacement is in the same data centre, preferably in a rack that the group does not use yet, and otherwise the least loaded.
-/// </remarks>
+/// <remarks>A replacement is in the same data centre. An unused rack is preferred, then the lowest load.</remarks>
 public sealed class SeatPlan
 {
     /// <summary>The maximum number of groups that get a new member at once, since each copies its rows.</summary>
     private const int MovesMax = 8;
 
-    /// <summary>
-    /// The target size of a split group's parts, as a fraction of the mean node load. Groups below twice this size are not split.
-    /// </summary>
+    /// <summary>The size of a split group's parts, as a fraction of the mean node load. Groups below twice this stay whole.</summary>
     private const double PartOfShare = 0.05;
 
     private const int PartsMax = 64;

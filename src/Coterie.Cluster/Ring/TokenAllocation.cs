@@ -15,9 +15,7 @@ public static class TokenAllocation
 {
     private static readonly UInt128 RingSize = UInt128.One << 64;
 
-    /// <summary>
-    /// Returns the nodes in the same order, each with <see cref="Limits.TokensPerNode"/> sorted tokens. All tokens are distinct.
-    /// </summary>
+    /// <summary>Returns the nodes in the same order, each with <see cref="Limits.TokensPerNode"/> sorted, unique tokens.</summary>
     public static ImmutableArray<NodeInfo> Even(IReadOnlyList<NodeInfo> nodes)
     {
         var tokens = nodes.ToDictionary(node => node.Id, _ => new List<Token>());

@@ -196,9 +196,7 @@ public static class TokenPlan
         }
     }
 
-    /// <summary>
-    /// Shifts tokens of any node, highest gain first, until all shares are near the mean or the movement limit is reached.
-    /// </summary>
+    /// <summary>Shifts any node's tokens, highest gain first, until shares are near the mean or the limit has moved.</summary>
     private static void Mend(RingDraft ring, double limit)
     {
         if (limit <= 0)

@@ -2,9 +2,7 @@ using System.Threading.Tasks.Sources;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>
-/// An allocation-free async auto-reset event for one waiting loop. A set before the wait completes it at once; repeated sets coalesce.
-/// </summary>
+/// <summary>An allocation-free async auto-reset event for one waiting loop. Repeated sets count as one.</summary>
 /// <remarks>
 /// Invariant: one waiter at a time. A semaphore would count and allocate; a channel would hold items. The continuation never runs inside
 /// <see cref="Set"/>: a sender must not become the flusher.

@@ -14,9 +14,7 @@ namespace Coterie.Cluster.Transport;
 /// The first message on a connection between nodes. The connecting node sends one, and the other replies in the same form, with a reason if
 /// it refuses. Layout: docs/formats.md, "Handshake between nodes". Later versions may add fields before the checksum.
 /// </summary>
-/// <param name="VersionMin">
-/// The sender's lowest format level, plus one: its cluster's level or, without a cluster, the lowest that its program writes.
-/// </param>
+/// <param name="VersionMin">One plus the format level of the sender's cluster or, without one, the lowest it writes.</param>
 /// <param name="VersionMax">The highest format level that the sender reads, plus one.</param>
 /// <param name="ClusterId">None before bootstrap.</param>
 /// <param name="WallClock">Microseconds since the Unix epoch, for measuring clock skew.</param>

@@ -17,9 +17,7 @@ public interface IMessenger
     /// <param name="slot">Returned with the reply, so that one sink can wait for many requests.</param>
     void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot);
 
-    /// <summary>
-    /// Sends a request to a replica of a range. The replica refuses it if the range's replica set has changed since it was chosen.
-    /// </summary>
+    /// <summary>Sends a request to a range's replica, which refuses it if the replica set has changed since it was chosen.</summary>
     /// <param name="placed">The epoch under which the replicas were chosen.</param>
     void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, Epoch placed) => Send(target, verb, body, timeout, sink, slot);
 
@@ -37,9 +35,7 @@ public interface IReplySink
     void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body);
 }
 
-/// <summary>
-/// The outcome of a request. Values up to <see cref="Moved"/> are part of the wire format; the rest come from the local messenger.
-/// </summary>
+/// <summary>A request's outcome. Values up to <see cref="Moved"/> are part of the wire format; the rest are local.</summary>
 public enum ReplyStatus : byte
 {
     Ok = 0,

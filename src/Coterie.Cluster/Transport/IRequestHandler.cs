@@ -21,9 +21,7 @@ public readonly ref struct Request(NodeId from, Verb verb, ReadOnlySpan<byte> bo
 
     public ReadOnlySpan<byte> Body { get; } = body;
 
-    /// <summary>
-    /// The <c>TimeProvider.GetTimestamp</c> value on this node after which the sender stops waiting. Drop expired requests unread.
-    /// </summary>
+    /// <summary>The local <c>TimeProvider.GetTimestamp</c> at which the sender stops waiting. Drop expired requests unread.</summary>
     public long Deadline { get; } = deadline;
 
     public ReplyTo Reply { get; } = reply;

@@ -46,17 +46,13 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
 
     public TransportCounters Counters => _context.Counters;
 
-    /// <summary>
-    /// Raised after an established request connection has broken and its pending requests have been completed. Handlers must be short.
-    /// </summary>
+    /// <summary>Raised after a request connection has broken and its pending requests have failed. Handlers must be short.</summary>
     public event Action<NodeId>? LinkLost;
 
     /// <summary>Raised after an incoming handshake succeeds, which shows that the peer is up. Handlers must be short.</summary>
     public event Action<NodeId>? PeerGreeted;
 
-    /// <summary>
-    /// Raised with the peer address of a node that was refused because it belongs to another cluster. Handlers must be short.
-    /// </summary>
+    /// <summary>Raised with the address of a node refused for belonging to another cluster. Handlers must be short.</summary>
     public event Action<IPEndPoint>? OtherClusterRefused;
 
     /// <summary>Raised after a request to a peer timed out, or no connection could be made for it. Handlers must be short.</summary>

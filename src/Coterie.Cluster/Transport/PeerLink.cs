@@ -169,8 +169,6 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         return session;
     }
 
-    /// <summary>
-    /// After failures, alternates between the metadata's address and the one that the peer announced. The caller must hold the lock.
-    /// </summary>
+    /// <summary>After failures, alternates between the metadata's address and the announced one. Call under the lock.</summary>
     private IPEndPoint NextAddress() => _failures % 2 == 1 && expected is { } node && context.Told.Of(node) is { } told ? told : _remote;
 }

@@ -39,9 +39,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
     public int QueuedBytes => _writer.QueuedBytes;
 
-    /// <summary>
-    /// The bytes transferred, in both directions, of frames large enough to delay heartbeats. Rises while they make progress.
-    /// </summary>
+    /// <summary>The bytes moved, both ways, in frames large enough to delay heartbeats. Rises during a transfer.</summary>
     public long LargeBytes => _writer.LargeBytes + (Volatile.Read(ref _reader)?.LargeBytes ?? 0);
 
     public void Send(Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, long now, Epoch placed)

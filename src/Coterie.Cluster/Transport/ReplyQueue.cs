@@ -2,9 +2,7 @@ using System.Threading.Channels;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>
-/// Collects the replies to one round of requests in arrival order. It has room for one per request, so it never overflows.
-/// </summary>
+/// <summary>Collects the replies to one round of requests in arrival order. Has room for all, so it never overflows.</summary>
 public sealed class ReplyQueue(int requests) : IReplySink
 {
     private readonly Channel<Reply> _replies = Channel.CreateBounded<Reply>(new BoundedChannelOptions(requests) { SingleReader = true });

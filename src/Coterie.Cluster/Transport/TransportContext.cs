@@ -83,9 +83,7 @@ internal sealed class TransportContext(MessengerParts parts)
     /// Rejects frames from a peer that stayed connected when the cluster's format level rose above what it reads. Such a peer never reaches
     /// the epoch of that change, and its messages are no longer meaningful.
     /// </summary>
-    /// <exception cref="MalformedDataException">
-    /// The peer is too old. The connection ends, and the peer is refused when it reconnects.
-    /// </exception>
+    /// <exception cref="MalformedDataException">The peer is too old: it is disconnected, and refused from then on.</exception>
     public void CheckLevel(in Handshake theirs, Epoch epoch)
     {
         if (epoch < Gate.Current && theirs.Reads < LeastSpoken)

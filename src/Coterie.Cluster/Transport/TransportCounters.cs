@@ -2,9 +2,7 @@ using Coterie.Model;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>
-/// Transport statistics since startup, readable from any thread. Where possible they are updated per flush or read, not per message.
-/// </summary>
+/// <summary>Transport statistics since startup, readable from any thread. Updated per flush or read where possible.</summary>
 public sealed class TransportCounters
 {
     public Counter FramesSent { get; } = new();

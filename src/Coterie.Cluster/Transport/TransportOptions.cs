@@ -22,9 +22,7 @@ public sealed record TransportOptions
     /// <summary>The resolution of request timeouts.</summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>
-    /// The limit on one connection's unsent bytes, above which requests are refused. One frame always fits in an empty queue.
-    /// </summary>
+    /// <summary>The limit on a connection's unsent bytes, above which requests are refused. A single frame always fits.</summary>
     public int QueuedBytesMax { get; init; } = 32 * 1024 * 1024;
 
     /// <summary>The maximum number of pending requests on one connection.</summary>

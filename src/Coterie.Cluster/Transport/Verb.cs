@@ -14,9 +14,7 @@ public enum Verb : byte
     [Message(PassesEpochGate = true)]
     Hello = 2,
 
-    /// <summary>
-    /// Asks whether a member is running elsewhere. Sent by a node that wants to assume its id at a new address or with a new store.
-    /// </summary>
+    /// <summary>Asks whether a member is running elsewhere, before a node assumes its id at a new address or with a new store.</summary>
     [Message(PassesEpochGate = true)]
     FindMember = 3,
 
@@ -44,9 +42,7 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk, PassesEpochGate = true)]
     MetadataPull = 13,
 
-    /// <summary>
-    /// Asks for a node's progress in receiving its new ranges (<c>Coterie.Cluster.Ring.RingProgress</c>). Since format level 7.
-    /// </summary>
+    /// <summary>A node's progress in receiving new ranges (<c>Coterie.Cluster.Ring.RingProgress</c>). Since format level 7.</summary>
     [Message(ConnectionClass.Bulk)]
     RingProgress = 14,
 
@@ -89,9 +85,7 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     TreeRepair = 41,
 
-    /// <summary>
-    /// Begin and end a Merkle tree comparison of a table's ranges with another replica, negotiating floors, cuts and horizons.
-    /// </summary>
+    /// <summary>Begin and end a Merkle tree comparison with another replica, negotiating floors, cuts and horizons.</summary>
     [Message(ConnectionClass.Bulk)]
     TreeBegin = 42,
 
@@ -106,9 +100,7 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     TreeSplit = 45,
 
-    /// <summary>
-    /// Row-level repair: fetch a range's row digests, find the digests that match no local row, and fetch the rows themselves.
-    /// </summary>
+    /// <summary>Row-level repair: fetch a range's row digests, find those that match no local row, and fetch the rows.</summary>
     [Message(ConnectionClass.Bulk)]
     RowDigests = 46,
 
@@ -128,18 +120,14 @@ public enum Verb : byte
     /// <summary>Passes one replica's purge horizon to another that has not yet learned it in a repair exchange.</summary>
     HorizonLearn = 51,
 
-    /// <summary>
-    /// Asks which tables are idle, and for their change marks (<c>Coterie.Model.Messages.TableMarks</c>). Since format level 1.
-    /// </summary>
+    /// <summary>Fetches the change marks of idle tables (<c>Coterie.Model.Messages.TableMarks</c>). Since format level 1.</summary>
     [Message(ConnectionClass.Bulk)]
     TreeMarks = 52,
 
     /// <summary>Carries Raft messages. Acknowledged at once; Raft's own responses are sent as separate messages of this verb.</summary>
     Raft = 60,
 
-    /// <summary>
-    /// Sent to a Raft group's leader: a write to a leader-based table, and a read barrier that makes a read see all committed writes.
-    /// </summary>
+    /// <summary>To a Raft leader: a write to a leader-based table, and a barrier that makes a read see all committed writes.</summary>
     LeaderWrite = 61,
     LeaderBarrier = 62,
 
@@ -150,9 +138,7 @@ public enum Verb : byte
     /// <summary>Asks a Raft member for its term and, if it leads, its commit index. Sent by a member that has lost its disk.</summary>
     GroupTerm = 64,
 
-    /// <summary>
-    /// Asks a Raft group's leader to write if the rows have the expected values, or else to return them (<c>Coterie.Model.Messages</c>).
-    /// </summary>
+    /// <summary>Asks a Raft leader to write if the rows are as expected, or else return them (<c>Coterie.Model.Messages</c>).</summary>
     LeaderCompareAndSet = 65,
 
     /// <summary>Asks for a Raft member's progress, for the replica report of a read.</summary>
@@ -172,9 +158,7 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk, PassesEpochGate = true)]
     Question = 70,
 
-    /// <summary>
-    /// Reads the traces of requests that the node coordinated. Holds the trace table and a read command. Since format level 4.
-    /// </summary>
+    /// <summary>Runs a read command on a trace table, for the requests that the node coordinated. Since format level 4.</summary>
     [Message(ConnectionClass.Bulk)]
     TraceRead = 71,
 
@@ -198,9 +182,7 @@ public enum Verb : byte
     /// <summary>Commits and applies the Paxos proposal that the replica has already accepted.</summary>
     PartitionSettleAccepted = 85,
 
-    /// <summary>
-    /// Lists, from a given key on, the partitions for which a replica has Paxos state, for another replica that has lost its store.
-    /// </summary>
+    /// <summary>Lists a replica's partitions with Paxos state, from a given key on, for a peer that has lost its store.</summary>
     PartitionNames = 86,
 
     /// <summary>

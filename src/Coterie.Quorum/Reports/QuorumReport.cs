@@ -64,9 +64,7 @@ public sealed record PairReport(string WriteFrom, string ReadFrom, int SureToMee
 public sealed record FailureReport(FamilyReport ReadsStop, FamilyReport WritesStop, FamilyReport DataMayBeLost);
 
 /// <summary>The minimal replica sets whose failure has a given consequence.</summary>
-/// <param name="Smallest">
-/// The size of the smallest set; null if there is none, 0 if the consequence can occur with no replica failing.
-/// </param>
+/// <param name="Smallest">The size of the smallest set; null if there is none, 0 if no replica needs to fail.</param>
 /// <param name="Description">The sets, described in words.</param>
 /// <param name="SetCount">How many sets there are.</param>
 /// <param name="Sets">The first sets, each as a list of replica names.</param>

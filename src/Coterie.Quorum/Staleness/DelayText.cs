@@ -22,9 +22,7 @@ public static class DelayText
     /// <summary>Returns null if the text matches none of the forms, or a number is out of range.</summary>
     public static Delay? Parse(string text) => Parse(text, out _);
 
-    /// <param name="problem">
-    /// A sentence that says why a well-formed delay was rejected; null if it was accepted or there is no specific reason.
-    /// </param>
+    /// <param name="problem">Why a well-formed delay was rejected; null if it was not, or there is no specific reason.</param>
     /// <inheritdoc cref="Parse(string)"/>
     public static Delay? Parse(string text, out string? problem)
     {

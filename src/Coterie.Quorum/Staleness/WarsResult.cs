@@ -20,9 +20,7 @@ public sealed class WarsResult
     /// <summary>The probability that a read sees a write acknowledged this long before the read started.</summary>
     public double SeenAfter(double milliseconds) => _needed.ShareUpTo(milliseconds);
 
-    /// <summary>
-    /// The milliseconds after the acknowledgement at which a read sees the write with this probability; 0 if it does at once.
-    /// </summary>
+    /// <summary>How many milliseconds after the acknowledgement a read sees the write with this probability; 0 if at once.</summary>
     public double SeenWithin(double chance) => Math.Max(0, _needed.At(chance));
 
     /// <summary>The read latency at this percentile (a fraction), in milliseconds.</summary>

@@ -24,9 +24,7 @@ public sealed class WarsSimulation
     private readonly double[] _writeRemote;
     private readonly double[] _readRemote;
 
-    /// <param name="remoteMilliseconds">
-    /// The extra delay of a message when the replica and the coordinator are in different data centres.
-    /// </param>
+    /// <param name="remoteMilliseconds">The extra delay of a message between data centres.</param>
     public WarsSimulation(DelayModel model, RequestQuorum read, RequestQuorum write, double remoteMilliseconds = 0)
     {
         _model = model;
@@ -86,9 +84,7 @@ public sealed class WarsSimulation
         back.Draw(intoBack);
     }
 
-    /// <summary>
-    /// Returns the time at which the write is acknowledged, and leaves each replica's arrival time in <paramref name="arrival"/>.
-    /// </summary>
+    /// <summary>Returns the write's acknowledgement time, and leaves the arrival times in <paramref name="arrival"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private double Commit(Span<double> arrival, ReadOnlySpan<double> acknowledgement, Span<double> times, Span<int> nodes)
     {

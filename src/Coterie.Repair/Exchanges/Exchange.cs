@@ -15,9 +15,7 @@ namespace Coterie.Repair.Exchanges;
 /// <param name="Peer">The other replica.</param>
 /// <param name="Cut">Tombstones created before this time (in milliseconds) are sent at once, however recently they arrived.</param>
 /// <param name="Horizon">The purge horizon with which both sides have swept. Repair messages carry it.</param>
-/// <param name="Incarnations">
-/// The incarnation of each replica of the group, as the two know it. A repair is addressed to one incarnation of its target.
-/// </param>
+/// <param name="Incarnations">Each replica's known incarnation. A repair addresses one incarnation of its target.</param>
 /// <param name="WithRecent">Whether to send recent rows without waiting for them to arrive, because one side has lost writes.</param>
 /// <param name="DryRun">Whether to compare without repairing.</param>
 /// <param name="Form">The form of the digests that are compared.</param>
@@ -188,9 +186,7 @@ internal sealed class Exchange
         }
     }
 
-    /// <summary>
-    /// Splits the range at this node's bounds or, if it is one leaf here, at the peer's. Compares rows if it is a leaf on both.
-    /// </summary>
+    /// <summary>Splits the range at this node's bounds or, failing that, the peer's. Compares rows if it is a leaf on both.</summary>
     private async Task DescendAsync(KeyRange range, RangeHash mine, RangeHash theirs)
     {
         var request = RangeRequest(range);
@@ -266,9 +262,7 @@ internal sealed class Exchange
         }
     }
 
-    /// <summary>
-    /// Rechecks keys after a repair. A few are checked individually, to avoid rereading the whole leaf; many are checked together.
-    /// </summary>
+    /// <summary>Rechecks keys after a repair: many together, but a few one by one, to avoid rereading the whole leaf.</summary>
     private async Task LookAgainAsync(KeyRange range, IReadOnlyList<byte[]> keys)
     {
         if (keys.Count > OneByOneMax)

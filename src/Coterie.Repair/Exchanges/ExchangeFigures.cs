@@ -1,8 +1,6 @@
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>
-/// Thread-safe statistics of one or more repair exchanges. Byte counts cover traffic between the two nodes, including frame headers.
-/// </summary>
+/// <summary>Thread-safe statistics of repair exchanges. Byte counts include the frame headers between the two nodes.</summary>
 public sealed class ExchangeFigures
 {
     private long _rangesCompared;

@@ -79,9 +79,7 @@ internal sealed class ExchangeSession(
         }
     }
 
-    /// <summary>
-    /// Negotiates the start in three steps (this node, the peer, this node again), so that each learns the other's state.
-    /// </summary>
+    /// <summary>Negotiates the start in three steps (this node, the peer, this node), so each learns the other's state.</summary>
     private async Task<ExchangeReply> BeginAsync(FormationTime begun)
     {
         var mine = await BeginAtAsync(driver, peer, begun, null);
@@ -124,10 +122,6 @@ internal sealed class ExchangeSession(
 }
 
 /// <summary>The outcome of a completed repair exchange.</summary>
-/// <param name="Counts">
-/// Whether both replicas know that they have all of the other's data. If false, the exchange only transferred rows.
-/// </param>
-/// <param name="IsRefilling">
-/// Whether one replica had lost writes, so that the pair should be compared again soon until it is complete.
-/// </param>
+/// <param name="Counts">Whether both replicas know that they have all of the other's data. If false, only rows moved.</param>
+/// <param name="IsRefilling">Whether a replica had lost writes, so the pair is compared often until it is complete.</param>
 internal readonly record struct ExchangeEnd(bool Counts, bool IsRefilling);

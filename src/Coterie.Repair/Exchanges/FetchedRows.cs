@@ -5,9 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>
-/// Rows fetched from one replica for the other. Their keys are checked against the request; the receiver validates their contents.
-/// </summary>
+/// <summary>Rows fetched from one replica for the other. Only their keys are checked here; the receiver checks the rest.</summary>
 /// <param name="Entries">An <see cref="EntryList"/>.</param>
 /// <param name="Rows">The number of rows in the entry list.</param>
 /// <param name="Keys">How many of the requested keys the reply covers, including those whose rows are gone.</param>

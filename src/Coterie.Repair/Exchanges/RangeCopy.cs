@@ -18,9 +18,7 @@ internal sealed class RangeCopy(ReplicaRequests replicas, ExchangeFigures figure
 
     /// <param name="expected">The source's announced row count; null if unknown.</param>
     /// <returns>The rest of the range, if its size was unknown and the row limit was reached; otherwise null.</returns>
-    /// <exception cref="ExchangeFailedException">
-    /// The source sent far more than it announced, or a replica did not reply or refused.
-    /// </exception>
+    /// <exception cref="ExchangeFailedException">The source sent far more than announced, or a request failed.</exception>
     public async Task<KeyRange?> RunAsync(KeyRange range, NodeId source, NodeId target, long? expected)
     {
         // Allow for concurrent writes, but do not trust a source that never ends.

@@ -13,9 +13,7 @@ public static class RowComparison
     /// <param name="local">The driving replica's rows, in key order.</param>
     /// <param name="unknown">The indexes into <paramref name="local"/> of rows that are missing or different on the peer.</param>
     /// <param name="others">The peer's rows that are missing or different on the driving replica.</param>
-    /// <param name="again">
-    /// True in the second pass. Its keys were already sent in this exchange, so being recent is no reason to wait.
-    /// </param>
+    /// <param name="again">True in the second pass, whose keys were already sent, so that recent rows need not wait.</param>
     public static RowTransfers Compare(IReadOnlyList<RowSummary> local, IReadOnlyList<int> unknown, IReadOnlyList<RowSummary> others, bool again)
     {
         var theirs = others.ToDictionary(static row => row.Key, KeyComparer.Instance);

@@ -25,9 +25,7 @@ internal sealed class RowsOnTheirWay(
     /// <summary>Longer than a write can take to reach all replicas. Equals the time for which replicas flag a row as recent.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// The check times, counted from the last added row. In a healthy cluster, nearly all writes have arrived by the first.
-    /// </summary>
+    /// <summary>The check times after the last added row. In a healthy cluster, nearly all writes arrive by the first.</summary>
     private static readonly TimeSpan[] Looks = [TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1), Moment];
 
     private readonly SortedDictionary<byte[], Held> _held = new(ByteOrder.Instance);
@@ -52,9 +50,7 @@ internal sealed class RowsOnTheirWay(
         return pages.Done;
     }
 
-    /// <summary>
-    /// Waits until all tracked writes have arrived or timed out, then clears them. Returns the keys still missing on each side, in order.
-    /// </summary>
+    /// <summary>Waits until the tracked writes arrive or time out, and clears them. Returns each side's missing keys in order.</summary>
     public async Task<(IReadOnlyList<byte[]> PeerLacks, IReadOnlyList<byte[]> LocalLacks)> SettleAsync()
     {
         foreach (var look in Looks)

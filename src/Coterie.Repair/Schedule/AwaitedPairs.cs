@@ -26,9 +26,7 @@ internal sealed class AwaitedPairs(NodeId self)
     public int? RankOf(RepairTarget target) =>
         IsAwaited(target) ? (IsFirst(target) ? 2 * target.Distance : 0) + (target.Group.Leaving.Contains(target.Peer) ? 0 : 1) : null;
 
-    /// <summary>
-    /// Whether the target may run. While another new replica fetches the rows for this node, only that one is used; afterwards it never is.
-    /// </summary>
+    /// <summary>Whether the target may run. A new replica that relays the rows is the only source at first, and unused after.</summary>
     public bool IsTurnOf(RepairTarget target, Func<NodeId, bool> isAlive) =>
         target.IsForerunner == (IsFirst(target) && _forerunners.TryGetValue(KeyOf(target), out var forerunner) && isAlive(forerunner));
 

@@ -2,9 +2,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Repair.Schedule;
 
-/// <summary>
-/// Picks the next due comparison: first those that a range move is waiting for, then the longest overdue. Does no I/O; times are monotonic.
-/// </summary>
+/// <summary>Picks the next due comparison: those that a range move awaits, then the longest overdue. Times are monotonic.</summary>
 public sealed class RepairSchedule(NodeId self, RepairOptions options)
 {
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);

@@ -17,9 +17,7 @@ public sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeId 
     /// <summary>Whether this node is the group's only replica.</summary>
     public bool IsAlone => Group.Nodes.Length == 1;
 
-    /// <summary>
-    /// Identifies the target across epochs. It changes when a range move takes a step, which makes the target due at once.
-    /// </summary>
+    /// <summary>Identifies the target across epochs. A step of a range move changes it, making the target due at once.</summary>
     public string Key { get; } = $"{Table.StorageId.Value} {Peer} {Group.Name:x32} {Group.Ranges[0].Start}";
 
     /// <summary>

@@ -12,9 +12,7 @@ namespace Coterie.Cluster.Consensus.Partitions;
 /// which replicas store the end. Format: docs/formats.md.
 /// </summary>
 /// <param name="After">The sequence number of the previous proposal; 0 if there is none.</param>
-/// <param name="Stamp">
-/// The sequence number, greater than that of every earlier proposal. It is not a timestamp and may run ahead of all clocks.
-/// </param>
+/// <param name="Stamp">A strictly increasing sequence number. It is not a timestamp and may run ahead of all clocks.</param>
 /// <param name="Id">The id of the originating request, which lets the proposer find out whether its write was committed.</param>
 /// <param name="Mutation">A valid mutation of this partition. It has no entries if the proposal writes nothing.</param>
 /// <param name="IsLocal">Whether Paxos runs among the replicas of one data centre only.</param>

@@ -15,9 +15,7 @@ public static class FastBallots
     /// because no other can then have been accepted by all. Otherwise it is the value that each of them accepted, which is safe because a
     /// majority had the rows it was based on. Any other value was not decided, and its condition may never have been true.
     /// </summary>
-    /// <param name="asked">
-    /// The subset that was sent fast ballots, if not all were. None is sent while a range moves, so these are the range's old replicas.
-    /// </param>
+    /// <param name="asked">The subset that was sent fast ballots, if not all were: a moving range's old replicas.</param>
     public static PartitionState? InDoubt(IReadOnlyList<PartitionState> majority, IReadOnlyList<PartitionState>? asked = null)
     {
         asked ??= majority;

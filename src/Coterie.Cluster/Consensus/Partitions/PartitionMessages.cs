@@ -8,13 +8,9 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>
-/// Paxos prepare (phase 1a) for a partition's next proposal, combined with a read of the partition. Format: docs/formats.md.
-/// </summary>
+/// <summary>Paxos prepare (phase 1a) for a partition's next proposal, combined with a read. Format: docs/formats.md.</summary>
 /// <param name="Ballot"><c>Ballot.None</c> asks only for the replica's state, without a promise.</param>
-/// <param name="Rows">
-/// The form in which to return the rows; null for no rows. The replica reads them after applying the proposal that it reports as decided.
-/// </param>
+/// <param name="Rows">The form of the rows to return, read after the last commit is applied; null for no rows.</param>
 /// <param name="Read">The read command, which identifies the partition and the rows.</param>
 public readonly record struct PartitionPrepare(Ballot Ballot, ReadRequestHead? Rows, ReadOnlyMemory<byte> Read) : IWritable
 {
@@ -58,9 +54,7 @@ public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expec
     }
 }
 
-/// <summary>
-/// The rows, read from one replica, on which a proposal is based. Other replicas accept it only if they have the same rows.
-/// </summary>
+/// <summary>The rows from one replica that a proposal is based on. Other replicas accept it only if theirs match.</summary>
 /// <param name="Hash">The digest of the rows (<see cref="ReadDigest"/>).</param>
 /// <param name="Command">The read command that selects the rows.</param>
 public readonly record struct ExpectedRows(UInt128 Hash, ReadOnlyMemory<byte> Command) : IWritable
@@ -79,9 +73,7 @@ public readonly record struct ExpectedRows(UInt128 Hash, ReadOnlyMemory<byte> Co
     }
 }
 
-/// <summary>
-/// Commit message: notifies a replica that the proposal it accepted is decided, without sending it again. Format: docs/formats.md.
-/// </summary>
+/// <summary>Commits the proposal that a replica has accepted, without sending it again. Format: docs/formats.md.</summary>
 /// <param name="Id">The proposal's id.</param>
 /// <param name="Partition">The prefix of the partition's storage keys (<see cref="DataKey"/>).</param>
 public readonly record struct AcceptedDecree(Guid Id, ReadOnlyMemory<byte> Partition) : IWritable

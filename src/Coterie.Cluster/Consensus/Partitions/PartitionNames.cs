@@ -4,9 +4,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>
-/// One page of the partitions for which a replica has Paxos state, sent to a replica that has lost its store. Format: docs/formats.md.
-/// </summary>
+/// <summary>One page of a replica's partitions with Paxos state, for a peer that lost its store. Format: docs/formats.md.</summary>
 /// <param name="Partitions">The storage key prefix of each partition.</param>
 /// <param name="Next">The start of the next page; empty on the last page.</param>
 public readonly record struct PartitionNames(IReadOnlyList<ReadOnlyMemory<byte>> Partitions, ReadOnlyMemory<byte> Next) : IWritable

@@ -18,9 +18,7 @@ namespace Coterie.Cluster.Consensus.Partitions;
 /// Invariant: a replica accepts a proposal only after applying the previous one. So a majority stores each decided write before the next is
 /// decided, and a majority read finds all of them except perhaps the last. Promises carry over between instances and only rise.
 /// </remarks>
-/// <param name="Next">
-/// The acceptor state for the proposal after <paramref name="Settled"/>. Its value is an encoded <see cref="Decree"/>.
-/// </param>
+/// <param name="Next">The acceptor state for the next proposal. Its value is an encoded <see cref="Decree"/>.</param>
 /// <param name="Settled">
 /// The last proposal known to be decided, already applied here; null if none. Its mutation is emptied if all replicas accepted it, since
 /// none will need it.
@@ -30,9 +28,7 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
 {
     private const byte Version = 2;
 
-    /// <summary>
-    /// How long before the latest decision a proposal's id is still remembered, in microseconds. No proposer asks about older ones.
-    /// </summary>
+    /// <summary>How long proposal ids are retained before the latest commit, in microseconds. Older ones are never queried.</summary>
     private const long RememberedFor = 60_000_000;
 
     /// <summary>The first format level that supports Paxos on partitions.</summary>
@@ -112,9 +108,7 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
     /// have accepted with them. Without that proposal, it could deny a write that all replicas accepted and that was acknowledged.
     /// </summary>
     /// <param name="others">The states of the other replicas; empty if none is left.</param>
-    /// <param name="present">
-    /// How many of them, from the first, are current replicas of the range. The rest are future replicas and were never sent a fast ballot.
-    /// </param>
+    /// <param name="present">How many, from the first, are current replicas. Future ones never get a fast ballot.</param>
     public static PartitionState Recalled(IReadOnlyList<PartitionState> others, int present = int.MaxValue)
     {
         if (others.MaxBy(static state => state.SettledStamp) is not { } newest)
@@ -148,9 +142,7 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
         return false;
     }
 
-    /// <summary>
-    /// Whether the request's proposal is the one decided after <paramref name="after"/>; null if that is no longer remembered.
-    /// </summary>
+    /// <summary>Whether the request's proposal was decided after <paramref name="after"/>; null if no longer known.</summary>
     public bool? HasDecided(Guid request, long after)
     {
         if (HasSettled(request))

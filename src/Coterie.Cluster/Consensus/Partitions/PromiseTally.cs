@@ -21,9 +21,7 @@ public enum PromiseOutcome : byte
     Clear,
 }
 
-/// <summary>
-/// Counts the replies to one Paxos prepare and decides the proposer's next step. Does no I/O. A duplicate reply counts once.
-/// </summary>
+/// <summary>Counts the replies to one Paxos prepare, once per replica, and decides the proposer's next step. Does no I/O.</summary>
 /// <param name="voters">The number of participating replicas.</param>
 /// <param name="majority">The number of replicas that form a majority.</param>
 public sealed class PromiseTally(int voters, int majority)
@@ -52,9 +50,7 @@ public sealed class PromiseTally(int voters, int majority)
     /// <summary>The proposal accepted after the latest commit that may have been decided; null if there is none.</summary>
     public Decree? InDoubt { get; private set; }
 
-    /// <summary>
-    /// An accepted proposal that cannot have been decided; null if there is none, or if another one may have been decided.
-    /// </summary>
+    /// <summary>An accepted proposal that cannot have been decided; null if there is none, or another may have been.</summary>
     public Decree? Leftover { get; private set; }
 
     /// <summary>The replicas that promised, with their replies.</summary>

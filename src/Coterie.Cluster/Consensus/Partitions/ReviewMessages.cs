@@ -38,7 +38,5 @@ public readonly record struct PartitionReview(IReadOnlyList<PartitionDoubt> Part
 /// <summary>A partition in which a replica has accepted a proposal and does not know whether it was decided.</summary>
 /// <param name="Key">The prefix of the partition's storage keys (<see cref="Model.Keys.DataKey"/>).</param>
 /// <param name="IsLocal">Whether Paxos runs among the replicas of one data centre only.</param>
-/// <param name="Age">
-/// The time since the proposal was accepted; <see cref="TimeSpan.MaxValue"/> if a request is waiting for the outcome.
-/// </param>
+/// <param name="Age">The time since it was accepted; <see cref="TimeSpan.MaxValue"/> if a request awaits the outcome.</param>
 public readonly record struct PartitionDoubt(ReadOnlyMemory<byte> Key, bool IsLocal, TimeSpan Age);

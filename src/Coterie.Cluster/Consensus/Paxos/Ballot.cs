@@ -5,9 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Paxos;
 
-/// <summary>
-/// A Paxos ballot number, unique to each attempt of each proposer. Ordered by round, with the proposer's id breaking ties.
-/// </summary>
+/// <summary>A Paxos ballot number, unique to each attempt of each proposer. Ordered by round, then by proposer id.</summary>
 public readonly record struct Ballot(long Round, NodeId Proposer) : IComparable<Ballot>, IWritable
 {
     /// <summary>The serialized size.</summary>
