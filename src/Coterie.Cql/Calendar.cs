@@ -1,7 +1,8 @@
 namespace Coterie.Cql;
 
 /// <summary>
-/// The proleptic Gregorian calendar, for years that DateTime does not know as well (Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms").
+/// The proleptic Gregorian calendar, including years outside DateTime's range (Howard Hinnant, "chrono-Compatible Low-Level Date
+/// Algorithms").
 /// </summary>
 internal static class Calendar
 {
@@ -14,7 +15,7 @@ internal static class Calendar
         return month switch { 2 => leap ? 29 : 28, 4 or 6 or 9 or 11 => 30, >= 1 and <= 12 => 31, _ => 0 };
     }
 
-    /// <summary>Since 1970-01-01.</summary>
+    /// <summary>The number of days since 1970-01-01.</summary>
     public static long DaysSinceEpoch(long year, int month, int day)
     {
         var shifted = month <= 2 ? year - 1 : year;
@@ -37,7 +38,7 @@ internal static class Calendar
         return (yearOfEra + (era * 400) + (month <= 2 ? 1 : 0), month, (int)(dayOfYear - (((153 * shifted) + 2) / 5) + 1));
     }
 
-    /// <summary>So many months later, or on the last day of that month if it has no such day.</summary>
+    /// <summary>Adds months to a date. If the resulting month has no such day, returns its last day.</summary>
     public static long AddMonths(long daysSinceEpoch, int months)
     {
         var (year, month, day) = DateOf(daysSinceEpoch);

@@ -7,11 +7,11 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql;
 
-/// <summary>From text to plan: lexer, parser, binder. Pure: the same text against the same metadata gives the same plan on every node.</summary>
+/// <summary>Compiles CQL text to a plan (lexer, parser, binder). The same text and metadata give the same plan on every node.</summary>
 public static class CqlCompiler
 {
-    /// <param name="keyspace">The session's keyspace, for names without one; null if it has none.</param>
-    /// <param name="ids">Gives the id of a table that the statement creates, and the values of uuid() and now() when it is executed.</param>
+    /// <param name="keyspace">The session's keyspace, for unqualified names; null if it has none.</param>
+    /// <param name="ids">Supplies the id of a new table, and the values of uuid() and now() at execution time.</param>
     /// <exception cref="CqlSyntaxException"/>
     /// <exception cref="CqlInvalidException"/>
     /// <exception cref="CqlConfigurationException"/>
@@ -52,15 +52,15 @@ public static class CqlCompiler
             : throw CqlInvalidException.UnknownName($"Keyspace '{use.Keyspace}' does not exist");
 }
 
-/// <summary>The tables that are not in the metadata: <c>system</c>, <c>system_schema</c> and the like, which the server answers from memory.</summary>
+/// <summary>The schema of the tables served from memory and absent from the metadata: <c>system</c>, <c>system_schema</c>, etc.</summary>
 public interface ISystemSchema
 {
-    /// <summary>By name.</summary>
+    /// <summary>The system keyspaces by name.</summary>
     IReadOnlyDictionary<string, KeyspaceSchema> Keyspaces { get; }
 
     bool IsSystemKeyspace(string keyspace) => Keyspaces.ContainsKey(keyspace);
 
-    /// <summary>Whether nothing of it is stored, also not in Cassandra.</summary>
+    /// <summary>Whether the keyspace is virtual, meaning that even Cassandra does not store its data.</summary>
     bool IsVirtualKeyspace(string keyspace) => false;
 
     TableSchema? Table(string keyspace, string table) => Keyspaces.GetValueOrDefault(keyspace)?.Tables.GetValueOrDefault(table);

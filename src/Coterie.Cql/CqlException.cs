@@ -1,6 +1,6 @@
 namespace Coterie.Cql;
 
-/// <summary>The text is not CQL, or names an option that there is not. Drivers see SyntaxError (0x2000).</summary>
+/// <summary>The text is not valid CQL, or names an unknown option. Drivers see SyntaxError (0x2000).</summary>
 public sealed class CqlSyntaxException : Exception
 {
     public CqlSyntaxException(string message, int line, int column)
@@ -8,25 +8,26 @@ public sealed class CqlSyntaxException : Exception
     {
     }
 
-    /// <summary>What is wrong has a name, which says enough about where it is.</summary>
+    /// <summary>For errors whose message names the faulty item, so that no position is needed.</summary>
     public CqlSyntaxException(string message)
         : base(message)
     {
     }
 }
 
-/// <summary>The statement is CQL but cannot be done: unknown names, wrong types, what is not supported. Drivers see Invalid (0x2200).</summary>
+/// <summary>The statement parses, but has unknown names, wrong types or unsupported features. Drivers see Invalid (0x2200).</summary>
 public sealed class CqlInvalidException(string message) : Exception(message)
 {
     /// <summary>
-    /// It names a keyspace, a table or a column that is not there. Whoever compiles against metadata that may be behind looks for news before it believes that.
+    /// True if the statement names an unknown keyspace, table or column. A caller whose metadata may be stale should refresh it before
+    /// reporting the error.
     /// </summary>
     public bool IsUnknownName { get; private init; }
 
     public static CqlInvalidException UnknownName(string message) => new(message) { IsUnknownName = true };
 }
 
-/// <summary>Nobody may do it. Drivers see Unauthorized (0x2100).</summary>
+/// <summary>The operation is forbidden for all users. Drivers see Unauthorized (0x2100).</summary>
 public sealed class CqlUnauthorizedException(string message) : Exception(message);
 
 /// <summary>A function or an operator cannot be computed for these values. Drivers see FunctionFailure (0x1400).</summary>

@@ -3,16 +3,16 @@ using Coterie.Cql.Syntax;
 
 namespace Coterie.Cql;
 
-/// <summary>Reads an option that a table keeps as it was written (<see cref="Model.Schema.TableOptions.Extra"/>).</summary>
+/// <summary>Parses a table option that is stored as its original text (<see cref="Model.Schema.TableOptions.Extra"/>).</summary>
 public static class KeptOptionText
 {
-    /// <summary>Null: it is no constant.</summary>
+    /// <summary>Null if the option is not a constant.</summary>
     public static string? Constant(string text) => Read(text)?.Value?.Text;
 
-    /// <summary>Null: it is no map.</summary>
+    /// <summary>Null if the option is not a map.</summary>
     public static IReadOnlyDictionary<string, string>? Map(string text) => Read(text) is { IsMap: true } option ? OptionValues.Map(option) : null;
 
-    /// <summary>Null: earlier versions kept it, and it cannot be read.</summary>
+    /// <summary>Null if the text cannot be parsed, which is possible if an earlier version stored it.</summary>
     private static OptionSyntax? Read(string text)
     {
         var cursor = new Cursor(text);

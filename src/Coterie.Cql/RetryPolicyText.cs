@@ -3,7 +3,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql;
 
-/// <summary>When one more replica is asked, as the options <c>speculative_retry</c> and <c>additional_write_policy</c> say it.</summary>
+/// <summary>Parses and formats the options <c>speculative_retry</c> and <c>additional_write_policy</c>.</summary>
 internal static class RetryPolicyText
 {
     private static readonly (string Suffix, SpeculativeRetryKind Kind, double Max)[] Numbers =
@@ -11,8 +11,8 @@ internal static class RetryPolicyText
         ("PERCENTILE", SpeculativeRetryKind.Percentile, 100), ("MS", SpeculativeRetryKind.FixedMilliseconds, 86_400_000), ("P", SpeculativeRetryKind.Percentile, 100),
     ];
 
-    /// <summary>Null: it is none.</summary>
-    /// <returns>Of MIN() and MAX(), of a percentile and a time, the percentile; and the text as Cassandra shows it.</returns>
+    /// <summary>Parses a policy; null if the text is invalid.</summary>
+    /// <returns>The policy (for MIN() and MAX(), their percentile argument), and its text as Cassandra shows it.</returns>
     public static (SpeculativeRetry Policy, string Shown)? Read(string written)
     {
         var text = written.ToUpperInvariant().Trim();

@@ -4,7 +4,7 @@ using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Statements about roles and permissions: names of tables get their keyspaces, and permissions that the resource does not know are left out.</summary>
+/// <summary>Binds role and permission statements: qualifies table names, and drops permissions that do not apply to the resource.</summary>
 internal static class AccessBinder
 {
     public static AccessPlan Bind(AccessStatement statement, Scope scope) => new()
@@ -22,7 +22,7 @@ internal static class AccessBinder
     private static Resource Named(Resource resource, Scope scope) =>
         resource is { Kind: ResourceKind.Table, Keyspace.Length: 0 } ? resource with { Keyspace = scope.KeyspaceOf(new TableName(null, resource.Name)) } : resource;
 
-    /// <summary>What a table does not know is an error alone, and passed over in company.</summary>
+    /// <summary>Drops permissions that do not apply to the resource. It is an error if none remains.</summary>
     private static PermissionRequest Bind(PermissionRequest grant) => (grant.Permissions & grant.Resource.Applicable) is var known && known != Permissions.None
         ? grant with { Permissions = known }
         : throw new CqlSyntaxException($"{grant.Resource} does not support any of these permissions");

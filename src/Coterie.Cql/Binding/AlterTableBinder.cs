@@ -5,7 +5,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>ALTER TABLE becomes a change to the metadata. What the table has is looked at where the change is applied, after those that came first.</summary>
+/// <summary>Binds ALTER TABLE to a metadata change, which is checked against the table when it is applied, in log order.</summary>
 internal static class AlterTableBinder
 {
     public static SchemaPlan Bind(AlterTableStatement alter, Scope scope)
@@ -31,7 +31,8 @@ internal static class AlterTableBinder
 
     private static TableAlteration Bind(AlterationSyntax alteration, TypeBinder types) => alteration switch
     {
-        AddColumnsSyntax add => new AddColumns([.. add.Columns.Select(column => new AddedColumn(column.Name, types.BindOfColumn(column), column.IsStatic))], add.IfNotExists),
+        AddColumnsSyntax add => new AddColumns(
+            [.. add.Columns.Select(column => new AddedColumn(column.Name, types.BindOfColumn(column), column.IsStatic))], add.IfNotExists),
         DropColumnsSyntax drop => new DropColumns(drop.Names, drop.IfExists, drop.Microseconds is { } microseconds ? TimeOf(microseconds) : null),
         RenameColumnsSyntax rename => new RenameColumns(rename.Names),
         SetOptionsSyntax set => Bind(set.Options),

@@ -6,7 +6,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>BEGIN BATCH … APPLY BATCH: each statement a plan of its own, over its part of the markers.</summary>
+/// <summary>Binds BEGIN BATCH … APPLY BATCH. Each statement gets its own plan and its own slice of the bind markers.</summary>
 internal static class BatchBinder
 {
     public static BatchPlan Bind(BatchStatement batch, Scope scope)
@@ -46,7 +46,7 @@ internal static class BatchBinder
 
     private static WriteTimestamp? Timestamp(BoundTerm? term, BoundValues values) => StampTerms.Timestamp(term, new TermContext(values));
 
-    /// <summary>Drivers expect every marker to name a table, also that of the batch's timestamp.</summary>
+    /// <summary>Drivers expect every bind marker to name a table, including the marker of the batch's timestamp.</summary>
     private static IEnumerable<BindMarker> OwnMarkers(MarkerList own, ImmutableArray<(ModificationPlan Plan, int FirstMarker)> plans)
     {
         var table = plans.IsEmpty ? null : plans[0].Plan.Table;

@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>IF …: what it compares must be there, and the statement must name one row by its whole key, or the static row.</summary>
+/// <summary>Binds the IF clause. The statement must address one row by its full key, or the static row.</summary>
 internal static class ConditionBinder
 {
     public static RowCondition? Bind(Condition? condition, TableSchema table, TermBinder terms) => condition?.Kind switch
@@ -16,7 +16,7 @@ internal static class ConditionBinder
         _ => new ColumnsCondition([.. condition.Columns.Select(one => Bind(one, table, terms))]),
     };
 
-    /// <exception cref="CqlInvalidException">A condition on what the statement does cannot be had.</exception>
+    /// <exception cref="CqlInvalidException">The statement has a timestamp, or may address several rows.</exception>
     public static KeyedPlan Checked(KeyedPlan plan)
     {
         if (plan.HasTimestamp)

@@ -5,10 +5,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>What cannot be done with counters: they are added to and deleted, and nodes stamp them.</summary>
+/// <summary>Validates statements on counters: they can only be incremented or deleted, and clients cannot set their timestamps.</summary>
 public static class CounterRules
 {
-    /// <exception cref="CqlInvalidException">The table has counters, and the statement is not for them.</exception>
+    /// <exception cref="CqlInvalidException">The statement is not allowed on a counter table.</exception>
     internal static void Check(TableSchema table, ModificationStatement statement)
     {
         if (!table.IsCounter)
@@ -27,7 +27,7 @@ public static class CounterRules
         }
     }
 
-    /// <exception cref="CqlConfigurationException">Counters would stand beside other columns.</exception>
+    /// <exception cref="CqlConfigurationException">The table would mix counter and non-counter columns.</exception>
     internal static void CheckAdded(TableSchema table, IEnumerable<(string Name, CqlType Type)> columns)
     {
         foreach (var (name, type) in columns)
@@ -41,10 +41,10 @@ public static class CounterRules
         }
     }
 
-    /// <summary>A logged batch is applied again until all of it has been, which would count more than once.</summary>
-    /// <param name="hasCounters">A statement is about a table of counters.</param>
-    /// <param name="hasOthers">One is about another table.</param>
-    /// <param name="givesTimestamp">The batch says USING TIMESTAMP.</param>
+    /// <summary>Validates a batch. A logged batch is replayed until it is complete, so it could apply an increment twice.</summary>
+    /// <param name="hasCounters">True if any statement targets a counter table.</param>
+    /// <param name="hasOthers">True if any statement targets a non-counter table.</param>
+    /// <param name="givesTimestamp">True if the batch has USING TIMESTAMP.</param>
     /// <exception cref="CqlInvalidException">A batch of this kind cannot have these statements.</exception>
     public static void CheckBatch(BatchKind kind, bool hasCounters, bool hasOthers, bool givesTimestamp)
     {

@@ -6,7 +6,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Finds what DESCRIBE names.</summary>
+/// <summary>Resolves the schema objects that a DESCRIBE statement names.</summary>
 internal sealed class DescribeBinder
 {
     private readonly DescribeStatement _describe;
@@ -18,7 +18,7 @@ internal sealed class DescribeBinder
         _scope = scope;
     }
 
-    /// <summary>Whether letters are large or small counts last. An underscore comes before all letters, as in Cassandra: they are compared as small ones.</summary>
+    /// <summary>Compares in lower case, so that an underscore sorts before all letters, as in Cassandra. Case only breaks ties.</summary>
     private static Comparer<string> ByName { get; } = Comparer<string>.Create(static (left, right) =>
         string.CompareOrdinal(left.ToLowerInvariant(), right.ToLowerInvariant()) is var order && order != 0 ? order : string.CompareOrdinal(left, right));
 
@@ -54,7 +54,8 @@ internal sealed class DescribeBinder
         }
 
         if (_describe.Kind is DescribedKind.Index or DescribedKind.Any
-            && keyspace.Tables.Values.SelectMany(static one => one.Indexes.Values.Select(index => (Table: one, Index: index))).FirstOrDefault(one => one.Index.Name == name) is { Index: { } index, Table: var indexed })
+            && keyspace.Tables.Values.SelectMany(static one => one.Indexes.Values.Select(index => (Table: one, Index: index)))
+                .FirstOrDefault(one => one.Index.Name == name) is { Index: { } index, Table: var indexed })
         {
             return [Index(indexed, index)];
         }
@@ -72,12 +73,12 @@ internal sealed class DescribeBinder
 
     private KeyspaceSchema Find(string name) => TryFind(name) ?? throw CqlInvalidException.UnknownName($"'{name}' not found in keyspaces");
 
-    /// <summary>A keyspace and what is in it: each type after those that it holds.</summary>
+    /// <summary>A keyspace and its contents. Each user type follows the types that it depends on.</summary>
     private IEnumerable<Described> Whole(KeyspaceSchema keyspace) => _describe.IsOnly
         ? [Keyspace(keyspace)]
         : [Keyspace(keyspace), .. InOrder(keyspace).Select(Type), .. keyspace.Shown.OrderBy(static table => table.Name, ByName).SelectMany(WithIndexes)];
 
-    /// <summary>Each after those that it holds.</summary>
+    /// <summary>The user types in dependency order.</summary>
     private static List<Model.Types.UserType> InOrder(KeyspaceSchema keyspace)
     {
         var ordered = new List<Model.Types.UserType>();
@@ -104,13 +105,15 @@ internal sealed class DescribeBinder
         }
     }
 
-    /// <summary>The index of a table of items comes with its expiry, and is not for CQL to create.</summary>
+    /// <summary>A table and its indexes. A DynamoDB table's index is omitted: it serves expiry, and CQL cannot create it.</summary>
     private IEnumerable<Described> WithIndexes(TableSchema table) => table.Options.Items is null
         ? table.Indexes.Values.OrderBy(static index => index.Name, ByName).Select(index => Index(table, index)).Prepend(Table(table))
         : [Table(table)];
 
     private Described Keyspace(KeyspaceSchema keyspace) =>
-        new(keyspace.Name, "keyspace", CqlText.Name(keyspace.Name), () => _scope.System.IsVirtualKeyspace(keyspace.Name) ? CreateText.OfVirtual(keyspace) : CreateText.Of(keyspace, _scope.System.IsSystemKeyspace(keyspace.Name)));
+        new(keyspace.Name, "keyspace", CqlText.Name(keyspace.Name), () => _scope.System.IsVirtualKeyspace(keyspace.Name)
+            ? CreateText.OfVirtual(keyspace)
+            : CreateText.Of(keyspace, _scope.System.IsSystemKeyspace(keyspace.Name)));
 
     private Described Table(TableSchema table) => new(
         table.Keyspace,

@@ -2,10 +2,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Durations have no order, and so has nothing that they are inside of.</summary>
+/// <summary>Rejects durations, and types that contain them, wherever an order is needed.</summary>
 internal static class DurationRules
 {
-    /// <param name="what">That needs an order, in the plural.</param>
+    /// <param name="what">The feature that needs an order, as a plural noun for the error message.</param>
     /// <exception cref="CqlInvalidException">The type is or has a duration.</exception>
     public static void Refuse(CqlType type, string what)
     {

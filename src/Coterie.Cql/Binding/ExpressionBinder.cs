@@ -9,16 +9,16 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Terms that have a type by themselves: columns, functions, and what is computed from them.</summary>
+/// <summary>Binds terms whose type does not depend on context: columns, function calls, and expressions over them.</summary>
 internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
 {
     private readonly FunctionBinder _functions = new(ids);
     private readonly OverloadChoice _overloads = new(terms);
 
-    /// <summary>By the term itself, not by what it says. A term inside of others is asked about more than once.</summary>
+    /// <summary>Caches bound terms by reference, because a nested term is bound more than once.</summary>
     private readonly Dictionary<Term, BoundTerm?> _bound = new(ReferenceEqualityComparer.Instance);
 
-    /// <returns>Null: it is a constant or a marker, or made of them, and its type depends on where it stands.</returns>
+    /// <returns>Null if the term's type depends on context: it consists only of constants or bind markers.</returns>
     public BoundTerm? TryBind(Term term)
     {
         if (!_bound.TryGetValue(term, out var bound))
@@ -29,14 +29,14 @@ internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
         return bound;
     }
 
-    /// <summary>As what is needed, if it can be had so. The result may still be of another type.</summary>
+    /// <summary>Binds the term, preferring an overload that returns the needed type. The result may still have another type.</summary>
     public BoundTerm? TryBind(Term term, CqlType needed) => terms.Selection is null && CallOf(WithinStack(term)) is { } call ? TryBindUnchanged(call) ?? TryBindCall(call, needed) : TryBind(term);
 
-    /// <summary>The parser's limit on depth needs up to 2 MiB of stack here, and some systems give a thread less.</summary>
+    /// <summary>Guards the stack: the parser's depth limit needs up to 2 MiB here, and some systems give a thread less.</summary>
     private static Term WithinStack(Term term) =>
         RuntimeHelpers.TryEnsureSufficientExecutionStack() ? term : throw new CqlInvalidException("The value has too many operators for this node's stack");
 
-    /// <summary>Null: it calls none of the functions that share their name with others.</summary>
+    /// <summary>The term as a call of an overloaded function, operator or cast; null if it is none of these.</summary>
     private Call? CallOf(Term term) => term switch
     {
         OperationTerm operation => new Call(term, Operators.NameOf(operation.Operator), [operation.Left, operation.Right]),
@@ -66,7 +66,7 @@ internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
         _ => null,
     };
 
-    /// <summary>A conversion of what is of its type already. In a selection casts take no constants, as in Cassandra.</summary>
+    /// <summary>Skips a conversion to the type the argument already has. In a selection, casts reject constants, as in Cassandra.</summary>
     private BoundTerm? TryBindUnchanged(Call call)
     {
         if (call.Term is CastTerm { Of: var value } && terms.Selection is not null)
@@ -79,7 +79,12 @@ internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
     }
 
     private ComputedTerm? TryBindCall(Call call, CqlType? needed) => _overloads.Choose(call, needed) is { } overload
-        ? new ComputedTerm(call.Function, overload.Result, [.. call.Arguments.Zip(overload.Parameters, (argument, type) => (argument, type)).Select((one, place) => terms.Bind(one.argument, one.type, terms.NameOfArgument(call.Function, place)))], overload.Compute)
+        ? new ComputedTerm(
+            call.Function,
+            overload.Result,
+            [.. call.Arguments.Zip(overload.Parameters, (argument, type) => (argument, type))
+                .Select((one, place) => terms.Bind(one.argument, one.type, terms.NameOfArgument(call.Function, place)))],
+            overload.Compute)
         : null;
 
     private ImmutableArray<BoundTerm>? BindAll(ImmutableArray<Term> items) => items.Select(TryBind).ToList() is var bound && bound.Contains(null) ? null : [.. bound!];
@@ -113,7 +118,9 @@ internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
             _ => throw new CqlInvalidException($"Slice selection is only allowed on sets and maps, but {TermText.Of(slice.Of)} is of type {collection.Type.CqlName}"),
         };
         BoundTerm End(Term? end) => end is null ? new ConstantTerm(key, null) : terms.Bind(end, key, $"{(collection.Type is MapType ? "key" : "value")}({TermText.Of(slice.Of)})");
-        return new ComputedTerm("slice", collection.Type, [collection, End(slice.From), End(slice.To)], values => values[0] is { } all ? CollectionSlices.Slice((CollectionType)collection.Type, all, values[1], values[2]) : null, takesNull: true);
+        return new ComputedTerm("slice", collection.Type, [collection, End(slice.From), End(slice.To)],
+            values => values[0] is { } all ? CollectionSlices.Slice((CollectionType)collection.Type, all, values[1], values[2]) : null,
+            takesNull: true);
     }
 
     private static ComputedTerm BindField(BoundTerm value, string field)

@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Restrictions that no key answers: rows are looked at for them.</summary>
+/// <summary>Binds restrictions that the primary key cannot serve, so that they are checked row by row.</summary>
 internal static class FilterBinder
 {
     public static IEnumerable<ColumnFilter> Bind(TableSchema table, TermBinder terms, Relation relation) =>
@@ -70,11 +70,11 @@ internal static class FilterBinder
             KeyPart.Equal(column with { Type = map.Key }, terms.Bind(key, map.Key, $"key({column.Name})")));
     }
 
-    /// <summary>How the marker is called that a column is compared with.</summary>
+    /// <summary>The name of the bind marker that a column is compared with.</summary>
     public static string ComparedName(ColumnSchema column, ComparisonOperator comparison) =>
         comparison switch { ComparisonOperator.Contains => $"value({column.Name})", ComparisonOperator.ContainsKey => $"key({column.Name})", _ => column.Name };
 
-    /// <exception cref="CqlInvalidException">The column cannot be compared so.</exception>
+    /// <exception cref="CqlInvalidException">The operator does not apply to the column's type.</exception>
     public static CqlType ComparedType(ColumnSchema column, ComparisonOperator comparison) => (comparison, column.Type) switch
     {
         (ComparisonOperator.ContainsKey, MapType map) => map.Key,

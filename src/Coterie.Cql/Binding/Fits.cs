@@ -6,7 +6,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Whether something may stand for a value of a type.</summary>
+/// <summary>How well a value matches a target type.</summary>
 internal enum Fit : byte
 {
     None,
@@ -14,10 +14,13 @@ internal enum Fit : byte
     Exact,
 }
 
-/// <summary>What may be given for which type, and what a constant is where nothing says it: Cassandra's rules (<c>Constants.Literal</c>, <c>AbstractType.isValueCompatibleWith</c>).</summary>
+/// <summary>
+/// Cassandra's rules for assignability and for the default type of a literal (<c>Constants.Literal</c>,
+/// <c>AbstractType.isValueCompatibleWith</c>).
+/// </summary>
 internal static class Fits
 {
-    /// <summary>Besides values of the type itself those that have the same bytes in both.</summary>
+    /// <summary>The same type fits exactly. A type with a compatible serialized form is a possible fit.</summary>
     public static Fit Of(CqlType value, CqlType type) =>
         value.AsFrozen().Equals(type.AsFrozen()) ? Fit.Exact : HasBytesOf(type.CqlName, value.CqlName) ? Fit.Possible : Fit.None;
 
@@ -40,7 +43,7 @@ internal static class Fits
         return isPossible ? Fit.Possible : Fit.None;
     }
 
-    /// <summary>A number has the least type that holds it. Null: it is no constant, or one without anything in it.</summary>
+    /// <summary>A constant's default type (for a number, the smallest that fits). Null for non-constants and empty collections.</summary>
     public static CqlType? Preferred(Term term) => term switch
     {
         LiteralTerm literal => literal.Kind switch
@@ -54,13 +57,14 @@ internal static class Fits
         },
         ListTerm list when OfAll(list.Items) is { } type => new ListType(type, frozen: true),
         SetTerm set when OfAll(set.Items) is { } type => new SetType(type, frozen: true),
-        MapTerm map when OfAll(map.Entries.Select(static entry => entry.Key)) is { } key && OfAll(map.Entries.Select(static entry => entry.Value)) is { } value => new MapType(key, value, frozen: true),
+        MapTerm map when OfAll(map.Entries.Select(static entry => entry.Key)) is { } key
+            && OfAll(map.Entries.Select(static entry => entry.Value)) is { } value => new MapType(key, value, frozen: true),
         TupleTerm { Items: [var only] } => Preferred(only),
         TupleTerm tuple when tuple.Items.Select(Preferred).ToList() is var types && !types.Contains(null) => new TupleType([.. types!]),
         _ => null,
     };
 
-    /// <summary>The type of one of them that the others may stand for, too.</summary>
+    /// <summary>The type of one item to which all the other items are assignable; null if there is none.</summary>
     private static CqlType? OfAll(IEnumerable<Term> items)
     {
         ImmutableArray<CqlType> types = [.. items.Select(Preferred).OfType<CqlType>().Distinct()];

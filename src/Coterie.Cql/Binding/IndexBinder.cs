@@ -7,7 +7,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>CREATE INDEX and DROP INDEX become changes to the metadata.</summary>
+/// <summary>Binds CREATE INDEX and DROP INDEX to metadata changes.</summary>
 internal static class IndexBinder
 {
     public static SchemaPlan Bind(CreateIndexStatement create, Scope scope)
@@ -30,7 +30,7 @@ internal static class IndexBinder
             throw new CqlConfigurationException("CUSTOM index requires specifying the index class");
         }
 
-        // Cassandra's name for indexes that have none.
+        // "legacy_local_table" is Cassandra's class name for plain indexes.
         var kind = create.ClassName is { } className && className != "legacy_local_table"
             ? IndexSchema.KindOf(className) ?? throw new CqlConfigurationException($"Unable to find custom indexer class '{Model.Quoted.Of(className)}'")
             : IndexKind.Plain;
@@ -54,7 +54,8 @@ internal static class IndexBinder
         return create.Target switch
         {
             null => IndexTarget.Values,
-            IndexTarget.Values when type is not CollectionType { Frozen: false } => throw new CqlInvalidException($"Cannot create values() index on {create.Column}: it is not a collection whose elements can be indexed"),
+            IndexTarget.Values when type is not CollectionType { Frozen: false } => throw new CqlInvalidException(
+                $"Cannot create values() index on {create.Column}: it is not a collection whose elements can be indexed"),
             { } target => target,
         };
     }

@@ -5,15 +5,15 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Which columns and options each kind of index takes, as in Cassandra.</summary>
+/// <summary>Validates the column and options of each kind of index, as Cassandra does.</summary>
 internal static class IndexOptionRules
 {
     private static readonly string[] AnalysisOptions = ["case_sensitive", "normalize", "ascii"];
     private static readonly string[] VectorOptions = ["similarity_function", "optimize_for", "maximum_node_connections", "construction_beam_width"];
     private static readonly string[] Modes = ["PREFIX", "CONTAINS", "SPARSE"];
 
-    /// <exception cref="CqlInvalidException">Cassandra answers so where an option or a type is wrong.</exception>
-    /// <exception cref="CqlConfigurationException">The same of SASI, and of options that nobody knows.</exception>
+    /// <exception cref="CqlInvalidException">An option or the column's type is invalid.</exception>
+    /// <exception cref="CqlConfigurationException">An option is unknown, or a SASI index has an invalid option or column.</exception>
     public static void Check(IndexKind kind, ColumnSchema column, IndexTarget target, ImmutableSortedDictionary<string, string> options)
     {
         DurationRules.Refuse(column.Type, "Secondary indexes");
@@ -97,7 +97,7 @@ internal static class IndexOptionRules
         }
     }
 
-    /// <summary>Of what the index has values.</summary>
+    /// <summary>The type of the indexed values.</summary>
     private static CqlType IndexedType(CqlType type, IndexTarget target) => (target, type) switch
     {
         (IndexTarget.Full, _) => type,

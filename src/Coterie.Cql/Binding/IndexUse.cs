@@ -6,26 +6,27 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Which restrictions indexes answer.</summary>
+/// <summary>Decides which restrictions an index can serve.</summary>
 internal static class IndexUse
 {
-    /// <summary>The index that answers what is said of one column; null: there is none.</summary>
+    /// <summary>The index that can serve this relation on the column; null if there is none.</summary>
     public static IndexSchema? Of(TableSchema table, ColumnSchema column, Relation relation) =>
         table.Indexes.Values.FirstOrDefault(index => index.Column == column.Name && Answers(index, column, relation));
 
-    /// <summary>Whether any index answers some of it.</summary>
+    /// <summary>Whether an index can serve any part of the restriction.</summary>
     public static bool HasIndex(TableSchema table, Restriction restriction) =>
         restriction.Columns.Any(column => restriction.Relations.Any(relation => Of(table, column, relation) is not null));
 
-    /// <summary>Whether all storage-attached indexes together, or another one alone, answer all of them.</summary>
+    /// <summary>Whether all the restrictions are served by the storage-attached indexes together, or by one other index.</summary>
     public static bool AnswersAll(TableSchema table, IReadOnlyCollection<Restriction> restrictions) =>
         table.Indexes.Values.GroupBy(static index => index.Kind == IndexKind.Attached ? "" : index.Name, StringComparer.Ordinal)
             .Any(group => restrictions.All(restriction => restriction.Columns.All(column => group.Any(index => index.Column == column.Name && Answers(index, column, restriction)))));
 
-    /// <summary>Of several elements all but storage-attached indexes find one.</summary>
+    /// <summary>Only a storage-attached index can look up several elements of a collection; the others look up one.</summary>
     private static bool Answers(IndexSchema index, ColumnSchema column, Restriction restriction) =>
         restriction.Relations.Any(relation => Answers(index, column, relation))
-        && (index.Kind == IndexKind.Attached || restriction.IsRange || restriction.Relations.DistinctBy(static relation => (relation.Operator, relation.Key is null)).Count() == restriction.Relations.Length);
+        && (index.Kind == IndexKind.Attached || restriction.IsRange
+            || restriction.Relations.DistinctBy(static relation => (relation.Operator, relation.Key is null)).Count() == restriction.Relations.Length);
 
     private static bool Answers(IndexSchema index, ColumnSchema column, Relation relation) => relation.Operator switch
     {

@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>CQL reads the tables of DynamoDB's API, and may drop them. It changes nothing in them: that would go past their types, indexes and transactions.</summary>
+/// <summary>CQL may read and drop DynamoDB tables but not modify them, which would bypass their types, indexes and transactions.</summary>
 internal static class ItemTableRules
 {
     public static Plan Check(Plan plan, ClusterMetadata metadata) => Changed(plan, metadata).FirstOrDefault(static table => table.Options.Items is not null) is { } items

@@ -6,8 +6,8 @@ using Coterie.Cql.Syntax;
 namespace Coterie.Cql.Binding;
 
 /// <summary>
-/// Cassandra's options of a table that say how its storage works. They are kept and shown, so that schemas load unchanged, but not acted on. What Cassandra
-/// refuses is refused, for it is a mistake that would be found only where the schema is loaded next.
+/// Cassandra's storage options for a table. They are stored and shown, so that schemas load unchanged, but have no effect. Values that
+/// Cassandra rejects are rejected too; otherwise the mistake would only surface when the schema is next loaded elsewhere.
 /// </summary>
 internal static class KeptOptions
 {
@@ -20,7 +20,7 @@ internal static class KeptOptions
     private const string BucketLowDefault = "0.5";
     private const string BucketHighDefault = "1.5";
 
-    /// <summary>Below it no Bloom filter of Cassandra's can go.</summary>
+    /// <summary>The lowest false-positive chance that Cassandra's Bloom filters support.</summary>
     private const double BloomFilterChanceMin = 6.71e-5;
 
     private static readonly FrozenDictionary<string, Action<OptionSyntax>> Checks = new Dictionary<string, Action<OptionSyntax>>(StringComparer.Ordinal)
@@ -40,7 +40,7 @@ internal static class KeptOptions
         ["memtable_flush_period_in_ms"] = static option => OptionValues.Integer(option, 0),
         ["min_index_interval"] = static option => OptionValues.Integer(option, 1),
 
-        // Of other versions of Cassandra, and of its relatives.
+        // Options of other Cassandra versions and of compatible databases.
         ["dclocal_read_repair_chance"] = static _ => { },
         ["index_interval"] = static _ => { },
         ["nodesync"] = static _ => { },
@@ -82,9 +82,9 @@ internal static class KeptOptions
         ],
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>False: there is no such option.</summary>
-    /// <exception cref="CqlSyntaxException">Its value is of the wrong kind.</exception>
-    /// <exception cref="CqlConfigurationException">Its value is wrong.</exception>
+    /// <summary>Validates the option's value. Returns false if the option is unknown.</summary>
+    /// <exception cref="CqlSyntaxException">The value is of the wrong kind.</exception>
+    /// <exception cref="CqlConfigurationException">The value is invalid.</exception>
     public static bool TryCheck(OptionSyntax option)
     {
         var isKnown = Checks.TryGetValue(option.Name, out var check);
@@ -92,7 +92,7 @@ internal static class KeptOptions
         return isKnown;
     }
 
-    /// <summary>What two options say together.</summary>
+    /// <summary>Validates constraints that involve two options.</summary>
     public static void CheckTogether(ImmutableSortedDictionary<string, string> kept)
     {
         var least = NumberOr(kept.GetValueOrDefault("min_index_interval"), MinIndexIntervalDefault);
@@ -169,8 +169,8 @@ internal static class KeptOptions
         }
     }
 
-    /// <param name="known">Classes with the options that only they have.</param>
-    /// <param name="common">The options that all have.</param>
+    /// <param name="known">The known classes, each with its class-specific options.</param>
+    /// <param name="common">The options that every class accepts.</param>
     private static void CheckClass(string option, Dictionary<string, string> map, FrozenDictionary<string, string[]> known, string prefix, string[] common)
     {
         if (!map.TryGetValue("class", out var name) || name.Length == 0)

@@ -7,13 +7,13 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>WITH of CREATE and ALTER KEYSPACE: what is given; null is what is not.</summary>
+/// <summary>The WITH options of CREATE and ALTER KEYSPACE. An option that is not given is null.</summary>
 internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? DurableWrites, KeyspaceConsistency? Consistency)
 {
     private const string LocatorPrefix = "org.apache.cassandra.locator.";
     private const string ReplicationFactor = "replication_factor";
 
-    /// <summary>What Cassandra takes where none is given, unless its configuration says otherwise.</summary>
+    /// <summary>Cassandra's default replication factor, unless it is configured otherwise.</summary>
     private const int DefaultFactor = 1;
 
     /// <param name="before">The replication that ALTER KEYSPACE replaces. As in Cassandra, factors that the statement leaves out come from it.</param>
@@ -40,7 +40,7 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         return bound;
     }
 
-    /// <summary>For a change that lowers a factor, or that gives a replication_factor which the existing data centres ignore. Otherwise null.</summary>
+    /// <summary>A warning if the change lowers a factor, or if existing data centres ignore its replication_factor; else null.</summary>
     public static string? Warning(AlterKeyspaceStatement alter, ReplicationStrategy before, ReplicationStrategy after)
     {
         if (before is not NetworkTopologyStrategy { ReplicationFactors: var old } || after is not NetworkTopologyStrategy { ReplicationFactors: var factors })
@@ -96,7 +96,10 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         return new SimpleStrategy(map.TryGetValue(ReplicationFactor, out var factor) ? Factor(factor, ReplicationFactor) : usual);
     }
 
-    /// <summary>As in Cassandra, replication_factor stands for every data centre that is not named and has no factor yet. A factor of 0 leaves a data centre out.</summary>
+    /// <summary>
+    /// As in Cassandra, replication_factor applies to every data centre that is not named and has no factor yet. A factor of 0 excludes a
+    /// data centre.
+    /// </summary>
     private static NetworkTopologyStrategy NetworkTopology(SortedDictionary<string, string> map, ClusterMetadata metadata, int usual, NetworkTopologyStrategy? before)
     {
         var datacenters = new SortedSet<string>(metadata.Nodes.Values.Select(n => n.Datacenter), StringComparer.Ordinal);

@@ -10,15 +10,15 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Binding;
 
 /// <summary>
-/// From constants to wire bytes, by Cassandra's rules of what may be assigned to what (<c>Constants.Literal</c>): integers to every numeric
-/// type and to the types of time, floats to float, double and decimal, strings to text, ascii, inet and the types of time.
+/// Encodes literals as wire bytes by Cassandra's assignment rules (<c>Constants.Literal</c>): integers to numeric and time types; floats to
+/// float, double and decimal; strings to text, ascii, inet and time types.
 /// </summary>
 internal static class Literals
 {
-    // Longer numbers are refused rather than spent time on: reading them takes more than linear time.
+    // Longer numbers are rejected, because parsing them takes more than linear time.
     private const int DigitsMax = 10_000;
 
-    /// <exception cref="CqlInvalidException">The constant is not one of the type; the message names <paramref name="receiver"/>.</exception>
+    /// <exception cref="CqlInvalidException">The literal is invalid for the type.</exception>
     public static byte[] Encode(LiteralTerm literal, CqlType type, string receiver)
     {
         try
@@ -77,7 +77,7 @@ internal static class Literals
 
     private static byte[]? FromFloat(string text, string type) => type switch
     {
-        // The NaN that Java has, and so drivers send: .NET's has another sign, and would be another key.
+        // Uses Java's NaN, which drivers send. .NET's NaN has the opposite sign bit, and would be a different key.
         "float" when text is "NaN" or "-NaN" => BigEndian(0x7FC0_0000),
         "double" when text is "NaN" or "-NaN" => BigEndian(0x7FF8_0000_0000_0000),
         "float" => BigEndian(BitConverter.SingleToInt32Bits(float.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture))),
@@ -115,7 +115,7 @@ internal static class Literals
         ? uuid.ToByteArray(bigEndian: true)
         : throw new FormatException("it is not a UUID");
 
-    /// <summary>Scale (4 bytes), then the unscaled number: 1.50 is 150 with scale 2.</summary>
+    /// <summary>Encodes a decimal as its scale (4 bytes) and its unscaled value: 1.50 is 150 with scale 2.</summary>
     private static byte[] FromDecimal(string text)
     {
         if (text is "NaN" or "Infinity" or "-Infinity")

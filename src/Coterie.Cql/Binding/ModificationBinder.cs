@@ -7,7 +7,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>INSERT, UPDATE and DELETE.</summary>
+/// <summary>Binds INSERT, UPDATE and DELETE.</summary>
 internal sealed class ModificationBinder
 {
     private readonly TableSchema _table;
@@ -42,7 +42,7 @@ internal sealed class ModificationBinder
 
     private BoundTerm Bind(ColumnSchema column, Term value) => _terms.Bind(value, column.Type, column.Name);
 
-    /// <summary>Every column takes its part of the object when the statement is executed.</summary>
+    /// <summary>Binds INSERT JSON. Each column extracts its value from the JSON object at execution time.</summary>
     private RowWritePlan BindInsertJson(InsertJsonStatement insert)
     {
         var json = _terms.Bind(insert.Json, NativeType.Text, "[json]");
@@ -105,7 +105,7 @@ internal sealed class ModificationBinder
 
     private RowWritePlan BindUpdate(UpdateStatement update)
     {
-        // Markers are bound in the order of the text only by chance; each knows its own place.
+        // Markers need not be bound in the order of the text: each carries its own index.
         var writes = new List<ColumnWrite>();
         foreach (var group in update.Assignments.GroupBy(a => a.Column, StringComparer.Ordinal))
         {
@@ -225,7 +225,7 @@ internal sealed class ModificationBinder
         return Plan(where.Partitions, RowsOf(where, writes, "DELETE"), writes, writesMarker: false, delete.Using, isDeletion: true);
     }
 
-    /// <summary>The deletion of the whole covers elements of the same timestamp, which must then not be written.</summary>
+    /// <summary>Deleting the whole collection supersedes element deletions with the same timestamp, which must not be written.</summary>
     private static ImmutableArray<CollectionOperation> Deleting(List<CollectionOperation> operations) =>
         operations.Find(o => o is ClearCollection) is { } all ? [all] : [.. operations];
 
@@ -277,7 +277,10 @@ internal sealed class ModificationBinder
             : throw new CqlInvalidException($"Some partition key parts are missing: {string.Join(", ", where.MissingPartitionParts)}");
     }
 
-    /// <summary>Null if only static columns are written, and no condition is about a row: then none may be named, else every row must be, in full.</summary>
+    /// <summary>
+    /// The rows to write, each named by its full clustering key. Null if only static columns are written and no condition reads a row;
+    /// clustering columns must then be unrestricted.
+    /// </summary>
     private ClusteringFilter? RowsOf(WhereBinder where, List<ColumnWrite> writes, string statement)
     {
         var comparesRow = _condition is not null && _condition.Columns.Any(c => _table.Column(c.Column)?.Kind == ColumnKind.Regular);

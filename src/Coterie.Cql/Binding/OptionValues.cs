@@ -4,7 +4,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Reads the value of one option of WITH. Of another kind than it must be: a syntax error, as in Cassandra; out of its range: a configuration error.</summary>
+/// <summary>Parses a WITH option's value. As in Cassandra, a wrong kind is a syntax error, a wrong range a configuration error.</summary>
 internal static class OptionValues
 {
     public static string Constant(OptionSyntax option) =>
@@ -43,7 +43,7 @@ internal static class OptionValues
             : throw Invalid(option, string.Create(CultureInfo.InvariantCulture, $"from {least} to {greatest}"));
     }
 
-    /// <summary>With the text as it is shown.</summary>
+    /// <summary>Parses the policy, and also returns its normalized text for display.</summary>
     public static (SpeculativeRetry Policy, string Shown) SpeculativeRetry(OptionSyntax option) =>
         RetryPolicyText.Read(Constant(option)) ?? throw Invalid(option, "like '99p', '10ms', 'ALWAYS', 'NONE' or 'MIN(99p,50ms)'");
 

@@ -4,7 +4,7 @@ namespace Coterie.Cql.Binding;
 
 internal static class RequiredColumns
 {
-    /// <exception cref="CqlInvalidException">The table has none of that name.</exception>
+    /// <exception cref="CqlInvalidException">The table has no such column.</exception>
     public static ColumnSchema RequiredColumn(this TableSchema table, string name) =>
         table.Column(name) ?? throw CqlInvalidException.UnknownName($"Undefined column name {name} in table {table.Keyspace}.{table.Name}");
 }

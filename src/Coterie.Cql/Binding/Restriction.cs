@@ -5,8 +5,8 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>All that a WHERE says of one column, or of several as a tuple: values, a range of one or two ends, or elements.</summary>
-/// <param name="Columns">Of two ends of a range that are tuples of different length, those of the longer one.</param>
+/// <summary>All the relations of a WHERE clause on one column or tuple of columns: values, a range, or collection elements.</summary>
+/// <param name="Columns">The restricted columns. If a range's bounds are tuples of different lengths, those of the longer.</param>
 internal sealed record Restriction(ImmutableArray<ColumnSchema> Columns, ImmutableArray<Relation> Relations)
 {
     public ColumnKind Kind => Columns[0].Kind;
@@ -15,7 +15,7 @@ internal sealed record Restriction(ImmutableArray<ColumnSchema> Columns, Immutab
 
     public bool IsRange => IsEnd(Relations[0]);
 
-    /// <summary>Restrictions on columns in the order of the text; those on tokens are none of them.</summary>
+    /// <summary>Groups the relations by column, in the order of the text. Token relations are left out.</summary>
     public static ImmutableArray<Restriction> Of(TableSchema table, ImmutableArray<Relation> relations)
     {
         CheckRepeated(relations);
@@ -26,7 +26,7 @@ internal sealed record Restriction(ImmutableArray<ColumnSchema> Columns, Immutab
         ];
     }
 
-    /// <summary>A column may be named again only for the other end of a range, or for another element.</summary>
+    /// <summary>A column may be restricted more than once only by the two bounds of a range, or by several elements.</summary>
     public static void CheckRepeated(ImmutableArray<Relation> relations)
     {
         foreach (var column in relations.Where(static relation => relation.Target != RelationTarget.Token)

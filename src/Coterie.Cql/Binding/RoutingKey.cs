@@ -5,12 +5,12 @@ using Coterie.Model.Schema;
 namespace Coterie.Cql.Binding;
 
 /// <summary>
-/// By which markers drivers choose a node: of several for one column, as in <c>IN (?, ?)</c> and in batches, the last, as in Cassandra.
-/// Any replica of any of the partitions will do, so this is never wrong, only more or less near.
+/// Finds the bind markers that drivers use for token-aware routing. If a column has several (<c>IN (?, ?)</c>, batches), the last is used,
+/// as in Cassandra. Any replica of any of the partitions will do, so the choice affects only locality.
 /// </summary>
 internal static class RoutingKey
 {
-    /// <param name="markers">Of statements on that table.</param>
+    /// <param name="markers">The bind markers of statements on this table.</param>
     public static ImmutableArray<ushort> Of(TableSchema table, ImmutableArray<BindMarker> markers)
     {
         var found = ImmutableArray.CreateBuilder<ushort>(table.PartitionKey.Length);

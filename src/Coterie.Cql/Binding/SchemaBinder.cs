@@ -9,8 +9,8 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Binding;
 
 /// <summary>
-/// CREATE, ALTER, DROP and TRUNCATE become changes to the metadata. Whether the thing is there already is decided where the change is applied,
-/// after those that came first; only what is wrong in itself is refused here.
+/// Binds CREATE, ALTER, DROP and TRUNCATE to metadata changes. Only statements that are invalid in themselves are rejected here. Whether
+/// the object exists is checked when the change is applied, after earlier changes.
 /// </summary>
 internal static class SchemaBinder
 {

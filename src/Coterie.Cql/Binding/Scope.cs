@@ -8,10 +8,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>What names mean: the metadata, the system tables, the session's keyspace.</summary>
+/// <summary>The context in which names are resolved: the metadata, the system tables and the session's keyspace.</summary>
 internal sealed class Scope(ClusterMetadata metadata, ISystemSchema system, string? keyspace, IdSource ids)
 {
-    /// <summary>Of the session; null: none was chosen.</summary>
+    /// <summary>The session's keyspace; null if none was chosen.</summary>
     public string? Keyspace
     {
         get
@@ -21,7 +21,7 @@ internal sealed class Scope(ClusterMetadata metadata, ISystemSchema system, stri
         }
     }
 
-    /// <summary>Whether anything has asked for <see cref="Keyspace"/>.</summary>
+    /// <summary>Whether binding has read <see cref="Keyspace"/>.</summary>
     public bool UsesKeyspace { get; private set; }
 
     private static KeyspaceSchema NoKeyspace { get; } = new("", new SimpleStrategy(1));
@@ -47,14 +47,14 @@ internal sealed class Scope(ClusterMetadata metadata, ISystemSchema system, stri
         return found ?? throw CqlInvalidException.UnknownName($"table {inKeyspace}.{name.Name} does not exist");
     }
 
-    /// <summary>What the names of types mean there.</summary>
+    /// <summary>A binder that resolves type names in this keyspace.</summary>
     public TypeBinder TypesOf(string inKeyspace) => new(inKeyspace, (Metadata.Keyspaces.GetValueOrDefault(inKeyspace) ?? NoKeyspace).Types);
 
     /// <summary>A table whose rows may be written.</summary>
     public TableSchema WritableTable(TableName name) =>
         KeyspaceOf(name) is var inKeyspace && System.IsSystemKeyspace(inKeyspace) ? throw new CqlInvalidException(NotModifiable(inKeyspace)) : Table(name);
 
-    /// <summary>For changes of the schema.</summary>
+    /// <summary>Rejects schema changes to a system keyspace.</summary>
     public void RefuseSystem(string inKeyspace)
     {
         if (System.IsSystemKeyspace(inKeyspace))

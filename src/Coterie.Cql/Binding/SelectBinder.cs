@@ -25,7 +25,7 @@ internal sealed class SelectBinder
         _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(_table.Keyspace), _table);
         _replicasTest = scope.Metadata.FormatLevel >= ReadCommand.TestsSince && !scope.System.IsSystemKeyspace(_table.Keyspace);
 
-        // What nothing stores is small, and looked at whole unasked.
+        // Virtual tables are small, so they can be scanned without ALLOW FILTERING.
         _isVirtual = scope.System.IsVirtualKeyspace(_table.Keyspace);
         _selection = new SelectionBinder(_table, _markers, scope);
     }
@@ -90,7 +90,7 @@ internal sealed class SelectBinder
         };
     }
 
-    /// <summary>The first columns of the primary key, in their order; those that have one value may be left out.</summary>
+    /// <summary>GROUP BY must list a prefix of the primary key, in order. Columns restricted to one value may be left out.</summary>
     private void CheckGroups(SelectRestrictions restrictions)
     {
         if (_select.GroupBy.SkipLast(1).Any(static group => group is FunctionTerm))
@@ -135,7 +135,7 @@ internal sealed class SelectBinder
             : limit;
     }
 
-    /// <summary>Everything that needs rows to be looked at and left out.</summary>
+    /// <summary>The error for a query that needs ALLOW FILTERING.</summary>
     private static CqlInvalidException FilteringRefused(WhereBinder where)
     {
         var filtered = where.OtherColumns.Count > 0 ? where.OtherColumns[0]
@@ -169,14 +169,17 @@ internal sealed class SelectBinder
             named.Add(name);
         }
 
-        // Where the partitions are named, what is selected need not tell them apart.
+        // If the WHERE clause names the partitions, the selection need not include the whole partition key.
         if (!where.HasAllPartitionParts && _table.PartitionKey.FirstOrDefault(c => !named.Contains(c.Name)) is { } missing)
         {
             throw new CqlInvalidException($"SELECT DISTINCT queries must request all the partition key columns (missing {missing.Name})");
         }
     }
 
-    /// <summary>ORDER BY is the order of the rows or exactly its reverse; columns with one value may be left out.</summary>
+    /// <summary>
+    /// Whether ORDER BY reverses the clustering order. It must follow that order or its exact reverse; columns restricted to one value may
+    /// be left out.
+    /// </summary>
     private bool Reversed(SelectRestrictions restrictions, PartitionKeys? partitions)
     {
         if (_select.OrderBy.IsEmpty)

@@ -6,8 +6,8 @@ using Coterie.Model.Schema;
 namespace Coterie.Cql.Binding;
 
 /// <summary>
-/// The WHERE of a SELECT: which restrictions the keys answer, which ones rows are looked at for, and whether that must be allowed. The rules are Cassandra's, also where more could be answered:
-/// what is valid there without ALLOW FILTERING is valid here, and nothing else.
+/// Splits a SELECT's WHERE clause into key restrictions and row filters, and decides whether ALLOW FILTERING is needed. The rules are
+/// exactly Cassandra's, even where more queries could be served without it.
 /// </summary>
 internal sealed class SelectRestrictions
 {
@@ -31,7 +31,7 @@ internal sealed class SelectRestrictions
         var rowsAreFiltered = SkipsRowColumns = !TakeRows(ofRows);
         var partitionsAreFiltered = ofPartition.Count > 0 && !namesPartitions;
 
-        // Step by step, as Cassandra decides it: an index that only a later step needs does not make restrictions of the steps before look at rows.
+        // Follows Cassandra's steps in order: an index that only a later step needs does not turn earlier restrictions into filters.
         var hasIndex = _all.Any(one => IndexUse.HasIndex(table, one));
         var usesIndex = hasIndex && (partitionsAreFiltered || (ofPartition.Count == 0 && !hasTokens));
         List<Restriction> filtered = [.. usesIndex || partitionsAreFiltered ? ofPartition : []];
@@ -45,7 +45,8 @@ internal sealed class SelectRestrictions
             throw new CqlInvalidException("Select on indexed columns and with IN clause for the PRIMARY KEY are not supported");
         }
 
-        if (filtered.Find(one => one.IsRange && one.Relations.Any(static relation => relation.Target == RelationTarget.Tuple) && (!_ofKeys.Contains(one.Relations[0]) || IndexUse.HasIndex(table, one))) is { } range)
+        if (filtered.Find(one => one.IsRange && one.Relations.Any(static relation => relation.Target == RelationTarget.Tuple)
+            && (!_ofKeys.Contains(one.Relations[0]) || IndexUse.HasIndex(table, one))) is { } range)
         {
             throw new CqlInvalidException($"Multi-column slice restrictions cannot be used for filtering: ({string.Join(", ", range.Columns.Select(static column => column.Name))})");
         }
@@ -54,28 +55,28 @@ internal sealed class SelectRestrictions
         Others = [.. relations.Where(relation => !_ofKeys.Contains(relation))];
     }
 
-    /// <summary>Those that the keys answer: of the partition key all or none; of the clustering columns values for the first ones, then one range.</summary>
+    /// <summary>The relations that the key serves: the whole partition key or none of it, a clustering prefix, then one range.</summary>
     public ImmutableArray<Relation> OfKeys { get; }
 
-    /// <summary>Those for which rows are looked at.</summary>
+    /// <summary>The relations that are checked row by row.</summary>
     public ImmutableArray<Relation> Others { get; }
 
-    /// <summary>Rows are found by an index, and come in the order of the table.</summary>
+    /// <summary>True if rows are found through an index. They are returned in table order.</summary>
     public bool UsesIndex { get; }
 
-    /// <summary>Without ALLOW FILTERING it is refused.</summary>
+    /// <summary>True if the query needs ALLOW FILTERING.</summary>
     public bool NeedsFiltering { get; }
 
-    /// <summary>A clustering column is restricted, and one before it has no value.</summary>
+    /// <summary>True if a clustering column is restricted while an earlier one has no value.</summary>
     public bool SkipsRowColumns { get; }
 
-    /// <summary>A column of rows that is restricted; null: there is none.</summary>
+    /// <summary>The name of a restricted clustering or regular column; null if there is none.</summary>
     public string? ColumnOfRows => _all.FirstOrDefault(static one => one.Kind is ColumnKind.Clustering or ColumnKind.Regular)?.Columns[0].Name;
 
-    /// <summary>Whether the column has one value in all rows.</summary>
+    /// <summary>Whether an equality restricts the column to one value.</summary>
     public bool IsFixed(ColumnSchema column) => _all.Any(one => one.Relations is [{ Key: null, Operator: ComparisonOperator.Equal }] && one.Columns.Contains(column));
 
-    /// <returns>False: some are left.</returns>
+    /// <returns>False if some clustering restrictions cannot be served by the key.</returns>
     private bool TakeRows(List<Restriction> ofRows)
     {
         var next = 0;

@@ -9,8 +9,8 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Binding;
 
 /// <summary>
-/// What stands between SELECT and FROM. Without functions of all rows each column of the result is made of one row. With them rows are folded first, and what is computed of the outcome comes after:
-/// <c>max(a) - min(a)</c> folds two columns, and has one.
+/// Binds the selection between SELECT and FROM. With aggregates, rows are aggregated first, and expressions over the aggregates are
+/// computed afterwards: <c>max(a) - min(a)</c> has two aggregates and one result column.
 /// </summary>
 internal sealed class SelectionBinder : ISelection
 {
@@ -20,7 +20,7 @@ internal sealed class SelectionBinder : ISelection
     private readonly List<BoundTerm> _functions = [];
     private readonly TermBinder _terms;
 
-    /// <summary>The term that is being bound has functions of all rows inside: what stands outside of them is about the outcome.</summary>
+    /// <summary>True while binding the part of a term outside its aggregates, which is evaluated on the aggregated row.</summary>
     private bool _isOfOutcome;
     private bool _needsClustering;
 
@@ -34,7 +34,8 @@ internal sealed class SelectionBinder : ISelection
     {
         ImmutableArray<Selector> selectors = select.Selectors.IsEmpty ? [.. _table.Columns.Select(static column => new Selector(new NameTerm(column.Name), null))] : select.Selectors;
         var isFolded = selectors.Any(static selector => HasAggregate(selector.Value));
-        var bound = selectors.Select(selector => (Term: BindTop(selector.Value, isFolded), Selector: selector)).Select(one => (Name: one.Selector.Alias ?? NameOf(one.Selector.Value), one.Term)).ToList();
+        var bound = selectors.Select(selector => (Term: BindTop(selector.Value, isFolded), Selector: selector))
+            .Select(one => (Name: one.Selector.Alias ?? NameOf(one.Selector.Value), one.Term)).ToList();
         if (select.Json)
         {
             bound = [("[json]", new JsonRowTerm([.. bound]))];
@@ -45,7 +46,7 @@ internal sealed class SelectionBinder : ISelection
             _projected.AddRange(bound.Select(one => Place(one.Term)));
         }
 
-        // Most outcomes are wanted as they are.
+        // Most aggregates are returned unchanged, and need no further computation.
         var isComputed = isFolded && !bound.Select(static (one, place) => one.Term is RowValue value && value.Place.Source == place).All(static isSame => isSame);
         ImmutableArray<Projected> groups = [.. select.GroupBy.Select(group => Place(BindGroup(group)))];
 
@@ -58,10 +59,10 @@ internal sealed class SelectionBinder : ISelection
         }, columns);
     }
 
-    /// <summary>A cast of what is of its type already is nothing, also to its name.</summary>
+    /// <summary>The result column's name. A cast to the type that the value already has does not appear in it.</summary>
     private string NameOf(Term term) => term is CastTerm cast && _terms.Infer(cast.Of).Type.Equals(_terms.Types.Bind(cast.Type)) ? NameOf(cast.Of) : TermText.Of(term);
 
-    /// <summary>What GROUP BY names: a column, or the period in which it lies.</summary>
+    /// <summary>Binds a GROUP BY term: a column, or <c>floor()</c> of one.</summary>
     private BoundTerm BindGroup(Term term)
     {
         _isOfOutcome = false;
@@ -138,12 +139,12 @@ internal sealed class SelectionBinder : ISelection
         var type = value.Type.AsFrozen();
         var projected = Place(value) with { Aggregate = aggregate, Type = type };
 
-        // Refused here, and not when the first row comes.
+        // Rejects an unsupported type at bind time rather than at the first row.
         _ = Accumulator.Of(projected);
         return Folded(projected, aggregate == AggregateFunction.Count ? NativeType.BigInt : value.Type);
     }
 
-    /// <summary>When a column was written, or how long it lives. Of several cells each has its own.</summary>
+    /// <summary>Binds writetime, maxwritetime and ttl. A multi-cell column has one value per cell.</summary>
     private BoundTerm BindStamp(FunctionTerm function)
     {
         if (function.Arguments is not [var argument])
@@ -166,7 +167,8 @@ internal sealed class SelectionBinder : ISelection
         {
             (NameTerm, "maxwritetime") when isMany => new ComputedTerm("maxwritetime", type, [all], static values => CellStamps.Greatest(values[0])),
             (NameTerm, _) => all,
-            (ElementTerm or FieldOfTerm or SliceTerm, _) when !isMany => new ComputedTerm(function.Name, type, [all, _terms.Infer(argument)], values => IsEmptySlice(argument, column, values[1]) ? null : values[0]),
+            (ElementTerm or FieldOfTerm or SliceTerm, _) when !isMany => new ComputedTerm(
+                function.Name, type, [all, _terms.Infer(argument)], values => IsEmptySlice(argument, column, values[1]) ? null : values[0]),
             (FieldOfTerm field, _) when column.Type is UserType user => new ComputedTerm(function.Name, type, [all], values => CellStamps.At(values[0], user.IndexOf(field.Field))),
             (ElementTerm element, _) => new ComputedTerm(
                 function.Name, type, [all, Value(column), Key(element.Key, column)], values => CellStamps.OfElement((CollectionType)column.Type, values[0], values[1], values[2])),
@@ -208,7 +210,7 @@ internal sealed class SelectionBinder : ISelection
         return Leaf(Projected.Of(column, Slot), column.Type);
     }
 
-    /// <summary>What a row has; or, where all rows are folded, what the first one had.</summary>
+    /// <summary>A value of the current row or, in an aggregate query, of the first row.</summary>
     private RowValue Leaf(Projected place, CqlType type) => _isOfOutcome ? Folded(place, type) : new RowValue(place, type);
 
     private RowValue Folded(Projected place, CqlType type)

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Which values the parts of the options <c>compaction</c> and <c>compression</c> have in Cassandra.</summary>
+/// <summary>Validates the sub-options of <c>compaction</c> and <c>compression</c> as Cassandra does.</summary>
 internal static partial class SubOptionValues
 {
     private const int Lz4LevelMax = 17;
@@ -38,7 +38,7 @@ internal static partial class SubOptionValues
     private static bool IsNumber(string value, double greatest) =>
         double.TryParse(value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) && number <= greatest;
 
-    /// <summary>How one level of the unified strategy compacts: N; a fan factor for levels (L) or tiers (T); or a number that says both.</summary>
+    /// <summary>A scaling parameter of unified compaction: N, L (leveled) or T (tiered) with a fan factor, or a signed number.</summary>
     private static bool IsScaling(string value) => value switch
     {
         "N" => true,

@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>WITH of CREATE TABLE.</summary>
+/// <summary>Binds the WITH options of CREATE TABLE.</summary>
 internal static class TableOptionsBinder
 {
     /// <param name="id">The table's id, if it was given.</param>
@@ -46,7 +46,7 @@ internal static class TableOptionsBinder
         _ => throw new CqlSyntaxException($"Unknown property '{option.Name}'"),
     };
 
-    /// <summary>What the policy alone does not say is kept beside it, to be shown.</summary>
+    /// <summary>Also stores the option's text for display, if it cannot be derived from the policy.</summary>
     private static TableOptions WithSpeculativeRetry(TableOptions bound, (SpeculativeRetry Policy, string Shown) retry) => bound with
     {
         SpeculativeRetry = retry.Policy,

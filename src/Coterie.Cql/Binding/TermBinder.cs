@@ -8,7 +8,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>What stands in a selection for the row's values.</summary>
+/// <summary>Binds the terms of a selection that refer to row data.</summary>
 internal interface ISelection
 {
     BoundTerm BindColumn(string name);
@@ -16,11 +16,11 @@ internal interface ISelection
     /// <summary><c>count(*)</c></summary>
     BoundTerm BindCount();
 
-    /// <summary>A function of columns themselves and not of their values, or of all rows. Null: it is none.</summary>
+    /// <summary>Binds an aggregate, or a function of a column itself (writetime, ttl, token). Null for any other function.</summary>
     BoundTerm? TryBindFunction(FunctionTerm function);
 }
 
-/// <summary>From terms to bound terms: constants become bytes at once, markers get a name and a type.</summary>
+/// <summary>Binds terms: constants are encoded at once, and bind markers get a name and a type.</summary>
 internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder types, TableSchema? table)
 {
     private ExpressionBinder? _expressions;
@@ -30,20 +30,20 @@ internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder ty
     /// <summary>The statement's table; null for the timestamp of a batch.</summary>
     public TableSchema? Table { get; } = table;
 
-    /// <summary>Between SELECT and FROM: what columns stand for there. Null elsewhere.</summary>
+    /// <summary>Resolves columns while the selection of a SELECT is bound; null in other clauses.</summary>
     public ISelection? Selection { get; init; }
 
     private ExpressionBinder Expressions => _expressions ??= new ExpressionBinder(this, ids);
 
-    /// <summary>A term that has a type by itself; null: it is a constant or a marker, or made of them, and its type depends on where it stands.</summary>
+    /// <summary>Binds a term with its inferred type. Null if the type depends on context, as for constants and bind markers.</summary>
     public BoundTerm? TryInfer(Term term) => Expressions.TryBind(term);
 
-    /// <summary>A constant has the type that holds it best.</summary>
+    /// <summary>Binds a term with its inferred type. A constant gets its default type.</summary>
     public BoundTerm InferOrPrefer(Term term, string name) => TryInfer(term) ?? (Fits.Preferred(term) is { } type ? Bind(term, type, name) : Infer(term));
 
     public BoundTerm Infer(Term term) => TryInfer(term) ?? throw new CqlInvalidException($"Cannot infer type for term {TermText.Of(term)} in selection clause (try using a cast to force a type)");
 
-    /// <summary>As drivers are told it.</summary>
+    /// <summary>The name that drivers see for a bind marker used as a function argument.</summary>
     public string NameOfArgument(string function, int place) => Selection is null ? $"arg{place}(system.{function})" : "[selection]";
 
     public BoundTerm BindHint(TypeHintTerm hint)
@@ -52,7 +52,7 @@ internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder ty
         return Bind(hint.Term, type, Selection is null ? $"({type.CqlName})" : "[selection]");
     }
 
-    /// <param name="name">The receiver's name: in messages, and of a marker without one of its own.</param>
+    /// <param name="name">The receiver's name, used in error messages and for unnamed bind markers.</param>
     public BoundTerm Bind(Term term, CqlType type, string name) => term switch
     {
         NullTerm => new ConstantTerm(type, null),
@@ -77,7 +77,7 @@ internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder ty
         _ => Assignable(Expressions.TryBind(term, type) ?? throw new CqlInvalidException($"Ambiguous term {TermText.Of(term)}: use type casts to disambiguate"), type, term, name),
     };
 
-    /// <summary>Fields at the end may be left out.</summary>
+    /// <summary>Binds a tuple literal. Trailing fields may be left out.</summary>
     private BoundTerm BindTuple(TupleTerm tuple, TupleType type, string name) => tuple.Items.Length <= type.FieldTypes.Length
         ? Folded(new FieldsConstructor(type, [.. type.FieldTypes.Select((field, i) => i < tuple.Items.Length ? Bind(tuple.Items[i], field, $"{name}[{i}]") : new ConstantTerm(field, null))]))
         : throw new CqlInvalidException($"Invalid tuple literal for \"{name}\": too many elements. Type {type.CqlName} expects {type.FieldTypes.Length} but got {tuple.Items.Length}");
@@ -118,7 +118,7 @@ internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder ty
 
     private static BoundTerm Collection(CqlType type, ImmutableArray<BoundTerm> items) => Folded(new CollectionTerm(type, items));
 
-    /// <summary>What is made of constants is one.</summary>
+    /// <summary>Constant folding: a term whose parts are all constants becomes a constant.</summary>
     private static BoundTerm Folded(ConstructedTerm term)
     {
         if (!term.Parts.All(static part => part is ConstantTerm))

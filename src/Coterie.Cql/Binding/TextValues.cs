@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Types of time and addresses written as strings (CQL reference, "Working with timestamps", "dates", "times").</summary>
+/// <summary>Parses times and IP addresses from strings (CQL reference, "Working with timestamps", "dates", "times").</summary>
 internal static partial class TextValues
 {
     private const long MillisecondsPerDay = 86_400_000;
@@ -12,7 +12,8 @@ internal static partial class TextValues
     private const int LengthMax = 64;
 
     /// <summary>
-    /// Milliseconds since the Unix epoch. Without a time zone: UTC. Digits after the third of a fraction are dropped. As in Cassandra a day that the month lacks is its last one, and 24:00 is the begin of the next day.
+    /// Milliseconds since the Unix epoch. The default zone is UTC, and fractions are truncated to three digits. As in Cassandra, a day past
+    /// the end of the month means its last day, and 24:00 is the start of the next day.
     /// </summary>
     public static long Timestamp(string text)
     {
@@ -36,7 +37,7 @@ internal static partial class TextValues
         return (day * MillisecondsPerDay) + ofDay - ((match.Groups["zs"].Value == "-" ? -zone : zone) * 60_000);
     }
 
-    /// <summary>Days as the wire has them, 2^31 being 1970-01-01; a string of digits is that number itself.</summary>
+    /// <summary>The date in wire format: days, where 2^31 is 1970-01-01. A string of digits is taken as that number.</summary>
     public static uint Date(string text)
     {
         if (uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var days))
@@ -48,7 +49,7 @@ internal static partial class TextValues
         return checked((uint)(DaysSinceEpoch(Number(match, "y"), (int)Number(match, "m"), (int)Number(match, "d")) + EpochDay));
     }
 
-    /// <summary>Nanoseconds since midnight; a string of digits is that number itself.</summary>
+    /// <summary>Nanoseconds since midnight. A string of digits is taken as that number.</summary>
     public static long TimeOfDay(string text)
     {
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var nanoseconds))
@@ -65,12 +66,12 @@ internal static partial class TextValues
             : long.Parse(fraction.PadRight(9, '0'), NumberStyles.None, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>An IPv4 address in four decimal parts, or an IPv6 address; one that stands for an IPv4 address is that. No names: they are not looked up.</summary>
+    /// <summary>Parses a dotted IPv4 or an IPv6 address; an IPv4-mapped one becomes IPv4. Host names are not resolved.</summary>
     public static byte[] Inet(string text)
     {
         if (text.Length <= LengthMax && DottedPattern().IsMatch(text))
         {
-            // Not IPAddress, which reads parts that begin with a zero as octal.
+            // Avoids IPAddress, which reads parts with a leading zero as octal.
             return Array.ConvertAll(text.Split('.'), part => byte.Parse(part, NumberStyles.None, CultureInfo.InvariantCulture));
         }
 
@@ -103,7 +104,10 @@ internal static partial class TextValues
         : throw new FormatException("it has a month or a day that does not exist");
 
     [GeneratedRegex(
-        @"\A(?<y>[+-]?[0-9]{4,7})-(?<m>[0-9]{1,2})-(?<d>[0-9]{1,2})(?:[T ](?<h>[0-9]{1,2}):(?<n>[0-9]{2})(?::(?<s>[0-9]{2})(?:\.(?<f>[0-9]{0,9}))?)?)? ?(?:Z|UTC|GMT|(?<zs>[+-])(?<zh>[0-9]{2}):?(?<zm>[0-9]{2})?)?\z|\A(?<y>[+-]?[0-9]{4,7})-(?<m>[0-9]{1,2})-(?<d>[0-9]{1,2})z\z",
+        @"\A(?<y>[+-]?[0-9]{4,7})-(?<m>[0-9]{1,2})-(?<d>[0-9]{1,2})"
+            + @"(?:[T ](?<h>[0-9]{1,2}):(?<n>[0-9]{2})(?::(?<s>[0-9]{2})(?:\.(?<f>[0-9]{0,9}))?)?)?"
+            + @" ?(?:Z|UTC|GMT|(?<zs>[+-])(?<zh>[0-9]{2}):?(?<zm>[0-9]{2})?)?\z"
+            + @"|\A(?<y>[+-]?[0-9]{4,7})-(?<m>[0-9]{1,2})-(?<d>[0-9]{1,2})z\z",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex TimestampPattern();
 

@@ -6,7 +6,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Restrictions of several clustering columns together: <c>(a, b) > (1, 2)</c>.</summary>
+/// <summary>Binds a multi-column restriction on clustering columns: <c>(a, b) > (1, 2)</c>.</summary>
 internal sealed class TupleBinder
 {
     private readonly TermBinder _terms;
@@ -36,10 +36,10 @@ internal sealed class TupleBinder
 
     private TupleType Type => new([.. Columns.Select(static column => column.Type)]);
 
-    /// <summary>As drivers are told it.</summary>
+    /// <summary>The bind marker name that drivers see.</summary>
     private string Name => $"({string.Join(',', Columns.Select(static column => column.Name))})";
 
-    /// <summary>The values of all columns, where the relation is no IN.</summary>
+    /// <summary>Binds one value for each column, for a relation other than IN.</summary>
     public ImmutableArray<BoundTerm> BindOne() => Bind(_relation.Values[0]);
 
     public KeyTuples BindMany() => _relation.InList

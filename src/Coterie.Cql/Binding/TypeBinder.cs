@@ -6,10 +6,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>What the names of types mean in one keyspace.</summary>
+/// <summary>Resolves type names within one keyspace.</summary>
 internal sealed class TypeBinder(string keyspace, ImmutableSortedDictionary<string, UserType> types)
 {
-    /// <exception cref="CqlInvalidException">No such type, or not supported; the message names it.</exception>
+    /// <exception cref="CqlInvalidException">The type is unknown or unsupported; the message names it.</exception>
     public CqlType Bind(TypeSyntax type)
     {
         try
@@ -26,12 +26,12 @@ internal sealed class TypeBinder(string keyspace, ImmutableSortedDictionary<stri
         }
     }
 
-    /// <summary>Of a column, whose cells hold no cells.</summary>
+    /// <summary>Binds a column's type. Cells cannot be nested, so a non-frozen UDT cannot have multi-cell fields.</summary>
     public CqlType BindOfColumn(ColumnSyntax column) => Bind(column.Type) is var type && type is UserType { Frozen: false } user && user.FieldTypes.Any(static field => field.IsMultiCell)
         ? throw new CqlInvalidException($"Non-frozen UDTs with nested non-frozen collections are not supported for column {column.Name}")
         : type;
 
-    /// <summary>Durations have no order, which elements of sets and keys of maps need.</summary>
+    /// <summary>Rejects durations as set elements and map keys, because they have no order.</summary>
     private static void RefuseDurationsWithOrder(CqlType type)
     {
         switch (type)
@@ -49,8 +49,8 @@ internal sealed class TypeBinder(string keyspace, ImmutableSortedDictionary<stri
         }
     }
 
-    /// <summary>User-defined types by their definitions.</summary>
-    /// <param name="holder">Which has it inside; null: none.</param>
+    /// <summary>Writes the type as text, with user-defined types expanded to their definitions.</summary>
+    /// <param name="holder">The name of the enclosing type; null at the top level.</param>
     private void Write(TypeSyntax type, StringBuilder written, string? holder)
     {
         if (holder is not null && type.Name == "counter" && !type.IsQuoted)
@@ -81,6 +81,8 @@ internal sealed class TypeBinder(string keyspace, ImmutableSortedDictionary<stri
     }
 
     private UserType Find(TypeSyntax type) =>
-        type.Keyspace is { } other && other != keyspace ? throw new CqlInvalidException($"Statement on keyspace {keyspace} cannot refer to a user type in keyspace {other}; user types can only be used in the keyspace they are defined in")
+        type.Keyspace is { } other && other != keyspace ? throw new CqlInvalidException(
+            $"Statement on keyspace {keyspace} cannot refer to a user type in keyspace {other}; "
+            + "user types can only be used in the keyspace they are defined in")
         : types.GetValueOrDefault(type.Name) ?? throw CqlInvalidException.UnknownName($"Unknown type {keyspace}.{Quoted.Of(type.Name)}");
 }

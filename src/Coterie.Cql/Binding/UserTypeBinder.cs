@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>CREATE TYPE, ALTER TYPE and DROP TYPE become changes to the metadata. What there is, and who uses it, is looked at where they are applied.</summary>
+/// <summary>Binds CREATE, ALTER and DROP TYPE to metadata changes. Existence and usage are checked when they are applied.</summary>
 internal static class UserTypeBinder
 {
     public static SchemaPlan Bind(CreateTypeStatement create, Scope scope)

@@ -7,8 +7,8 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Binding;
 
 /// <summary>
-/// Sorts the restrictions of a WHERE by the column that they are on. What the
-/// statement makes of them (a key, a range, a filter that it cannot have) is decided from the properties.
+/// Groups the restrictions of a WHERE clause by column. The statement's binder uses the properties to decide whether they form a key, a
+/// range or a filter that is not allowed.
 /// </summary>
 internal sealed class WhereBinder
 {
@@ -21,7 +21,7 @@ internal sealed class WhereBinder
     private TokenBound? _lowerToken;
     private TokenBound? _upperToken;
 
-    /// <param name="relations">None repeats another: <see cref="Restriction.CheckRepeated"/>.</param>
+    /// <param name="relations">Must have passed <see cref="Restriction.CheckRepeated"/>.</param>
     public WhereBinder(TableSchema table, TermBinder terms, ImmutableArray<Relation> relations, bool isOfRead = false)
     {
         _table = table;
@@ -84,7 +84,7 @@ internal sealed class WhereBinder
     {
         if (relation.Key is not null || relation.Operator is ComparisonOperator.Contains or ComparisonOperator.ContainsKey)
         {
-            // Bound all the same: what is wrong with it is said first, and markers have their types.
+            // Binds it anyway, so that its own errors are reported first and its markers get their types.
             _ = FilterBinder.Bind(_table, _terms, relation);
             OtherColumns.Add(column.Name);
             return;
@@ -187,7 +187,7 @@ internal sealed class WhereBinder
 
     private static CqlInvalidException MoreThanOneToken(string which) => new($"More than one restriction was found for the {which} bound on token()");
 
-    /// <summary>A prefix of values, at most one range after it, nothing after that.</summary>
+    /// <summary>Builds the clustering filter: a prefix of values, then at most one range, and no further restriction.</summary>
     private ClusteringFilter BuildRows(bool isOfRead)
     {
         var prefix = ImmutableArray.CreateBuilder<KeyPart>();

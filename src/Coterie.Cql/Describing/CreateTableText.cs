@@ -6,10 +6,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Describing;
 
-/// <summary>CREATE TABLE with all options, also those that have their defaults.</summary>
+/// <summary>Generates CREATE TABLE text with all options, including those with default values.</summary>
 internal static class CreateTableText
 {
-    /// <param name="withInternals">With the table's id. Dropped columns are then created too, and dropped again.</param>
+    /// <param name="withInternals">Includes the table's id, and statements that create each dropped column and drop it again.</param>
     public static string Of(TableSchema table, bool withInternals)
     {
         List<DroppedColumn> dropped = withInternals ? [.. table.Dropped.Values] : [];
@@ -17,11 +17,14 @@ internal static class CreateTableText
         return string.Join('\n', dropped.SelectMany(column => Alterations(table, column)).Prepend(create));
     }
 
-    /// <summary>Of what a table is made that nothing stores.</summary>
+    /// <summary>The structure of a virtual table, as a CQL comment.</summary>
     public static string OfVirtual(TableSchema table, bool withId) =>
         CreateText.NotToBeCreated("table", CqlText.Name(table.Keyspace, table.Name), Definition(table, withId, [Comment(table.Options)]));
 
-    /// <summary>A remark, because the statement would make a table that only looks like it, and takes its name. Line by line: the name of a key attribute can contain anything.</summary>
+    /// <summary>
+    /// The structure of a DynamoDB table, as a comment: running CREATE TABLE would take the name for a mere look-alike. Uses line comments,
+    /// because a key attribute's name can contain anything.
+    /// </summary>
     public static string OfItems(TableSchema table, bool withId)
     {
         var what = ItemSchema.IsInternal(table) ? "belongs to Coterie itself" : $"is {CqlText.Text(ItemSchema.NameOf(table))} in DynamoDB's API";
@@ -103,6 +106,6 @@ internal static class CreateTableText
 
     private static string Boolean(bool value) => value ? "true" : "false";
 
-    /// <summary>With a fraction, also of whole numbers.</summary>
+    /// <summary>Formats a number with a decimal point, even if it is whole.</summary>
     private static string Number(double value) => value.ToString("0.0##############", CultureInfo.InvariantCulture);
 }

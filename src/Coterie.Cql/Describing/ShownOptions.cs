@@ -3,7 +3,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Describing;
 
-/// <summary>The options of a table as Cassandra shows them, also those that are kept without effect: with its defaults for what was not said.</summary>
+/// <summary>A table's options as Cassandra shows them, including those without effect. Unset options get Cassandra's defaults.</summary>
 public sealed class ShownOptions(TableOptions options)
 {
     private const string CompactionPrefix = "org.apache.cassandra.db.compaction.";
@@ -17,7 +17,7 @@ public sealed class ShownOptions(TableOptions options)
 
     public string Text(string name, string otherwise) => Constant(name) ?? otherwise;
 
-    /// <summary>Null: it was not said.</summary>
+    /// <summary>The option's value; null if it was not given.</summary>
     public bool? Boolean(string name) => Constant(name)?.ToUpperInvariant() switch
     {
         "TRUE" or "1" or "YES" => true,

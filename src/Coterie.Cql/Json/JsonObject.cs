@@ -5,13 +5,13 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Json;
 
-/// <summary>The columns that INSERT JSON names.</summary>
+/// <summary>The column values of an INSERT JSON statement.</summary>
 internal sealed class JsonObject(Dictionary<string, JsonElement> values)
 {
-    /// <summary>False: it does not name the column.</summary>
+    /// <summary>Returns false if the JSON object does not contain the column.</summary>
     public bool TryGet(string column, out JsonElement value) => values.TryGetValue(column, out value);
 
-    /// <exception cref="CqlInvalidException">It is no object, or names what is no column.</exception>
+    /// <exception cref="CqlInvalidException">The text is not a JSON object, or names an unknown column.</exception>
     public static JsonObject Parse(TableSchema table, ReadOnlySpan<byte> text)
     {
         var json = JsonValues.Parse(Encoding.UTF8.GetString(text));
@@ -31,7 +31,7 @@ internal sealed class JsonObject(Dictionary<string, JsonElement> values)
     }
 }
 
-/// <summary>What INSERT JSON says of one column.</summary>
+/// <summary>A term that extracts one column's value from the object of INSERT JSON.</summary>
 internal sealed class JsonColumnTerm(TableSchema table, ColumnSchema column, BoundTerm json, bool leavesOthers) : BoundTerm(column.Type)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
@@ -42,7 +42,7 @@ internal sealed class JsonColumnTerm(TableSchema table, ColumnSchema column, Bou
             throw new CqlInvalidException("Got null for INSERT JSON values");
         }
 
-        // Read once for all columns.
+        // The JSON is parsed once for all columns.
         var values = context.Values.Once(json, text, read => JsonObject.Parse(table, read));
         if (!values.TryGet(column.Name, out var value))
         {

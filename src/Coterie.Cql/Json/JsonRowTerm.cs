@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Json;
 
-/// <summary>SELECT JSON: all that is selected of a row, as one object.</summary>
+/// <summary>SELECT JSON: formats the selected values of a row as one JSON object.</summary>
 internal sealed class JsonRowTerm(ImmutableArray<(string Name, BoundTerm Term)> columns) : ConstructedTerm(NativeType.Text, [.. columns.Select(static column => column.Term)])
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)

@@ -8,7 +8,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Json;
 
-/// <summary>Values as JSON, as Cassandra writes them: the same strings that it reads.</summary>
+/// <summary>Formats values as JSON as Cassandra does, using the same string forms that it parses.</summary>
 internal static class JsonText
 {
     public static void Write(StringBuilder json, CqlType type, ReadOnlySpan<byte> value)
@@ -36,7 +36,7 @@ internal static class JsonText
         }
     }
 
-    /// <summary>A name that is not of small letters has quotes of its own, as in CQL.</summary>
+    /// <summary>Writes a property name. As in CQL, a name that is not all lower case gets an extra pair of quotes.</summary>
     public static void WriteName(StringBuilder json, string name)
     {
         WriteString(json, name.Equals(name.ToLowerInvariant(), StringComparison.Ordinal) ? name : $"\"{name}\"");
@@ -89,7 +89,7 @@ internal static class JsonText
         json.Append(']');
     }
 
-    /// <summary>Keys are strings, whatever they are.</summary>
+    /// <summary>Writes a map. Keys of every type are written as JSON strings.</summary>
     private static void WriteMap(StringBuilder json, MapType type, ReadOnlySpan<byte> value)
     {
         json.Append('{');

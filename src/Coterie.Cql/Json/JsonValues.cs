@@ -8,13 +8,14 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Json;
 
 /// <summary>
-/// From JSON to values, by Cassandra's rules: strings are taken for whatever can be written as one, numbers only for numbers and timestamps, and a collection may stand in a string.
+/// Converts JSON to CQL values by Cassandra's rules: strings are accepted for any type with a text form, numbers only for numeric types and
+/// timestamps, and a collection may be nested in a string.
 /// </summary>
 internal static class JsonValues
 {
     private static readonly JsonDocumentOptions Options = new() { MaxDepth = Limits.NestingMax };
 
-    /// <exception cref="CqlInvalidException">It is no JSON.</exception>
+    /// <exception cref="CqlInvalidException">The text is not valid JSON.</exception>
     public static JsonElement Parse(string json)
     {
         try
@@ -28,8 +29,8 @@ internal static class JsonValues
         }
     }
 
-    /// <summary>Null for null.</summary>
-    /// <exception cref="CqlInvalidException">It is no value of the type.</exception>
+    /// <summary>Encodes a JSON value as wire bytes; null for JSON null.</summary>
+    /// <exception cref="CqlInvalidException">The JSON is not a valid value of the type.</exception>
     public static byte[]? Encode(CqlType type, JsonElement json)
     {
         if (json.ValueKind == JsonValueKind.Null)
@@ -49,14 +50,15 @@ internal static class JsonValues
             ListType list when json.ValueKind == JsonValueKind.Array => Collection(1, json.EnumerateArray().Select(item => Encode(list.Element, item))),
             SetType set when json.ValueKind == JsonValueKind.Array => Collection(1, json.EnumerateArray().Select(item => Encode(set.Element, item))),
             UserType user when json.ValueKind == JsonValueKind.Object => Fields(user, json),
-            TupleType tuple when json.ValueKind == JsonValueKind.Array && json.GetArrayLength() == tuple.FieldTypes.Length => Fields(json.EnumerateArray().Zip(tuple.FieldTypes, static (item, field) => Encode(field, item))),
+            TupleType tuple when json.ValueKind == JsonValueKind.Array && json.GetArrayLength() == tuple.FieldTypes.Length =>
+                Fields(json.EnumerateArray().Zip(tuple.FieldTypes, static (item, field) => Encode(field, item))),
             VectorType vector when json.ValueKind == JsonValueKind.Array && json.GetArrayLength() == vector.Dimensions => Vector(vector, json),
             _ => throw new CqlInvalidException($"Expected a value of type {type.CqlName}, but got a {json.ValueKind}: {Quoted.Of(json.GetRawText())}"),
         };
         return type.HasNormalForm ? type.Normalize(bytes).ToArray() : bytes;
     }
 
-    /// <summary>Of a column or a field: without quotes of its own it is meant in small letters.</summary>
+    /// <summary>Converts a JSON key to a column or field name. Unless it has its own quotes, it is lower-cased.</summary>
     public static string NameOf(string key) => key.Length > 1 && key[0] == '"' && key[^1] == '"' ? key[1..^1] : key.ToLowerInvariant();
 
     private static byte[] EncodeNative(NativeType type, JsonElement json)
@@ -64,7 +66,7 @@ internal static class JsonValues
         var text = json.ValueKind == JsonValueKind.String ? json.GetString()! : json.GetRawText();
         if (text.Length == 0 && type.AllowsEmpty && !type.Equals(NativeType.Varint) && !type.Equals(NativeType.Blob))
         {
-            // As Cassandra has it: a value of no bytes, and false.
+            // As in Cassandra, an empty string is an empty value, or false for a boolean.
             return type.Equals(NativeType.Boolean) ? [0] : [];
         }
 
@@ -77,7 +79,8 @@ internal static class JsonValues
             "timestamp" when isNumber => LiteralKind.Integer,
             "blob" when json.ValueKind == JsonValueKind.String && text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) => LiteralKind.Hex,
             "duration" when json.ValueKind == JsonValueKind.String => LiteralKind.Duration,
-            not ("tinyint" or "smallint" or "int" or "bigint" or "varint" or "float" or "double" or "decimal" or "boolean" or "blob" or "duration") when json.ValueKind == JsonValueKind.String => LiteralKind.String,
+            not ("tinyint" or "smallint" or "int" or "bigint" or "varint" or "float" or "double" or "decimal" or "boolean" or "blob" or "duration")
+                when json.ValueKind == JsonValueKind.String => LiteralKind.String,
             _ => null,
         };
         return kind is { } found
@@ -85,7 +88,7 @@ internal static class JsonValues
             : throw new CqlInvalidException($"Expected a value of type {type.CqlName}, but got a {json.ValueKind}: {Quoted.Of(text)}");
     }
 
-    /// <summary>Of a map: a string, whatever type the keys have.</summary>
+    /// <summary>Encodes a map key, which JSON gives as a string whatever the key type.</summary>
     private static byte[]? EncodeKey(CqlType type, string key) => Encode(type, StringElement(key));
 
     private static JsonElement StringElement(string text)
@@ -118,7 +121,10 @@ internal static class JsonValues
         var bytes = new ArrayBufferWriter<byte>();
         foreach (var item in json.EnumerateArray())
         {
-            type.WriteElement(bytes, Encode(type.Element, item) is { } element && (type.ElementLength == 0 || element.Length == type.ElementLength) ? element : throw new CqlInvalidException("Invalid null element in vector"));
+            type.WriteElement(bytes,
+                Encode(type.Element, item) is { } element && (type.ElementLength == 0 || element.Length == type.ElementLength)
+                ? element
+                : throw new CqlInvalidException("Invalid null element in vector"));
         }
 
         return bytes.WrittenSpan.ToArray();
@@ -130,7 +136,9 @@ internal static class JsonValues
         foreach (var property in json.EnumerateObject())
         {
             var place = type.IndexOf(NameOf(property.Name));
-            fields[place >= 0 ? place : throw new CqlInvalidException($"Unknown field '{Quoted.Of(property.Name)}' in value of user defined type {type.Name}")] = Encode(type.FieldTypes[place], property.Value);
+            fields[place >= 0 ? place
+                : throw new CqlInvalidException($"Unknown field '{Quoted.Of(property.Name)}' in value of user defined type {type.Name}")] =
+                Encode(type.FieldTypes[place], property.Value);
         }
 
         return Fields(fields);

@@ -14,10 +14,10 @@ internal enum AggregateFunction : byte
     Maximum,
 }
 
-/// <summary>One column of a result of all rows, while they come.</summary>
+/// <summary>Accumulates one result column of an aggregate query, row by row.</summary>
 internal abstract class Accumulator
 {
-    /// <param name="column">A column without a function, too: it has the value of the first row.</param>
+    /// <param name="column">The result column. Without an aggregate function, it takes the first row's value.</param>
     public static Accumulator Of(Projected column) => (column.Kind, column.Aggregate) switch
     {
         (ProjectedKind.CountOfRows, _) or (_, AggregateFunction.Count) => new CountAccumulator(),
@@ -29,12 +29,12 @@ internal abstract class Accumulator
 
     public abstract void Add(ReadOnlySpan<byte> value);
 
-    /// <summary>The row has no value.</summary>
+    /// <summary>Adds a row whose value is null.</summary>
     public virtual void AddNull()
     {
     }
 
-    /// <summary>As the wire has it, with its length.</summary>
+    /// <summary>Writes the result in wire format, with its length prefix.</summary>
     public abstract void Write(IBufferWriter<byte> destination);
 
     private sealed class CountAccumulator : Accumulator

@@ -6,11 +6,12 @@ using Coterie.Model.Reads;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// Folds all rows into one, or those of each group: <c>count(*)</c>, <c>max(c)</c>. A column without a function has the value of the first row. Groups are made of the first columns of the key, and rows
-/// come in its order, so a group is over when the next one begins. Without groups there is one, also where there are no rows.
+/// Aggregates all rows, or those of each group: <c>count(*)</c>, <c>max(c)</c>. A plain column takes the first row's value. Groups are key
+/// prefixes and rows arrive in key order, so a group ends when the next begins. Without GROUP BY there is exactly one group, even if there
+/// are no rows.
 /// </summary>
-/// <param name="partitionLimit">Groups that are wanted of each partition.</param>
-/// <param name="order">For groups of several partitions that are put in one order; null: they stay in that of the table.</param>
+/// <param name="partitionLimit">The maximum number of groups per partition.</param>
+/// <param name="order">Sorts groups across partitions; null to keep table order.</param>
 internal sealed class AggregateProjector(
     Projection projection, bool staticAlone, bool onePerPartition, long nowSeconds, int partitionLimit, RowOrder? order)
     : RowProjector(projection, staticAlone, onePerPartition, nowSeconds)
@@ -91,7 +92,7 @@ internal sealed class AggregateProjector(
         return true;
     }
 
-    /// <summary>A partition of which one row is wanted, or only static cells are alive, has been seen to its end.</summary>
+    /// <summary>The resume point after this row. It skips the rest of a DISTINCT or static-only partition.</summary>
     private ResumePoint? EndOf((PartitionRows Partition, int Row)? last) => last is not var (partition, row) ? null
         : new ResumePoint(partition.Token, partition.PartitionKey, row < partition.Rows.Count && !OnePerPartition ? partition.Rows[row].EntryKey : default);
 
@@ -113,7 +114,7 @@ internal sealed class AggregateProjector(
         return isOther;
     }
 
-    /// <summary>Writes what has become of it, if it is wanted.</summary>
+    /// <summary>Writes the current group's result, unless a limit has been reached.</summary>
     private void EndGroup()
     {
         if (_accumulators is null || _groupsOfPartition == partitionLimit || EndOfGroups is not null)
@@ -157,7 +158,7 @@ internal sealed class AggregateProjector(
         }
     }
 
-    /// <summary>What has become of the rows, for terms that are computed of it.</summary>
+    /// <summary>The aggregated values of a group, as input to the terms computed from them.</summary>
     private sealed class FoldedRow(Accumulator[] accumulators) : IRowValues
     {
         private readonly ArrayBufferWriter<byte> _value = new(64);

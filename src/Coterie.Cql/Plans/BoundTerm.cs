@@ -3,17 +3,17 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>A term whose type is known: gives wire bytes of that type, at each execution.</summary>
+/// <summary>A term with a known type. Each execution evaluates it to wire bytes of that type.</summary>
 internal abstract class BoundTerm(CqlType type)
 {
     public CqlType Type { get; } = type;
 
     /// <summary>The value's bytes, valid as long as the bound values are; empty unless the state is <see cref="ValueState.Set"/>.</summary>
-    /// <exception cref="CqlInvalidException">What was bound is not of the type.</exception>
+    /// <exception cref="CqlInvalidException">A bound value is invalid for the type.</exception>
     public abstract ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes);
 }
 
-/// <summary>Known when the statement was bound: a literal, or null.</summary>
+/// <summary>A value known at bind time: a literal, or null.</summary>
 internal sealed class ConstantTerm(CqlType type, byte[]? value) : BoundTerm(type)
 {
     public byte[]? Value { get; } = value;
@@ -25,12 +25,12 @@ internal sealed class ConstantTerm(CqlType type, byte[]? value) : BoundTerm(type
     }
 }
 
-/// <summary>Bound by the client. Checked at every execution: the bytes of a client are not to be trusted.</summary>
+/// <summary>A bind marker. Its value comes from the client, so it is validated at every execution.</summary>
 internal sealed class BoundMarker(CqlType type, int index, string name) : BoundTerm(type)
 {
     private readonly bool _mustBeNormalized = CollectionBytes.MustBeNormalized(type);
 
-    /// <summary>Its place among the statement's markers.</summary>
+    /// <summary>The marker's index in the statement.</summary>
     public int Index { get; } = index;
 
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)

@@ -1,19 +1,19 @@
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// The values of one execution, in marker order, over the bytes of the request frame: valid as long as that frame is. Reused from one
-/// request to the next.
+/// The bound values of one execution, in marker order. They point into the request frame, and are valid only as long as it is. The object
+/// is reused between requests.
 /// </summary>
 public sealed class BoundValues
 {
     private readonly List<(ReadOnlyMemory<byte> Bytes, ValueState State)> _values = [];
 
-    /// <summary>Results that must be computed only once in an execution, by the term that they belong to.</summary>
+    /// <summary>Results that must be computed only once per execution, keyed by their term.</summary>
     private Dictionary<object, object>? _computed;
 
     public int Count => _values.Count;
 
-    /// <summary>The time that <c>now()</c> and its relatives return in this execution.</summary>
+    /// <summary>The time that <c>now()</c> and similar functions return in this execution.</summary>
     internal DateTimeOffset Now { get; private set; }
 
     public void Clear()
@@ -54,7 +54,7 @@ public sealed class BoundValues
     public ReadOnlyMemory<byte> Bytes(int index) => _values[index].Bytes;
 }
 
-/// <summary>Native protocol v4 §3: a value may be there, null (deletes), or not set (leaves what is there).</summary>
+/// <summary>A value is set, null (deletes the stored value) or unset (leaves it unchanged). See native protocol v4 §3.</summary>
 public enum ValueState : byte
 {
     Set = 0,

@@ -4,7 +4,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>The same bytes as a value of another type: <c>intAsBlob</c>, <c>blobAsInt</c>.</summary>
+/// <summary>Reinterprets a value's bytes as another type: <c>intAsBlob</c>, <c>blobAsInt</c>.</summary>
 internal sealed class BytesConversion(BoundTerm source, CqlType type) : BoundTerm(type)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
@@ -12,7 +12,7 @@ internal sealed class BytesConversion(BoundTerm source, CqlType type) : BoundTer
         var state = source.Evaluate(context, out bytes);
         if (state == ValueState.Set)
         {
-            // Of its bytes a key is made, so one number has one form.
+            // Normalizes a varint: its bytes may become a key, so each number must have one encoding.
             bytes = Type.Equals(NativeType.Varint) && !source.Type.Equals(NativeType.Blob) && !bytes.IsEmpty ? new BigInteger(bytes, isBigEndian: true).ToByteArray(isBigEndian: true) : bytes;
             try
             {
@@ -29,7 +29,7 @@ internal sealed class BytesConversion(BoundTerm source, CqlType type) : BoundTer
     }
 }
 
-/// <summary><c>token(...)</c> of values: the token of the partition key that they make.</summary>
+/// <summary><c>token(...)</c> of values: computes the token of the partition key that they form.</summary>
 internal sealed class TokenFunction(PartitionKeys key) : BoundTerm(NativeType.BigInt)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)

@@ -3,25 +3,25 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What all cells of one statement share: when they were written, and when they expire.</summary>
-/// <param name="expiresAtSeconds">Only where there is a time to live.</param>
+/// <summary>The timestamp and expiry that all cells of one statement share.</summary>
+/// <param name="expiresAtSeconds">Used only if there is a TTL.</param>
 internal readonly struct CellStamp(WriteTimestamp timestamp, FormationTime formed, int timeToLiveSeconds, long expiresAtSeconds)
 {
     public WriteTimestamp Timestamp { get; } = timestamp;
 
     public FormationTime Formed { get; } = formed;
 
-    /// <summary>The time by which the elements have expired that the statement looks at.</summary>
+    /// <summary>The time used to decide whether existing elements have expired.</summary>
     public long NowSeconds { get; init; } = formed.Milliseconds / 1000;
 
     public bool IsConditional { get; init; }
 
     public Deletion Deletion => new(Timestamp, Formed);
 
-    /// <summary>Of a partition or a range of rows. In a conditional write it spares what the write's other statements put there, as in Cassandra.</summary>
+    /// <summary>A partition or range deletion. As in Cassandra, in a conditional write it spares the other statements' cells.</summary>
     public Deletion RangeDeletion => IsConditional ? DeletionBefore : Deletion;
 
-    /// <summary>Deletes what was written before this statement but nothing that it writes itself: one microsecond earlier, as in Cassandra.</summary>
+    /// <summary>A deletion one microsecond earlier, as in Cassandra: it covers older data, but not this statement's writes.</summary>
     public Deletion DeletionBefore => new(new WriteTimestamp(Timestamp.Microseconds - 1), Formed);
 
     public Cell Live(ReadOnlySpan<byte> value) => timeToLiveSeconds == 0

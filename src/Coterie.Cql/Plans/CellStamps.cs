@@ -4,10 +4,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What <c>writetime</c> and <c>ttl</c> say of a column of many cells: a list, in the order of its elements or fields, with null for those that have none.</summary>
+/// <summary>Reads a multi-cell column's writetime or ttl result: a list in element or field order, with nulls for gaps.</summary>
 internal static class CellStamps
 {
-    /// <summary>Null: none has any.</summary>
+    /// <summary>The greatest timestamp in the list; null if all are null.</summary>
     public static byte[]? Greatest(ReadOnlySpan<byte> stamps)
     {
         byte[]? greatest = null;
@@ -41,7 +41,7 @@ internal static class CellStamps
     public static byte[]? OfElement(CollectionType type, ReadOnlySpan<byte> stamps, ReadOnlySpan<byte> collection, byte[]? key) =>
         OfSlice(type, stamps, collection, key, key) is { } only ? At(only, 0) : null;
 
-    /// <summary>Of the elements between two keys, with them; null for no end, and if there are none.</summary>
+    /// <summary>The entries for the elements between two keys, inclusive. A null key is unbounded. Returns null if none match.</summary>
     /// <param name="type">A map or a set.</param>
     public static byte[]? OfSlice(CollectionType type, ReadOnlySpan<byte> stamps, ReadOnlySpan<byte> collection, byte[]? from, byte[]? to)
     {

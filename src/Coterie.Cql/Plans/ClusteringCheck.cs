@@ -5,11 +5,11 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Whether a row matches restrictions on clustering columns, by the values in its key: for what no slice of keys can say.</summary>
+/// <summary>Checks a row's key against clustering restrictions that cannot be expressed as key slices.</summary>
 /// <param name="columns">The table's clustering columns.</param>
-/// <param name="prefix">The values that each of the first columns may have.</param>
-/// <param name="lower">The bound on the columns after them, compared as a tuple; empty: none.</param>
-/// <param name="upper">The same from above.</param>
+/// <param name="prefix">The allowed values of each leading column.</param>
+/// <param name="lower">The lower bound on the following columns, compared as a tuple; empty if there is none.</param>
+/// <param name="upper">The upper bound, in the same form.</param>
 internal sealed class ClusteringCheck(
     ImmutableArray<ColumnSchema> columns, ValueSet[] prefix, List<byte[]> lower, bool lowerInclusive, List<byte[]> upper, bool upperInclusive)
 {
@@ -35,7 +35,7 @@ internal sealed class ClusteringCheck(
         return (aboveLower > 0 || (aboveLower == 0 && lowerInclusive)) && (aboveUpper < 0 || (aboveUpper == 0 && upperInclusive));
     }
 
-    /// <summary>The order of the tuples with one column more: the first that differs decides.</summary>
+    /// <summary>Extends a tuple comparison by one column. The first column that differs decides.</summary>
     private int Next(int order, ColumnSchema column, List<byte[]> bound, int index) =>
         order != 0 || index < 0 || index >= bound.Count ? order : column.Type.CompareValues(_value.WrittenSpan, bound[index]);
 }

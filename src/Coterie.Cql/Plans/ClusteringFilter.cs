@@ -7,16 +7,16 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>One end of a range of clustering values, in the order of values: of one column, or of several compared as a tuple.</summary>
+/// <summary>One bound of a clustering range, in value order: a single column, or several compared as a tuple.</summary>
 internal sealed record ClusteringBound(ImmutableArray<BoundTerm> Values, bool Inclusive);
 
 /// <summary>
-/// Which rows of a partition: values for the first clustering columns, then at most one range of values. So it is always a few slices of the entry
-/// keys; whatever is not was refused when the statement was bound.
+/// Selects rows of a partition by values for the leading clustering columns, then at most one range. It always maps to a few slices of
+/// entry keys; other restrictions are rejected at bind time.
 /// </summary>
 /// <remarks>
-/// <c>(a, b) > (1, 2)</c> is <c>a = 1 AND b > 2</c> or <c>a > 1</c>: one slice for each column, as each has an order of its own. Where the orders are alike
-/// the slices touch, and are one.
+/// <c>(a, b) > (1, 2)</c> is <c>a = 1 AND b > 2</c> or <c>a > 1</c>: one slice per column, because each has its own sort order. Slices of
+/// columns with the same order are adjacent, and are merged.
 /// </remarks>
 internal sealed class ClusteringFilter
 {
@@ -41,27 +41,30 @@ internal sealed class ClusteringFilter
     /// <summary>The filter of a table without restrictions on clustering columns.</summary>
     public static ClusteringFilter All(TableSchema table) => new(table.Clustering, [], null, null);
 
-    /// <summary>Nothing is restricted: whole partitions. In a table without clustering columns a partition is its one row.</summary>
+    /// <summary>True if nothing is restricted, so whole partitions match. Without clustering columns, a partition is one row.</summary>
     public bool IsEmpty => _prefix.IsEmpty && !HasRange;
 
     public bool HasRange => _lower is not null || _upper is not null;
 
-    /// <summary>Every column has values: rows, not ranges.</summary>
+    /// <summary>True if every clustering column has values, so that the filter names rows rather than ranges.</summary>
     public bool IsRows => _prefix.Length == _columns.Length;
 
-    /// <summary>Every column has exactly one value.</summary>
+    /// <summary>True if every clustering column has exactly one value.</summary>
     public bool IsSingleRow { get; }
 
-    /// <summary>Whether a column is restricted of which equal values may be different keys: 1.0 and 1.00. Rows of all of them match.</summary>
+    /// <summary>True if a restricted column can store equal values as different keys (1.0 and 1.00). All of them match.</summary>
     public bool HasSpellings { get; }
 
-    /// <summary>Whether it is the last column that is restricted: then all that match are next to each other.</summary>
+    /// <summary>True if the last restricted column can store equal values as different keys. Those keys are adjacent.</summary>
     public bool EndsInSpelling => _restricted > 0 && _columns[_restricted - 1].Type.SpellingBytes > 0;
 
-    /// <summary>Whether another restricted column follows such a one. Then the rows that match are not next to each other, and are found by looking (<see cref="OtherSpellings"/>).</summary>
+    /// <summary>
+    /// True if a restricted column other than the last can store equal values as different keys. Matching rows are then not adjacent, and
+    /// must be found by scanning (<see cref="OtherSpellings"/>).
+    /// </summary>
     public bool MustLook { get; }
 
-    /// <summary>A read may name a key that is too long to be stored. It finds no such row.</summary>
+    /// <summary>True for a read, which may name a key that is too long to be stored; it then finds no row.</summary>
     public bool IsOfRead { get; init; }
 
     /// <summary>Writes the entry key of a filter that <see cref="IsSingleRow"/>.</summary>
@@ -77,14 +80,14 @@ internal sealed class ClusteringFilter
         }
     }
 
-    /// <summary>The entry keys of a filter that <see cref="IsRows"/> (else: of its prefixes), in their order, each once.</summary>
+    /// <summary>The sorted, distinct entry keys of the rows if <see cref="IsRows"/>, otherwise of the prefixes.</summary>
     public List<byte[]> RowKeys(scoped in TermContext context)
     {
         var keys = KeyCombinations.Of(_prefix, context).ConvertAll(KeyOf);
         keys.Sort(ByteOrder.Instance);
         for (var i = keys.Count - 1; i > 0; i--)
         {
-            // Different bytes of one varint are one key.
+            // Different encodings of one varint give the same key.
             if (keys[i].AsSpan().SequenceEqual(keys[i - 1]))
             {
                 keys.RemoveAt(i);
@@ -108,7 +111,7 @@ internal sealed class ClusteringFilter
         return key.WrittenSpan.ToArray();
     }
 
-    /// <summary>The slices of entry keys in their order, none of them empty; none at all if nothing can match. Where <see cref="MustLook"/>, not all that match are in them.</summary>
+    /// <summary>The matching slices of entry keys, sorted and non-empty. If <see cref="MustLook"/>, they miss some matching rows.</summary>
     public List<RowSlice> Slices(scoped in TermContext context)
     {
         if (!HasRange && EndsInSpelling)
@@ -134,13 +137,16 @@ internal sealed class ClusteringFilter
         return RowSlices.Checked(slices);
     }
 
-    /// <summary>The slices to read: of all that match, and where <see cref="MustLook"/> of others too, which <see cref="Check"/> tells apart.</summary>
+    /// <summary>
+    /// The slices that cover all matching rows. If <see cref="MustLook"/>, they also cover other rows, which <see cref="Check"/> filters
+    /// out.
+    /// </summary>
     public List<RowSlice> SlicesToRead(scoped in TermContext context) =>
         RowSlices.Shortened(MustLook ? RowSlices.Checked(RowSlice.Union([.. Slices(context), .. OtherSpellings(context)])) : Slices(context));
 
     /// <summary>
-    /// Where rows are that have the same values spelled in another way, before the last column that is restricted: d = 1.00 AND e = 5 where d = 1.0 was given. Most often
-    /// there is nothing, which is soon read.
+    /// The slices that hold rows with equal values in another encoding, before the last restricted column: d = 1.00 AND e = 5 when d = 1.0
+    /// was given. They are usually empty, and so cheap to read.
     /// </summary>
     public List<RowSlice> OtherSpellings(scoped in TermContext context)
     {
@@ -157,7 +163,7 @@ internal sealed class ClusteringFilter
         return RowSlices.Checked(RowSlice.Union(slices));
     }
 
-    /// <summary>Tells whether a row matches, by its key.</summary>
+    /// <summary>Creates a check that tells from a row's key whether the row matches.</summary>
     public ClusteringCheck Check(scoped in TermContext context)
     {
         var prefix = new ValueSet[_prefix.Length];
@@ -203,7 +209,7 @@ internal sealed class ClusteringFilter
         return values;
     }
 
-    /// <summary>The slices of a prefix on the right side of a bound, in order; all of it without one.</summary>
+    /// <summary>The sorted slices under a prefix that satisfy a bound; the whole prefix if there is no bound.</summary>
     private List<RowSlice> Beyond(byte[] prefix, ClusteringBound? bound, bool isLower, scoped in TermContext context)
     {
         if (bound is null)

@@ -2,13 +2,13 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What is to know about collections' wire bytes here.</summary>
+/// <summary>Helpers for the wire format of collections.</summary>
 internal static class CollectionBytes
 {
-    /// <summary>Values an element: 2 for a map.</summary>
+    /// <summary>The number of values per element: 2 for a map, otherwise 1.</summary>
     public static int Width(CqlType type) => type is MapType ? 2 : 1;
 
-    /// <summary>Elements become keys of cells by their bytes; whatever holds a frozen set or map must first be put in its one form.</summary>
+    /// <summary>Whether values need normalizing: elements become cell keys, so frozen sets and maps must be canonical.</summary>
     public static bool MustBeNormalized(CqlType type) => type switch
     {
         ListType { Frozen: false } list => list.Element.HasNormalForm,
@@ -17,7 +17,7 @@ internal static class CollectionBytes
         _ => type.HasNormalForm,
     };
 
-    /// <summary>Whether a value has no element, or no field that is not null: in cells of their own it is nothing.</summary>
+    /// <summary>Whether a value has no elements, or only null fields. In a multi-cell column, that equals null.</summary>
     public static bool IsNothing(CqlType type, ReadOnlySpan<byte> value)
     {
         if (type is not FieldsType fields)
@@ -37,6 +37,6 @@ internal static class CollectionBytes
         return true;
     }
 
-    /// <summary>A field of a user-defined type that is not frozen, as the key of its cell.</summary>
+    /// <summary>The cell key of a field of a non-frozen user-defined type.</summary>
     public static byte[] KeyOfField(int place) => [(byte)(place >> 8), (byte)place];
 }

@@ -4,10 +4,10 @@ using Coterie.Model.Rows;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// Walks the elements of a collection: those that were read, with what the statement has written so far. Both are in the order of their keys. So
-/// <c>DELETE l[0], l[0]</c> removes two elements, as in Cassandra.
+/// Iterates over a collection's stored elements merged with the statement's writes so far, both in key order. So <c>DELETE l[0], l[0]</c>
+/// removes two elements, as in Cassandra.
 /// </summary>
-/// <remarks>More may be written during the walk; it is not seen.</remarks>
+/// <remarks>Elements written during the iteration are not seen by it.</remarks>
 internal ref struct CollectionElements
 {
     private readonly long _nowSeconds;
@@ -18,7 +18,7 @@ internal ref struct CollectionElements
     private int _at;
 
     /// <param name="row">The encoded row that was read; empty if there was none.</param>
-    /// <param name="written">In order.</param>
+    /// <param name="written">The statement's writes so far, sorted by key.</param>
     public CollectionElements(ColumnId column, ReadOnlySpan<byte> row, long nowSeconds, ElementBuffer written)
     {
         _nowSeconds = nowSeconds;

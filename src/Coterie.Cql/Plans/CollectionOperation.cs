@@ -4,18 +4,18 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>One thing that a statement does to a collection.</summary>
+/// <summary>One operation of a statement on a collection column.</summary>
 internal abstract class CollectionOperation
 {
     public virtual bool NeedsPrior => false;
 
-    /// <summary>Whether nothing stays of what was there.</summary>
+    /// <summary>Whether the operation discards all existing elements.</summary>
     public virtual bool ReplacesAll => false;
 
-    /// <summary>Adds elements. Returns the deletion of the whole collection that goes with them, or none.</summary>
+    /// <summary>Adds the operation's elements. Returns the collection tombstone to write with them, or none.</summary>
     public abstract Deletion Apply(ElementBuffer elements, scoped in RowWriteContext context);
 
-    /// <summary>The elements of a collection value, as the cells that they become.</summary>
+    /// <summary>Adds the elements of a collection value as cells.</summary>
     private protected static void AddAll(
         ElementBuffer elements, CqlType type, ReadOnlySpan<byte> collection, bool prepend, scoped in RowWriteContext context)
     {
@@ -35,7 +35,7 @@ internal abstract class CollectionOperation
             switch (type)
             {
                 case ListType:
-                    // What is prepended later stands first, but the elements of one value keep their order.
+                    // Later prepends sort first, but the elements of one value keep their order.
                     ListElementKey.Write(
                         listKey, prepend, context.Stamp.Timestamp, prepend ? place + reader.Count - 1 - i : place + i, (uint)XxHash3.HashToUInt64(first));
                     elements.Add(listKey, first, isDeletion: false);
@@ -64,7 +64,7 @@ internal abstract class CollectionOperation
     }
 }
 
-/// <summary>c = value: everything before is deleted, the elements are added. Null: deleted only.</summary>
+/// <summary><c>c = value</c>: deletes the old contents and adds the elements. A null value only deletes.</summary>
 internal sealed class ReplaceCollection(BoundTerm value) : CollectionOperation
 {
     public override bool ReplacesAll => true;
@@ -81,7 +81,7 @@ internal sealed class ReplaceCollection(BoundTerm value) : CollectionOperation
     }
 }
 
-/// <summary>c = c + value; of a list also c = value + c.</summary>
+/// <summary><c>c = c + value</c>, and for a list also <c>c = value + c</c>.</summary>
 internal sealed class AddToCollection(BoundTerm value, bool prepend) : CollectionOperation
 {
     public override Deletion Apply(ElementBuffer elements, scoped in RowWriteContext context)
@@ -95,7 +95,7 @@ internal sealed class AddToCollection(BoundTerm value, bool prepend) : Collectio
     }
 }
 
-/// <summary>c = c − {keys} of a set or map.</summary>
+/// <summary><c>c = c - {keys}</c> on a set or map.</summary>
 internal sealed class RemoveKeys(BoundTerm keys) : CollectionOperation
 {
     public override Deletion Apply(ElementBuffer elements, scoped in RowWriteContext context)

@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>A collection literal that holds markers or functions, put together at each execution. Items of a map: key, value, key, ...</summary>
+/// <summary>A collection literal with markers or functions, built at each execution. A map's items alternate key and value.</summary>
 internal sealed class CollectionTerm(CqlType type, ImmutableArray<BoundTerm> items) : ConstructedTerm(type, items)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)

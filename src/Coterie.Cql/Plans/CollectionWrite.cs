@@ -5,10 +5,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>A column of many cells: the operations of the statement, in its order, become one deletion and elements by key.</summary>
+/// <summary>Writes a multi-cell column: applies the statement's operations in order, giving one deletion and elements by key.</summary>
 internal sealed class CollectionWrite(ColumnSchema column, ImmutableArray<CollectionOperation> operations) : ColumnWrite(column)
 {
-    /// <summary>Of a set or map; null: its keys are spelled in one way only.</summary>
+    /// <summary>The set or map key type, if equal keys can have several encodings (1.0 and 1.00); otherwise null.</summary>
     private readonly CqlType? _spelledKey = SpelledKey(column.Type);
 
     public override bool NeedsPrior { get; } =

@@ -7,25 +7,25 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// Compares a column of a row, or an element of one, with what a condition gives. A value that is not there equals null and differs from everything else;
-/// it is neither less nor greater. Of a collection of many cells an empty one is one that is not there.
+/// Compares a column or one of its elements with the value in an IF condition. A missing value equals null, differs from everything else,
+/// and is neither less nor greater. An empty multi-cell collection counts as missing.
 /// </summary>
 internal sealed class ColumnComparer
 {
     public required ColumnSchema Column { get; init; }
 
-    /// <summary>Of what is compared.</summary>
+    /// <summary>The type of the compared value.</summary>
     public required CqlType Type { get; init; }
 
-    /// <summary>The key or index of the element, the place of the field; null: the whole column.</summary>
+    /// <summary>The element's key or index, or the field's position; null to compare the whole column.</summary>
     public required BoundTerm? Key { get; init; }
 
     public required ComparisonOperator Operator { get; init; }
 
-    /// <summary>One; for IN all that are written out.</summary>
+    /// <summary>The value to compare with, or the literal values of IN.</summary>
     public required ImmutableArray<BoundTerm> Values { get; init; }
 
-    /// <summary>The list that is bound to IN ?</summary>
+    /// <summary>The bind marker of <c>IN ?</c>; otherwise null.</summary>
     public required BoundMarker? List { get; init; }
 
     public bool Holds(ConditionRow row, scoped in TermContext context)
@@ -52,7 +52,7 @@ internal sealed class ColumnComparer
             : Compare(isThere, value, Operator, state == ValueState.Null, given);
     }
 
-    /// <summary>What is not set is as if it had not been written.</summary>
+    /// <summary>Evaluates IN with literal values. Unset values are ignored.</summary>
     private bool IsInValues(bool isThere, ReadOnlySpan<byte> value, scoped in TermContext context)
     {
         var found = false;
@@ -65,7 +65,7 @@ internal sealed class ColumnComparer
         return found;
     }
 
-    /// <summary>Read here and not as a value of its type, for it may hold nulls.</summary>
+    /// <summary>Evaluates <c>IN ?</c>. The list is parsed here, not by its type, because it may contain nulls.</summary>
     private bool IsInList(bool isThere, ReadOnlySpan<byte> value, scoped in TermContext context)
     {
         if (context.Values.State(List!.Index) != ValueState.Set)
@@ -117,7 +117,7 @@ internal sealed class ColumnComparer
             : comparison.Holds(Type.CompareValues(value, given));
     }
 
-    /// <summary>From the column's value to that of the element.</summary>
+    /// <summary>Replaces the column's value with that of the element. Returns false if the element is missing.</summary>
     private bool TryGetElement(bool isThere, ref ReadOnlySpan<byte> value, scoped in TermContext context)
     {
         var state = Key!.Evaluate(context, out var key);

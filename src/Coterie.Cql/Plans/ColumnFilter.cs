@@ -5,15 +5,15 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>A restriction that no key answers: rows are read, merged, and then left out if it does not hold.</summary>
-/// <param name="Values">What is compared with: one value, or those of IN. Its column has the type of what is compared.</param>
-/// <param name="Key">Of <c>m[key] = value</c>; null: the whole column.</param>
+/// <summary>A restriction that the key cannot serve: rows are read and merged, then dropped if they do not match.</summary>
+/// <param name="Values">The value to compare with, or the values of IN. Its column has the compared type.</param>
+/// <param name="Key">The key in <c>m[key] = value</c>; null to compare the whole column.</param>
 internal sealed record ColumnFilter(ColumnSchema Column, ComparisonOperator Operator, KeyPart Values, KeyPart? Key)
 {
-    /// <summary>The index that answers it; null: there is none.</summary>
+    /// <summary>The index that can serve this filter; null if there is none.</summary>
     public IndexSchema? Index { get; init; }
 
-    /// <exception cref="CqlInvalidException">A bound value is wrong.</exception>
+    /// <exception cref="CqlInvalidException">A bound value is invalid.</exception>
     public BoundFilter Bind(Projection projection, scoped in TermContext context) =>
         new(Column, projection.Of(Column), Operator, Values.Column.Type, Values.IsSingle ? [Values.Value(context).ToArray()] : Values.Values(context), Key?.Value(context).ToArray())
         {
@@ -21,21 +21,21 @@ internal sealed record ColumnFilter(ColumnSchema Column, ComparisonOperator Oper
         };
 }
 
-/// <summary>The same with its values, for one execution.</summary>
+/// <summary>A column filter with its values evaluated, for one execution.</summary>
 internal sealed class BoundFilter(ColumnSchema column, Projected place, ComparisonOperator comparison, CqlType type, List<byte[]> values, byte[]? key)
 {
     private readonly ValueSet _set = new(type, values);
 
-    /// <summary>Where the value is.</summary>
+    /// <summary>The location of the column's value in the projection.</summary>
     public Projected Place => place;
 
-    /// <summary>Of what is compared.</summary>
+    /// <summary>The type of the compared value.</summary>
     public CqlType Type => type;
 
-    /// <summary>The same for replicas, which look at what each of them has. Null: they cannot tell.</summary>
+    /// <summary>The equivalent row filter for replicas to apply to their local data; null if they cannot evaluate it.</summary>
     public RowTest? Test()
     {
-        // What is compared of a counter is the sum of what all replicas have counted.
+        // A counter's value is the sum over all replicas, so one replica cannot filter on it.
         if (column.Kind == ColumnKind.Static || column.IsCounter || values.Count > Limits.TestedRangesMax
             || values.Exists(static value => value.Length > Limits.TestedValueBytesMax) || key?.Length > Limits.TestedValueBytesMax)
         {
@@ -57,10 +57,10 @@ internal sealed class BoundFilter(ColumnSchema column, Projected place, Comparis
         return ranges.Length == 0 ? null : new RowTest(column.Kind, column.IsKey ? (ushort)column.Position : column.Id.Value, part, key, ranges);
     }
 
-    /// <summary>For texts that are not compared as they are; null: they are.</summary>
+    /// <summary>The filter for analyzed text or LIKE; null if values are compared unchanged.</summary>
     public TextFilter? Texts { get; init; }
 
-    /// <param name="value">Of the column, which has one: null matches nothing.</param>
+    /// <param name="value">The column's value. It must exist, because null matches nothing.</param>
     public bool Holds(ReadOnlySpan<byte> value)
     {
         switch (comparison)

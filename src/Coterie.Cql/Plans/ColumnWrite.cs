@@ -3,7 +3,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What one row's columns are written with.</summary>
+/// <summary>The context for writing the columns of one row.</summary>
 internal readonly ref struct RowWriteContext
 {
     public required TermContext Execution { get; init; }
@@ -12,11 +12,11 @@ internal readonly ref struct RowWriteContext
 
     public required MutationSet Mutations { get; init; }
 
-    /// <summary>The encoded row as it was read before; empty if there was none, or nobody asked.</summary>
+    /// <summary>The encoded row from the read before the write; empty if there was no row or no read.</summary>
     public ReadOnlySpan<byte> Prior { get; init; }
 }
 
-/// <summary>What a statement writes into one column.</summary>
+/// <summary>A statement's write to one column.</summary>
 internal abstract class ColumnWrite(ColumnSchema column)
 {
     public ColumnSchema Column { get; } = column;
@@ -28,7 +28,7 @@ internal abstract class ColumnWrite(ColumnSchema column)
     public abstract void Append(scoped ref RowWriter row, scoped in RowWriteContext context);
 }
 
-/// <summary>A column of one cell: a value, or a tombstone for null.</summary>
+/// <summary>Writes a single-cell column: a value, or a tombstone for null.</summary>
 internal sealed class SimpleWrite(ColumnSchema column, BoundTerm value) : ColumnWrite(column)
 {
     public override void Append(scoped ref RowWriter row, scoped in RowWriteContext context)

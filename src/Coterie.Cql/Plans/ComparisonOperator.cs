@@ -1,11 +1,11 @@
 namespace Coterie.Cql.Plans;
 
-/// <summary>How WHERE or a condition compares what is there with what is given.</summary>
+/// <summary>A comparison operator of a WHERE or IF clause.</summary>
 internal enum ComparisonOperator : byte
 {
     Equal,
 
-    /// <summary>Only in conditions of writes: WHERE would need filtering.</summary>
+    /// <summary>Allowed only in IF conditions; in WHERE it would need filtering.</summary>
     NotEqual,
     Less,
     LessOrEqual,
@@ -13,10 +13,10 @@ internal enum ComparisonOperator : byte
     GreaterOrEqual,
     In,
 
-    /// <summary>Only where rows are filtered.</summary>
+    /// <summary>Matches a collection element. It is checked row by row, never served by the key.</summary>
     Contains,
     ContainsKey,
 
-    /// <summary>Only where an index answers it.</summary>
+    /// <summary>Allowed only where an index can serve it.</summary>
     Like,
 }

@@ -2,14 +2,14 @@ namespace Coterie.Cql.Plans;
 
 internal static class ComparisonOperators
 {
-    /// <summary>Whether it gives one end of a range.</summary>
+    /// <summary>Whether the operator gives one bound of a range.</summary>
     public static bool IsEnd(this ComparisonOperator comparison) =>
         comparison is ComparisonOperator.Less or ComparisonOperator.LessOrEqual or ComparisonOperator.Greater or ComparisonOperator.GreaterOrEqual;
 
-    /// <summary>Whether it is about what is in a collection.</summary>
+    /// <summary>Whether the operator tests the elements of a collection.</summary>
     public static bool IsOfElements(this ComparisonOperator comparison) => comparison is ComparisonOperator.Contains or ComparisonOperator.ContainsKey;
 
-    /// <summary>Whether it holds for two values of this order: below 0, the first is less.</summary>
+    /// <summary>Whether the operator holds for a comparison result; a negative result means that the first value is less.</summary>
     public static bool Holds(this ComparisonOperator comparison, int order) => comparison switch
     {
         ComparisonOperator.Equal => order == 0,

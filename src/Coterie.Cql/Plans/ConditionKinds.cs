@@ -1,6 +1,6 @@
 namespace Coterie.Cql.Plans;
 
-/// <summary>The conditions that a batch has on one row, or on the static row, are all of one kind: that it exists, that it does not, or what its columns are.</summary>
+/// <summary>Checks that a batch's conditions on one row (or the static row) are of one kind: EXISTS, NOT EXISTS or column values.</summary>
 internal static class ConditionKinds
 {
     private enum Kind : byte
@@ -10,8 +10,8 @@ internal static class ConditionKinds
         Columns,
     }
 
-    /// <param name="conditions">Each with the row that it is about; empty: the static row.</param>
-    /// <exception cref="CqlInvalidException">They are of several kinds.</exception>
+    /// <param name="conditions">Each condition with its row's key; an empty key means the static row.</param>
+    /// <exception cref="CqlInvalidException">A row has conditions of several kinds.</exception>
     public static void Check(IEnumerable<(RowCondition? Condition, byte[] EntryKey)> conditions)
     {
         var kinds = new Dictionary<string, Kind>(StringComparer.Ordinal);

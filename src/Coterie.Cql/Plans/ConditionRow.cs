@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>The row that a condition is about, with its partition's static row, as of one moment.</summary>
+/// <summary>A snapshot of the row that a condition tests, with its partition's static row.</summary>
 internal sealed class ConditionRow
 {
     private readonly Projection _projection;
@@ -22,11 +22,11 @@ internal sealed class ConditionRow
         _row = new RowSlots(_projection, isStatic: false, nowSeconds);
     }
 
-    /// <summary>Whether a read would see it.</summary>
+    /// <summary>Whether the row is live, so that a read would return it.</summary>
     public bool Exists { get; private set; }
 
-    /// <param name="partition">Null: there is nothing.</param>
-    /// <param name="entryKey">Empty: the static row is meant.</param>
+    /// <param name="partition">Null if the partition has no data.</param>
+    /// <param name="entryKey">The row's key; empty for the static row.</param>
     public void Load(PartitionRows? partition, ReadOnlySpan<byte> entryKey)
     {
         _staticBytes = partition?.Static ?? default;
@@ -44,7 +44,7 @@ internal sealed class ConditionRow
         Exists = entryKey.IsEmpty ? staticExists : rowExists;
     }
 
-    /// <summary>The column's value, good until the next call. False: it has none.</summary>
+    /// <summary>Gets the column's value, which is valid until the next call. Returns false if it is null.</summary>
     public bool TryGet(ColumnSchema column, out ReadOnlySpan<byte> value)
     {
         var isStatic = column.Kind == ColumnKind.Static;

@@ -9,10 +9,10 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// Modifications of one partition that are written together if the conditions of all hold, and else not at all: one statement with IF, or a batch in which
-/// at least one has it. For one execution. Says what must be read, decides on what was found, and shows it to the client if nothing was written.
+/// One execution of a conditional write: a statement with IF, or a single-partition batch that contains one. Its modifications are written
+/// only if all conditions hold. It provides the read, evaluates the conditions, and builds the result if they fail.
 /// </summary>
-/// <remarks>The rows may be decided on several times, as they change; what is decided last counts.</remarks>
+/// <remarks>The conditions may be evaluated several times as the rows change; the last evaluation counts.</remarks>
 public sealed class ConditionalWrite
 {
     public const string AppliedColumn = "[applied]";
@@ -22,14 +22,17 @@ public sealed class ConditionalWrite
 
     private readonly long _nowSeconds;
 
-    /// <summary>Made for those that are refused.</summary>
+    /// <summary>Builds the "not applied" result. Created only when a write is rejected.</summary>
     private readonly Lazy<Refusal> _refusal;
 
-    /// <param name="statements">At least one of them conditional; each with its values, which stay as they are meanwhile.</param>
-    /// <param name="isBatch">Then what is shown begins with the key: it may be of several rows.</param>
-    /// <param name="isLeaderBased">Such keyspaces had conditions first, and programs know them so: a refusal shows all that is there, and conditions of one row need not be of one kind.</param>
-    /// <param name="nowSeconds">The request's own time, by which the rows that it looks at expire; null: <paramref name="now"/>.</param>
-    /// <exception cref="CqlInvalidException">They are of several tables or partitions, or a bound value is wrong.</exception>
+    /// <param name="statements">The statements, at least one conditional, with values that must not change during the execution.</param>
+    /// <param name="isBatch">If true, result rows start with the primary key, because a batch may test several rows.</param>
+    /// <param name="isLeaderBased">
+    /// Keeps the behaviour that clients of leader-based keyspaces rely on: a "not applied" result hides no values, and one row's conditions
+    /// may be of mixed kinds.
+    /// </param>
+    /// <param name="nowSeconds">The request's own time for deciding which cells have expired; null to use <paramref name="now"/>.</param>
+    /// <exception cref="CqlInvalidException">The statements span several tables or partitions, or a bound value is invalid.</exception>
     public ConditionalWrite(IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch, FormationTime now, bool isLeaderBased = false, int? nowSeconds = null)
     {
         Check.Request(statements.Any(static one => one.Plan.IsConditional));
@@ -68,29 +71,29 @@ public sealed class ConditionalWrite
 
     public TableSchema Table { get; }
 
-    /// <summary>When it is executed: decides which cells have expired.</summary>
+    /// <summary>The execution time, which decides which cells have expired.</summary>
     public FormationTime Now { get; }
 
-    /// <summary>The rows that must be read to decide.</summary>
+    /// <summary>The read that fetches the rows needed to evaluate the conditions.</summary>
     public ReadCommand Read { get; }
 
     /// <summary>
-    /// What must also be read to show the client what is there: where no condition is about a row, the partition's first one, as in Cassandra; else null.
-    /// Nothing is decided by it.
+    /// An extra read, used only for the "not applied" result. As in Cassandra, it fetches the partition's first row if no condition tests a
+    /// row; otherwise it is null.
     /// </summary>
     public ReadCommand? ShownBeside { get; }
 
-    /// <summary>Whether it is to be written only where nothing is, and can be decided on without anything having been read.</summary>
+    /// <summary>True if every condition is IF NOT EXISTS and no statement needs a prior read, so it can be tried without reading.</summary>
     public bool ExpectsNothing { get; }
 
-    /// <summary>What the client is told if it was not applied and there are rows: whether it was, and what is there.</summary>
+    /// <summary>The result columns if the write was not applied and rows exist: [applied], then the current values.</summary>
     public ImmutableArray<ResultColumn> Columns => [AppliedOf(Table), .. _refusal.Value.Columns];
 
-    /// <summary>The one column that there always is.</summary>
+    /// <summary>The [applied] column, which every result has.</summary>
     public static ResultColumn AppliedOf(TableSchema table) => new(table.Keyspace, table.Name, AppliedColumn, NativeType.Boolean);
 
-    /// <summary>If all conditions hold, adds what is to be written, which may be nothing; else false.</summary>
-    /// <param name="rows">What <see cref="Read"/> found.</param>
+    /// <summary>If all conditions hold, adds the mutations (possibly none) and returns true. Otherwise returns false.</summary>
+    /// <param name="rows">The result of <see cref="Read"/>.</param>
     public bool TryAppendTo(MutationSet mutations, in StampContext stamp, IReadOnlyList<PartitionRows> rows)
     {
         var partition = rows.Count > 0 ? rows[0] : null;
@@ -115,9 +118,9 @@ public sealed class ConditionalWrite
         return holds;
     }
 
-    /// <summary>Appends the rows of an answer that says that nothing was written, in the order of <see cref="Columns"/>. Returns how many.</summary>
-    /// <param name="decidedOn">What <see cref="Read"/> found.</param>
-    /// <param name="beside">What <see cref="ShownBeside"/> found, if it was to be read.</param>
+    /// <summary>Writes the rows of a "not applied" result, in the order of <see cref="Columns"/>. Returns the row count.</summary>
+    /// <param name="decidedOn">The result of <see cref="Read"/>.</param>
+    /// <param name="beside">The result of <see cref="ShownBeside"/>, if there is such a read.</param>
     public int ShowRefusal(IReadOnlyList<PartitionRows> decidedOn, IReadOnlyList<PartitionRows> beside, IBufferWriter<byte> destination)
     {
         var partition = decidedOn.Count > 0 ? decidedOn[0] : null;
@@ -133,7 +136,7 @@ public sealed class ConditionalWrite
             destination);
     }
 
-    /// <summary>Others have been read for what the statements do.</summary>
+    /// <summary>Whether a condition tests this row. Other rows were read only to compute the writes.</summary>
     private bool IsCompared(RowEntry row) => _parts.Any(part => part.Plan.Condition is not null && row.EntryKey.Span.SequenceEqual(part.EntryKey));
 
     private static Part PartOf(KeyedPlan plan, BoundValues values)
@@ -157,7 +160,7 @@ public sealed class ConditionalWrite
         return new Part(plan, values, partitionKey, buffer.WrittenSpan.ToArray());
     }
 
-    /// <summary>The rows of conditions, and those that a statement must read to know what it writes; each once, in order.</summary>
+    /// <summary>The sorted, distinct slices to read: the rows that conditions test, and those needed to compute the writes.</summary>
     private List<RowSlice> Slices()
     {
         var slices = new List<RowSlice>();
@@ -175,6 +178,6 @@ public sealed class ConditionalWrite
         return slices.Count <= Limits.ReadSlicesMax ? slices : throw new CqlInvalidException($"Conditions on {slices.Count} rows; at most {Limits.ReadSlicesMax} are supported");
     }
 
-    /// <param name="EntryKey">Of the row that the condition is about; empty: the static row, or there is no condition.</param>
+    /// <param name="EntryKey">The key of the row that the condition tests; empty for the static row, or if there is no condition.</param>
     private sealed record Part(KeyedPlan Plan, BoundValues Values, byte[] PartitionKey, byte[] EntryKey);
 }

@@ -5,12 +5,12 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>A value that is put together from others at each execution.</summary>
+/// <summary>A value that is built from other terms at each execution.</summary>
 internal abstract class ConstructedTerm(CqlType type, ImmutableArray<BoundTerm> parts) : BoundTerm(type)
 {
     public ImmutableArray<BoundTerm> Parts { get; } = parts;
 
-    /// <summary>Evaluates one part. A statement can name one large value very often, so their sizes are added up.</summary>
+    /// <summary>Evaluates one part and checks the total size, because a statement can repeat one large value many times.</summary>
     /// <param name="total">The bytes of the parts so far.</param>
     protected static ValueState Evaluate(BoundTerm part, scoped in TermContext context, scoped ref long total, out ReadOnlySpan<byte> bytes)
     {
@@ -50,7 +50,7 @@ internal sealed class FieldsConstructor(FieldsType type, ImmutableArray<BoundTer
     }
 }
 
-/// <summary>A vector of as many terms as it has dimensions.</summary>
+/// <summary>A vector literal, with one term per dimension.</summary>
 internal sealed class VectorConstructor(VectorType type, ImmutableArray<BoundTerm> items) : ConstructedTerm(type, items)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)

@@ -5,8 +5,8 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Adds to a counter. Written as an increment, which a replica makes a sum of (<see cref="Model.Counters.CounterIncrements"/>).</summary>
-/// <param name="amounts">Each with whether it is taken away.</param>
+/// <summary>Writes a counter increment, which a replica turns into a sum (<see cref="Model.Counters.CounterIncrements"/>).</summary>
+/// <param name="amounts">The amounts, each with whether it is subtracted.</param>
 internal sealed class CounterWrite(ColumnSchema column, ImmutableArray<(BoundTerm Amount, bool IsNegative)> amounts) : ColumnWrite(column)
 {
     public override void Append(scoped ref RowWriter row, scoped in RowWriteContext context)
@@ -38,7 +38,7 @@ internal sealed class CounterWrite(ColumnSchema column, ImmutableArray<(BoundTer
             return;
         }
 
-        // The key tells what several statements of a batch add from each other: of two elements of one key only one would be left.
+        // Each increment in a batch gets its own key: of two elements with the same key, only one would survive.
         Span<byte> key = stackalloc byte[sizeof(int)];
         Span<byte> total = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt32BigEndian(key, context.Mutations.NextElement++);

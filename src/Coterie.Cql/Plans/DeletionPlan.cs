@@ -5,14 +5,14 @@ using Coterie.Model.Rows;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// DELETE of whole rows: a partition (in its header), rows (each in its own entry), or ranges of rows (a range tombstone each, and the
-/// header's flag that says that there are some).
+/// DELETE of whole rows. Deletes a partition (in its header), single rows (in their entries), or row ranges (one range tombstone each, plus
+/// the header flag that marks their presence).
 /// </summary>
 internal sealed class DeletionPlan : KeyedPlan
 {
     private ClusteringFilter Deleted => Rows!;
 
-    /// <summary>A condition is about one row, spelled as it is in the statement.</summary>
+    /// <summary>Whether equal keys in other encodings (1.0, 1.00) are deleted too. A conditional delete uses only the exact key.</summary>
     private bool FindsSpellings => Condition is null && Deleted.HasSpellings;
 
     public override IReadOnlyList<ReadCommand> PriorReads(BoundValues values, long nowSeconds)
@@ -82,7 +82,7 @@ internal sealed class DeletionPlan : KeyedPlan
         }
     }
 
-    /// <summary>Deletes the rows that were found under other spellings.</summary>
+    /// <summary>Deletes the rows that the prior read found under other encodings of equal key values.</summary>
     private void AppendFound(MutationSet mutations, ReadOnlySpan<byte> partitionKey, ClusteringCheck check, in CellStamp cells, PartitionRows prior)
     {
         for (var i = 0; i < prior.Rows.Count; i++)

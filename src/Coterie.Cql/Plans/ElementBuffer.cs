@@ -4,9 +4,8 @@ using Coterie.Model;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// The elements that one statement writes into one collection of one row, collected in the order of the statement and then put into the
-/// order of their keys, each key once. Of several for one key that one stands which would if they came one by one: they have one timestamp, so
-/// a deletion, else the greatest value (<see cref="Model.Rows.CellOrder"/>). Reused.
+/// A reusable buffer for one statement's writes to the elements of one collection. They are added in statement order, then sorted by key
+/// and deduplicated. All share one timestamp, so a deletion wins, or else the greatest value (<see cref="Model.Rows.CellOrder"/>).
 /// </summary>
 internal sealed class ElementBuffer : IComparer<ElementBuffer.Element>
 {
@@ -71,7 +70,7 @@ internal sealed class ElementBuffer : IComparer<ElementBuffer.Element>
         Count = kept;
     }
 
-    /// <summary>Most come so: and Array.Sort allocates.</summary>
+    /// <summary>Whether the keys are already sorted and distinct. They usually are, which avoids the allocation in Array.Sort.</summary>
     private bool IsNormal()
     {
         for (var i = 1; i < Count; i++)

@@ -4,12 +4,12 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// Elements of a set or map whose keys may be spelled in several ways: 1.0 and 1.00. What a statement writes goes to the element that is there, under the key that it has;
-/// so <c>m[1] = 5</c> sets <c>m[1.0]</c>, and <c>z - {1}</c> removes 1.0.
+/// Handles set and map keys that are equal but encoded differently (1.0 and 1.00). A write goes to the existing element, under its stored
+/// key: <c>m[1] = 5</c> sets <c>m[1.0]</c>, and <c>z - {1}</c> removes 1.0.
 /// </summary>
 internal static class ElementSpellings
 {
-    /// <param name="elements">What the statement writes; afterwards by the keys that there are.</param>
+    /// <param name="elements">The statement's writes. Their keys are replaced by the equal stored keys.</param>
     /// <param name="row">The encoded row that was read; empty if there was none, or all its elements are replaced.</param>
     public static void Unify(ElementBuffer elements, CqlType keyType, ColumnId column, ReadOnlySpan<byte> row, long nowSeconds)
     {

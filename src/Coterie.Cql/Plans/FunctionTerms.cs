@@ -4,7 +4,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>A function with a random result. It keeps that result for a whole execution, through all reads and retries, except where each row gets its own.</summary>
+/// <summary>A function with a random result, which is fixed for a whole execution and its retries, unless evaluated per row.</summary>
 internal abstract class RandomFunction(NativeType type) : BoundTerm(type)
 {
     public sealed override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
@@ -31,13 +31,13 @@ internal sealed class NowFunction(IdSource ids) : RandomFunction(NativeType.Time
         var random = ids.NextGuid().ToByteArray(bigEndian: true);
         TimeUuids.WriteTime(random, now.ToUnixTimeMilliseconds(), now.UtcTicks % TimeSpan.TicksPerMillisecond);
 
-        // A node id that is not a network card's has the multicast bit set (RFC 9562 §6.10).
+        // A node id that is not a MAC address has the multicast bit set (RFC 9562 §6.10).
         random[10] |= 0x01;
         return random;
     }
 }
 
-/// <summary><c>currentTimestamp()</c>, <c>currentDate()</c>, and the like: the coordinator's clock in a type of time.</summary>
+/// <summary><c>currentTimestamp()</c>, <c>currentDate()</c> and the like: the coordinator's clock as the given type.</summary>
 internal sealed class CurrentTimeFunction(NativeType type) : BoundTerm(type)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)

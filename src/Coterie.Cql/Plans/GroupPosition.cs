@@ -2,8 +2,8 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Where GROUP BY goes on with the next page.</summary>
-/// <param name="After">The last row of the groups that were returned; null: it begins.</param>
-/// <param name="Taken">Groups that were returned of the partition in which that lies.</param>
-/// <param name="Left">Groups that the statement's LIMIT leaves.</param>
+/// <summary>The position at which a GROUP BY query resumes on its next page.</summary>
+/// <param name="After">The last row of the groups returned so far; null on the first page.</param>
+/// <param name="Taken">The number of groups already returned from that row's partition.</param>
+/// <param name="Left">The number of groups that the statement's LIMIT still allows.</param>
 public readonly record struct GroupPosition(ResumePoint? After, int Taken, int Left);

@@ -6,7 +6,7 @@ namespace Coterie.Cql.Plans;
 /// <summary>All combinations of the values of several key columns, the first column varying slowest. Columns that are restricted as a tuple vary together.</summary>
 internal static class KeyCombinations
 {
-    /// <exception cref="CqlInvalidException">More than <see cref="Limits.InValuesMax"/>.</exception>
+    /// <exception cref="CqlInvalidException">There are more combinations than <see cref="Limits.InValuesMax"/>.</exception>
     public static List<byte[][]> Of(ImmutableArray<KeyPart> parts, scoped in TermContext context)
     {
         List<byte[][]> combinations = [[]];
@@ -28,7 +28,7 @@ internal static class KeyCombinations
         return combinations;
     }
 
-    /// <summary>Before the keys are built: each repeats values that the request has only once.</summary>
+    /// <summary>Checks the total key size before the keys are built, because each key repeats values that the request has once.</summary>
     public static void CheckBytes(long bytes)
     {
         if (bytes > Limits.InKeyBytesMax)

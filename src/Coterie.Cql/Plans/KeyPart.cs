@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What a statement says of one key column: one value (<c>=</c>), or several (<c>IN</c>), written out or bound as a list.</summary>
+/// <summary>The restriction on one key column: one value (<c>=</c>) or several (<c>IN</c>), as literals or a bound list.</summary>
 internal sealed class KeyPart
 {
     private readonly ImmutableArray<BoundTerm> _values;
@@ -21,13 +21,13 @@ internal sealed class KeyPart
 
     public ColumnSchema Column { get; }
 
-    /// <summary>The values that it has together with columns after it; null: it is restricted alone. Of several parts that have the same ones the first counts.</summary>
+    /// <summary>The tuples of a multi-column IN on this column, or null. Only the first part that shares them is used.</summary>
     public KeyTuples? Tuples { get; private init; }
 
     /// <summary>True for <c>=</c>.</summary>
     public bool IsSingle { get; }
 
-    /// <summary>Of several values those that are null or not set are left out: for a filter, in which they match nothing.</summary>
+    /// <summary>Skips null and unset values in a list of several. Used for filters, where they match nothing.</summary>
     private bool SkipsAbsent { get; init; }
 
     public static KeyPart Equal(ColumnSchema column, BoundTerm value) => new(column, [value], null, isSingle: true);
@@ -45,7 +45,7 @@ internal sealed class KeyPart
         return Present(Column, state, bytes);
     }
 
-    /// <summary>The values in the order of the type, each once.</summary>
+    /// <summary>The distinct values, sorted in the type's order.</summary>
     public List<byte[]> Values(scoped in TermContext context)
     {
         var values = new List<byte[]>();
@@ -72,7 +72,7 @@ internal sealed class KeyPart
             }
         }
 
-        // By bytes where the type sees no difference (a varint of two lengths), so that equal bytes come together.
+        // Breaks ties by bytes (one varint can have two lengths), so that identical values are adjacent.
         values.Sort((left, right) => Column.Type.Compare(left, right) is var order and not 0 ? order : left.AsSpan().SequenceCompareTo(right));
         var distinct = 0;
         for (var i = 0; i < values.Count; i++)
@@ -89,7 +89,7 @@ internal sealed class KeyPart
             : throw new CqlInvalidException($"IN on {Column.Name} has {values.Count} values; at most {Limits.InValuesMax} are supported");
     }
 
-    /// <summary>A value that must be there.</summary>
+    /// <summary>Returns the value; throws if it is null or unset.</summary>
     public static ReadOnlySpan<byte> Present(ColumnSchema column, ValueState state, ReadOnlySpan<byte> bytes) => state switch
     {
         ValueState.Set => bytes,

@@ -5,12 +5,12 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary><c>(a, b) IN ((1, 2), (3, 4))</c>: the values that several key columns have together, written out or bound as a list of tuples.</summary>
+/// <summary>The tuples of a multi-column IN, <c>(a, b) IN ((1, 2), (3, 4))</c>, given as literals or as a bound list.</summary>
 internal sealed class KeyTuples(ImmutableArray<ColumnSchema> columns, ImmutableArray<ImmutableArray<BoundTerm>> tuples, BoundTerm? list)
 {
     public int Length => columns.Length;
 
-    /// <summary>In the order of the columns' types, each once.</summary>
+    /// <summary>The distinct tuples, sorted in the order of the columns' types.</summary>
     public List<byte[][]> Values(scoped in TermContext context)
     {
         var values = new List<byte[][]>();
@@ -39,7 +39,7 @@ internal sealed class KeyTuples(ImmutableArray<ColumnSchema> columns, ImmutableA
             : throw new CqlInvalidException($"IN on ({string.Join(", ", columns.Select(static column => column.Name))}) has {values.Count} values; at most {Limits.InValuesMax} are supported");
     }
 
-    /// <summary>Those of one of the columns.</summary>
+    /// <summary>The values of one column of the tuples.</summary>
     public IEnumerable<byte[]> Values(ColumnSchema column, scoped in TermContext context)
     {
         var place = columns.IndexOf(column);
@@ -73,7 +73,7 @@ internal sealed class KeyTuples(ImmutableArray<ColumnSchema> columns, ImmutableA
     }
 }
 
-/// <summary>One value of a tuple that is bound as a whole.</summary>
+/// <summary>Extracts one field of a tuple that is bound as a whole.</summary>
 internal sealed class TupleItem(BoundTerm tuple, CqlType type, int place) : BoundTerm(type)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)

@@ -3,7 +3,7 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What all statements that modify data have: partitions, rows of them, stamps, perhaps a condition.</summary>
+/// <summary>The base of plans that modify data: target partitions and rows, timestamp and TTL, and an optional condition.</summary>
 internal abstract class KeyedPlan : ModificationPlan
 {
     public required PartitionKeys Partitions { get; init; }
@@ -13,13 +13,13 @@ internal abstract class KeyedPlan : ModificationPlan
 
     public required StampTerms Stamps { get; init; }
 
-    /// <summary>Null: it writes whatever is there.</summary>
+    /// <summary>The IF condition; null if the write is unconditional.</summary>
     public RowCondition? Condition { get; init; }
 
     /// <summary>Whether it writes static columns.</summary>
     public virtual bool WritesStatic => false;
 
-    /// <summary>Whether it names rows, by their clustering columns; in a table that has none a partition is its one row.</summary>
+    /// <summary>Whether the statement addresses rows by clustering columns. In a table without any, a partition is one row.</summary>
     public bool NamesRows => Table.Clustering.IsEmpty || Rows is { IsEmpty: false };
 
     private protected List<byte[]> PartitionKeys(in TermContext context)
@@ -34,9 +34,9 @@ internal abstract class KeyedPlan : ModificationPlan
         return [key.WrittenSpan.ToArray()];
     }
 
-    /// <summary>What was read of a partition; null: nothing.</summary>
-    /// <param name="prior">In the order of the statement's partitions, without those that have no rows.</param>
-    /// <param name="next">The first one that has not been used yet.</param>
+    /// <summary>The rows that the prior read found in a partition; null if there are none.</summary>
+    /// <param name="prior">The partitions read, in the statement's order, without those that have no rows.</param>
+    /// <param name="next">The index of the first partition that has not been consumed.</param>
     private protected static PartitionRows? Of(IReadOnlyList<PartitionRows> prior, ReadOnlySpan<byte> partitionKey, ref int next) =>
         next < prior.Count && prior[next].PartitionKey.Span.SequenceEqual(partitionKey) ? prior[next++] : null;
 

@@ -5,14 +5,14 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What can be done to a list only by one who has read it: an index and a value say nothing of an element's key.</summary>
+/// <summary>A list operation that needs a prior read, because an index or a value does not give the element's key.</summary>
 internal abstract class ListOperation(ColumnSchema column) : CollectionOperation
 {
     private protected ColumnSchema Column { get; } = column;
 
     public sealed override bool NeedsPrior => true;
 
-    /// <summary>The list as the operations before this one have left it.</summary>
+    /// <summary>The list's elements after the statement's earlier operations.</summary>
     private protected CollectionElements Elements(ElementBuffer written, scoped in RowWriteContext context)
     {
         written.Normalize();
@@ -66,10 +66,10 @@ internal sealed class PutAtIndex(ColumnSchema column, BoundTerm index, BoundTerm
     }
 }
 
-/// <summary>l = l − [values]: every element that equals one of them.</summary>
+/// <summary><c>l = l - [values]</c>: removes every element that equals one of the values.</summary>
 internal sealed class RemoveValues(ColumnSchema column, BoundTerm values) : ListOperation(column)
 {
-    /// <summary>Equal values may have different bytes: 1.0 and 1.00, or a user-defined type from before and after it got a field.</summary>
+    /// <summary>Equal values may have different bytes: 1.0 and 1.00, or a UDT value from before and after a field was added.</summary>
     private readonly bool _bytesMayDiffer = column.Type.HasSpellings || column.Type.UserTypes.Any();
 
     public override Deletion Apply(ElementBuffer elements, scoped in RowWriteContext context)

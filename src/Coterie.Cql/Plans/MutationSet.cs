@@ -8,20 +8,20 @@ using Coterie.Model.Time;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// The mutations of a statement or batch, one for each partition, in reused buffers. Entries added to the same partition of the same table
-/// become one mutation, which is applied whole or not at all.
+/// The mutations of a statement or batch, in reused buffers. All entries for one partition of one table form one mutation, which is applied
+/// atomically.
 /// </summary>
 /// <remarks>
-/// Owned by one connection and used by one request at a time; after the first requests nothing is allocated. It also lends the plans the
-/// buffers in which they put keys, rows and elements together.
+/// Owned by one connection and used by one request at a time, so it stops allocating after the first requests. It also lends plans the
+/// buffers in which they build keys, rows and elements.
 /// </remarks>
-/// <param name="charge">Called before the buffers grow large, with the memory that this takes. It may throw. Null: nobody counts.</param>
+/// <param name="charge">Charges memory before the buffers grow large, and may throw. Null if memory is not tracked.</param>
 public sealed class MutationSet(Action<long>? charge = null)
 {
-    /// <summary>The frame's own charge covers this much. IN can make far more of it.</summary>
+    /// <summary>The bytes that the memory charge for the request frame already covers. IN can expand a request far beyond this.</summary>
     private const long UnchargedBytes = 1024 * 1024;
 
-    // Few partitions are found faster by looking at each than by hashing.
+    // Up to this many partitions, a linear search is faster than hashing.
     private const int LookThroughMax = 8;
     private const int KeptBufferBytesMax = 1024 * 1024;
 
@@ -33,7 +33,7 @@ public sealed class MutationSet(Action<long>? charge = null)
     /// <summary>The size of all keys and rows that were added.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>For plans: the partition key, the entry key and the row being put together.</summary>
+    /// <summary>Scratch buffers in which plans build the partition key, the entry key and the row.</summary>
     internal ArrayBufferWriter<byte> PartitionKeyBuffer { get; private set; } = new(256);
 
     internal ArrayBufferWriter<byte> EntryKeyBuffer { get; private set; } = new(256);
@@ -42,10 +42,16 @@ public sealed class MutationSet(Action<long>? charge = null)
 
     internal ElementBuffer Elements { get; private set; } = new();
 
-    /// <summary>Counts the elements of lists, and what is added to counters, since <see cref="Clear"/>: what tells apart elements of one timestamp (<see cref="Model.Rows.ListElementKey"/>).</summary>
+    /// <summary>
+    /// Numbers list elements and counter increments since <see cref="Clear"/>, to distinguish elements with the same timestamp
+    /// (<see cref="Model.Rows.ListElementKey"/>).
+    /// </summary>
     internal int NextElement { get; set; }
 
-    /// <summary>What this node's clock has stamped all of it with; null: some of it is of clients' clocks, or for a table that goes by them.</summary>
+    /// <summary>
+    /// The timestamp from this node's clock that all mutations use. Null if any has a client's timestamp, or is for a table that uses
+    /// client timestamps.
+    /// </summary>
     public WriteTimestamp? ClockStamp { get; private set; }
 
     public TableSchema Table(int index) => Used(index).Table;
@@ -55,12 +61,12 @@ public sealed class MutationSet(Action<long>? charge = null)
     /// <summary>The encoded mutation (<see cref="Model.Mutations.MutationWriter"/>). Valid until <see cref="Clear"/>.</summary>
     public ReadOnlyMemory<byte> Encoded(int index) => Used(index).Encoded();
 
-    /// <summary>Whether it adds to counters: then it is for a replica that counts, and not to be written as it is.</summary>
+    /// <summary>Whether the mutation holds counter increments, which a replica must turn into sums before storing.</summary>
     public bool IsIncrement(int index) => Used(index).IsIncrement;
 
     /// <summary>Adds an entry to the partition's mutation.</summary>
-    /// <param name="isIncrement">Those of a partition are a mutation of their own.</param>
-    /// <exception cref="CqlInvalidException">Over a limit.</exception>
+    /// <param name="isIncrement">True for a counter increment. A partition's increments form a separate mutation.</param>
+    /// <exception cref="CqlInvalidException">A size limit is exceeded.</exception>
     public void Add(TableSchema table, ReadOnlySpan<byte> partitionKey, FormationTime formed, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, bool isIncrement = false)
     {
         var charged = Math.Max(Bytes, UnchargedBytes);
@@ -70,7 +76,7 @@ public sealed class MutationSet(Action<long>? charge = null)
             throw new CqlInvalidException($"The writes of one request are over the limit of {Limits.RequestMutationBytesMax} bytes");
         }
 
-        // Each byte is in a mutation's entries, and again in its encoded form.
+        // Each byte is held twice: in the mutation's entries and in its encoded form.
         charge?.Invoke(2 * Math.Max(0, Bytes - charged));
         var token = Partitioner.TokenOf(partitionKey);
         var found = Find(table, token, partitionKey, isIncrement);
@@ -82,11 +88,11 @@ public sealed class MutationSet(Action<long>? charge = null)
         _mutations[found].Add(entryKey, row);
     }
 
-    /// <summary>Said before anything is added that has this stamp.</summary>
+    /// <summary>Records a statement's timestamp. Must be called before the statement's entries are added.</summary>
     public void Stamped(in StampContext stamp) => ClockStamp = stamp.IsOfClock && (Count == 0 || ClockStamp is not null) ? stamp.Timestamp : null;
 
-    /// <summary>Gives one mutation a later timestamp. What it adds to lists keeps its place, or it would be there twice where the first stamp has been.</summary>
-    /// <param name="microseconds">By so much.</param>
+    /// <summary>Gives one mutation a later timestamp. List elements keep their keys, so that a retry cannot duplicate them.</summary>
+    /// <param name="microseconds">The amount added to the timestamp.</param>
     public void Postpone(int index, long microseconds) => Used(index).Postpone(microseconds);
 
     public void Clear()
@@ -127,7 +133,7 @@ public sealed class MutationSet(Action<long>? charge = null)
             return FindFrom(0, table, token, partitionKey, isIncrement);
         }
 
-        // Two keys of one token are found by looking on from the first.
+        // Keys with the same token are found by scanning on from the first of them.
         return _byPartition.TryGetValue((table.StorageId, token), out var first) ? FindFrom(first, table, token, partitionKey, isIncrement) : -1;
     }
 

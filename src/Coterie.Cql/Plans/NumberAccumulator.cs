@@ -6,17 +6,17 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Sums and means, of the type of what is summed: a sum that is too large for it begins anew from below, and a mean of whole numbers is whole, as in Cassandra.</summary>
+/// <summary>Computes sum and avg in the input type. As in Cassandra, sums wrap on overflow, and integer averages are integers.</summary>
 internal abstract class NumberAccumulator(bool isAverage) : Accumulator
 {
     private long _count;
 
     protected bool IsAverage => isAverage;
 
-    /// <summary>What the sum is divided by: 1 if it is asked for itself, or if there is nothing.</summary>
+    /// <summary>The divisor of the sum: the count for an average; 1 for a plain sum or if there are no values.</summary>
     protected long Divisor => isAverage && _count > 0 ? _count : 1;
 
-    /// <exception cref="CqlInvalidException">Values of the type are no numbers.</exception>
+    /// <exception cref="CqlInvalidException">The type is not numeric.</exception>
     public static NumberAccumulator Of(CqlType type, bool isAverage) =>
         type.Equals(NativeType.Float) || type.Equals(NativeType.Double) ? new FloatingAccumulator(type.Equals(NativeType.Float), isAverage)
         : type.Equals(NativeType.Decimal) ? new DecimalAccumulator(isAverage)
@@ -25,7 +25,7 @@ internal abstract class NumberAccumulator(bool isAverage) : Accumulator
 
     public override void Add(ReadOnlySpan<byte> value)
     {
-        // Some drivers send a number of no bytes, which Cassandra takes for none.
+        // Some drivers send a number as zero bytes, which Cassandra treats as null.
         if (!value.IsEmpty)
         {
             AddNumber(value);
@@ -35,7 +35,7 @@ internal abstract class NumberAccumulator(bool isAverage) : Accumulator
 
     protected abstract void AddNumber(ReadOnlySpan<byte> value);
 
-    /// <summary>Null: it is no whole number. 0: of any length.</summary>
+    /// <summary>The size of an integer type in bytes; 0 for varint; null for any other type.</summary>
     private static int? BytesOf(CqlType type) =>
         type.Equals(NativeType.TinyInt) ? sizeof(sbyte)
         : type.Equals(NativeType.SmallInt) ? sizeof(short)
@@ -80,10 +80,10 @@ internal abstract class NumberAccumulator(bool isAverage) : Accumulator
         }
     }
 
-    /// <summary>What is lost by rounding is added to the next number (Kahan), as in Cassandra.</summary>
+    /// <summary>Sums floats and doubles with Kahan compensation, as Cassandra does.</summary>
     private sealed class FloatingAccumulator(bool isFloat, bool isAverage) : NumberAccumulator(isAverage)
     {
-        /// <summary>A mean is never too large, but the sum on the way there may be: then it is kept as a part of itself.</summary>
+        /// <summary>Scales down the running sum of an average if it would overflow. The average itself cannot.</summary>
         private const double Part = 1.0 / (1L << 40);
 
         private double _total;
@@ -125,7 +125,10 @@ internal abstract class NumberAccumulator(bool isAverage) : Accumulator
         }
     }
 
-    /// <summary>A sum is exact. A mean is carried from number to number, each time rounded to the most places so far, as in Cassandra: its last place depends on their order.</summary>
+    /// <summary>
+    /// Sums decimals exactly. As in Cassandra, an average is a running mean, rounded at each step to the largest scale so far, so its last
+    /// digit depends on the input order.
+    /// </summary>
     private sealed class DecimalAccumulator(bool isAverage) : NumberAccumulator(isAverage)
     {
         private BigDecimal _result;

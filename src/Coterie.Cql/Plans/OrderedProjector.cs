@@ -3,7 +3,7 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Rows of several partitions in one order: they come when all are read.</summary>
+/// <summary>Projects rows for ORDER BY across partitions. Rows are buffered, and written once all have been read.</summary>
 internal sealed class OrderedProjector(Projection projection, bool staticAlone, long nowSeconds, RowOrder order)
     : RowProjector(projection, staticAlone, onePerPartition: false, nowSeconds)
 {

@@ -7,7 +7,7 @@ using Coterie.Model.Keys;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// The partitions that a statement names. A key of one column is its bytes; one of several is a <see cref="CompositeKey"/>.
+/// The partition keys that a statement names. A one-column key is the value's bytes; a multi-column key is a <see cref="CompositeKey"/>.
 /// </summary>
 internal sealed class PartitionKeys
 {
@@ -22,7 +22,10 @@ internal sealed class PartitionKeys
     /// <summary>True if every column is restricted by <c>=</c>.</summary>
     public bool IsSingle { get; }
 
-    /// <summary>Of the key of a statement that <see cref="IsSingle"/>. No partition has an empty key, but its token is a place to begin from: the least one.</summary>
+    /// <summary>
+    /// The key's token; requires <see cref="IsSingle"/>. An empty key names no partition, but gives the minimum token, so that a scan can
+    /// start there.
+    /// </summary>
     public Token Token(scoped in TermContext context)
     {
         var key = new ArrayBufferWriter<byte>();
@@ -34,7 +37,7 @@ internal sealed class PartitionKeys
         return key.WrittenCount == 0 ? Model.Ids.Token.Minimum : Partitioner.TokenOf(key.WrittenSpan);
     }
 
-    /// <summary>Writes the key of a statement that <see cref="IsSingle"/>.</summary>
+    /// <summary>Writes the partition key; requires <see cref="IsSingle"/>.</summary>
     public void Write(scoped in TermContext context, ArrayBufferWriter<byte> destination)
     {
         var start = destination.WrittenCount;

@@ -8,10 +8,10 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>One partition's mutation, written as it comes. Reused.</summary>
+/// <summary>A reusable buffer that encodes one partition's mutation as entries are added.</summary>
 internal sealed class PartitionMutation
 {
-    // The byte that ends a mutation, and more than the lengths of one entry take.
+    // An upper bound on the bytes for one entry's length prefixes plus the mutation's end marker.
     private const int OverheadMax = 32;
 
     private readonly ArrayBufferWriter<byte> _encoded = new(512);
@@ -74,7 +74,7 @@ internal sealed class PartitionMutation
         return _encoded.WrittenMemory;
     }
 
-    /// <summary>Adds so much to each of its timestamps.</summary>
+    /// <summary>Adds the given amount to every timestamp in the mutation.</summary>
     public void Postpone(long microseconds)
     {
         var later = new ArrayBufferWriter<byte>(_encoded.WrittenCount + OverheadMax);
@@ -83,7 +83,7 @@ internal sealed class PartitionMutation
         _encoded.Write(later.WrittenSpan);
     }
 
-    /// <summary>Lets go of the table. False: the buffers have grown over what is worth keeping.</summary>
+    /// <summary>Drops the reference to the table. Returns false if the buffers have grown too large to keep for reuse.</summary>
     public bool Release(int bytesMax)
     {
         _table = null;

@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Makes the commands of reads of single partitions.</summary>
+/// <summary>Builds read commands for single partitions.</summary>
 internal static class PartitionRead
 {
     public static ReadCommand Of(

@@ -11,10 +11,10 @@ namespace Coterie.Cql.Plans;
 /// <summary>A statement, parsed and bound against one schema; immutable, shared by all executions until the schema changes.</summary>
 public abstract class Plan
 {
-    /// <summary>What the client binds, in order.</summary>
+    /// <summary>The bind markers, in order.</summary>
     public required ImmutableArray<BindMarker> Markers { get; init; }
 
-    /// <summary>For each partition key column in order the last marker that is about it; empty unless every one has such a marker. Drivers route by it.</summary>
+    /// <summary>Each partition key column's last marker index, for routing by drivers. Empty if a column has none.</summary>
     public required ImmutableArray<ushort> PartitionKeyMarkers { get; init; }
 
     /// <summary>Whether the statement's meaning depends on the session's keyspace.</summary>
@@ -34,24 +34,24 @@ public abstract class Plan
 /// <summary>One <c>?</c> or <c>:name</c>: its column specification in the Prepared response.</summary>
 public sealed record BindMarker(string Keyspace, string Table, string Name, CqlType Type)
 {
-    /// <summary>What the value is for: a column, or something like <c>value(l)</c>. Another than <see cref="Name"/> if the marker has a name of its own.</summary>
+    /// <summary>The value's target: a column, or e.g. <c>value(l)</c>. It differs from <see cref="Name"/> for a named marker.</summary>
     public string Receiver { get; init; } = Name;
 }
 
 /// <summary>One column of a result.</summary>
 public sealed record ResultColumn(string Keyspace, string Table, string Name, CqlType Type);
 
-/// <summary>When a write is stamped and formed.</summary>
+/// <summary>The timestamp and creation time of a write.</summary>
 /// <param name="Timestamp">Used unless the statement says USING TIMESTAMP.</param>
 public readonly record struct StampContext(WriteTimestamp Timestamp, FormationTime Formed)
 {
-    /// <summary>Whether nodes' clocks order what is written to the table, and the statement says no other timestamp.</summary>
+    /// <summary>True if the table orders writes by server clocks, and the statement gives no timestamp of its own.</summary>
     public bool IsOfClock { get; init; }
 
-    /// <summary>The client's own time, from which what expires is counted; null: when it is formed.</summary>
+    /// <summary>The client's own time, from which TTLs are counted; null to use the mutation's creation time.</summary>
     public int? NowSeconds { get; init; }
 
-    /// <summary>Whether it is part of a conditional write. That is stamped as a whole by who puts it in order, whatever its statements say.</summary>
+    /// <summary>True in a conditional write, whose single timestamp the leader or proposer assigns.</summary>
     public bool IsConditional { get; init; }
 }
 
@@ -66,18 +66,18 @@ public abstract class ModificationPlan : Plan
     /// <summary>Whether the statement says USING TIMESTAMP.</summary>
     public abstract bool HasTimestamp { get; }
 
-    /// <summary>Whether it is stamped by that, with these values.</summary>
+    /// <summary>Whether USING TIMESTAMP supplies a timestamp with these bound values, i.e. is not unset.</summary>
     public abstract bool GivesTimestamp(BoundValues values);
 
     /// <summary>
-    /// The reads that must come first, one for each partition: for an element of a list by its index or value, and for what decimals may be spelled like. None for all else,
-    /// which is written blind.
+    /// The reads needed before writing, one per partition: to find a list element by index or value, or the stored encodings of a decimal
+    /// key. Empty for all other statements, which are blind writes.
     /// </summary>
     public abstract IReadOnlyList<ReadCommand> PriorReads(BoundValues values, long nowSeconds);
 
-    /// <summary>Adds what the statement writes.</summary>
-    /// <param name="prior">What <see cref="PriorReads"/> found.</param>
-    /// <exception cref="CqlInvalidException">A bound value is wrong: count, type, null in a key, out of limits.</exception>
+    /// <summary>Adds the statement's mutations.</summary>
+    /// <param name="prior">The results of <see cref="PriorReads"/>.</param>
+    /// <exception cref="CqlInvalidException">The bound values are invalid: wrong count or type, null in a key, or over a limit.</exception>
     public abstract void AppendTo(MutationSet mutations, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior);
 }
 
@@ -89,50 +89,50 @@ public abstract class SelectPlan : Plan
     public required ImmutableArray<ResultColumn> Columns { get; init; }
 
     /// <summary>
-    /// What to read, in the order in which results are returned: one command for each partition of an IN, or one for a token range.
-    /// Limits are those of the statement; the server lowers them to its page.
+    /// The read commands in result order: one per partition of an IN, or one for a token range. They carry the statement's limits, which
+    /// the server lowers to the page size.
     /// </summary>
     public abstract IReadOnlyList<ReadCommand> Reads(BoundValues values, long nowSeconds);
 
     /// <summary>The statement's LIMIT; <see cref="int.MaxValue"/> if it has none.</summary>
     public abstract int Limit(BoundValues values);
 
-    /// <summary>How many rows of each partition are wanted; <see cref="int.MaxValue"/> for all.</summary>
+    /// <summary>The maximum number of rows per partition; <see cref="int.MaxValue"/> if unlimited.</summary>
     public abstract int PartitionLimit(BoundValues values);
 
-    /// <summary>Rows of several partitions are put in one order. They cannot be had page by page.</summary>
+    /// <summary>True if rows are sorted across partitions. Such a result cannot be paged.</summary>
     public abstract bool IsOrdered { get; }
 
-    /// <summary>True for <c>count(*)</c> and the like: all pages are read before anything is returned, in one answer.</summary>
+    /// <summary>True for <c>count(*)</c> and the like: all pages are read first, and the result is returned in one response.</summary>
     public abstract bool IsAggregate { get; }
 
-    /// <summary>True for GROUP BY: there may be many rows of the outcome, and they come page by page.</summary>
+    /// <summary>True for GROUP BY, whose result may have many rows and is paged.</summary>
     public abstract bool IsGrouped { get; }
 
-    /// <summary>Projects rows as they are read; for an aggregate, folds them until <see cref="IRowProjector.Finish"/>.</summary>
+    /// <summary>Creates the row projector. For an aggregate, it accumulates until <see cref="IRowProjector.Finish"/>.</summary>
     public abstract IRowProjector CreateProjector(BoundValues values, long nowSeconds);
 }
 
-/// <summary>Turns reconciled partitions into result rows: each value as the wire has it ([bytes]: length, then bytes; −1 for null), row after row.</summary>
+/// <summary>Turns reconciled partitions into result rows in wire format ([bytes] per value: length, then bytes; −1 for null).</summary>
 public interface IRowProjector
 {
-    /// <summary>Leaves out rows that were asked for by what is in them: of a hundred that are read any number may be wanted.</summary>
+    /// <summary>True if rows are filtered by their values, so that any number of the rows read may match.</summary>
     bool IsFiltering { get; }
 
-    /// <summary>Rows of the last partition that were looked at, until there were enough.</summary>
+    /// <summary>The number of rows of the last partition that were examined before the limit was reached.</summary>
     int LookedAt { get; }
 
-    /// <summary>Appends the partition's live rows in order, at most <paramref name="limit"/>. Returns how many it appended (for an aggregate: folded).</summary>
+    /// <summary>Appends the partition's live rows in order, up to the limit. Returns how many it appended or aggregated.</summary>
     int Project(PartitionRows partition, int limit, IBufferWriter<byte> destination);
 
-    /// <summary>Appends the rows of an aggregate, and returns how many they are; otherwise 0.</summary>
+    /// <summary>Appends the rows of an aggregate and returns their count. Returns 0 for other queries.</summary>
     int Finish(IBufferWriter<byte> destination);
 
-    /// <summary>Where the groups end that are returned; null: there is room for more.</summary>
+    /// <summary>The position after the last returned group if the page is full; null while there is room for more.</summary>
     GroupPosition? EndOfGroups { get; }
 
-    /// <summary>Before rows come, of GROUP BY.</summary>
-    /// <param name="most">Groups that the page has room for.</param>
+    /// <summary>Sets where a GROUP BY query resumes. Called before the first row.</summary>
+    /// <param name="most">The number of groups that fit on the page.</param>
     void BeginGroups(in GroupPosition position, int most);
 }
 
@@ -143,27 +143,27 @@ public enum BatchKind : byte
     Counter = 2,
 }
 
-/// <summary>BEGIN BATCH … APPLY BATCH as text. Batches of the protocol's BATCH message are put together by the server from modification plans.</summary>
+/// <summary>A textual BEGIN BATCH … APPLY BATCH. For the protocol's BATCH message, the server combines modification plans itself.</summary>
 public sealed class BatchPlan : Plan
 {
     public required BatchKind Kind { get; init; }
 
-    /// <summary>The statements, each with the first marker of the batch that is its own.</summary>
+    /// <summary>The statements, each with the index of its first marker within the batch.</summary>
     public required ImmutableArray<(ModificationPlan Plan, int FirstMarker)> Statements { get; init; }
 
-    /// <summary>Whether any of them has a condition: then all are written or none, if all conditions hold.</summary>
+    /// <summary>Whether any statement has a condition. If so, the batch is applied atomically, and only if all conditions hold.</summary>
     public bool IsConditional => Statements.Any(static one => one.Plan.IsConditional);
 
     /// <summary>The batch's own USING TIMESTAMP: a constant or a marker; null if it has none.</summary>
     public required Func<BoundValues, WriteTimestamp?> Timestamp { get; init; }
 }
 
-/// <summary>CREATE, ALTER, DROP, TRUNCATE: the change to propose, and what the SCHEMA_CHANGE answer says.</summary>
+/// <summary>CREATE, ALTER, DROP or TRUNCATE: the metadata change to propose, and the fields of the SCHEMA_CHANGE response.</summary>
 public sealed class SchemaPlan : Plan
 {
     public required MetadataChange Change { get; init; }
 
-    /// <summary>CREATED, UPDATED, DROPPED; null for TRUNCATE, which answers Void.</summary>
+    /// <summary>CREATED, UPDATED or DROPPED; null for TRUNCATE, which returns a Void result.</summary>
     public required string? ChangeType { get; init; }
 
     public required string Keyspace { get; init; }
@@ -171,14 +171,14 @@ public sealed class SchemaPlan : Plan
     /// <summary>Null if the change is not to a table.</summary>
     public required string? Table { get; init; }
 
-    /// <summary>The user-defined type that is changed; null if it is something else.</summary>
+    /// <summary>The user-defined type that is changed; null if the change is not to a type.</summary>
     public string? Type { get; init; }
 
     /// <summary>Sent to the client if the change succeeds.</summary>
     public string? Warning { get; init; }
 }
 
-/// <summary>Has nothing to do, and succeeds: DROP … IF EXISTS of what there is none of.</summary>
+/// <summary>A plan that succeeds without doing anything, such as DROP … IF EXISTS on a missing object.</summary>
 public sealed class NothingPlan : Plan;
 
 public sealed class UsePlan : Plan

@@ -10,7 +10,7 @@ internal enum ProjectedKind : byte
     PartitionKey,
     Clustering,
 
-    /// <summary>The value of a static or regular column, of one cell or many.</summary>
+    /// <summary>The value of a static or regular column, single-cell or multi-cell.</summary>
     Value,
     WriteTime,
     TimeToLive,
@@ -21,7 +21,7 @@ internal enum ProjectedKind : byte
     /// <summary>A term that is evaluated for each row.</summary>
     Function,
 
-    /// <summary>What has become of all rows in the column of this place.</summary>
+    /// <summary>The aggregated value of the projected column at index Source.</summary>
     Outcome,
 
     /// <summary>Null in every row.</summary>
@@ -29,17 +29,17 @@ internal enum ProjectedKind : byte
 }
 
 /// <summary>One column of the result.</summary>
-/// <param name="Source">Where its value is: the position of a key column, or the slot of a static or regular one, the place of a function.</param>
+/// <param name="Source">The value's index: a key column's position, a static or regular column's slot, or a function's index.</param>
 internal readonly record struct Projected(ProjectedKind Kind, int Source)
 {
-    /// <summary>What becomes of all rows' values.</summary>
+    /// <summary>The aggregate function applied to the column's values.</summary>
     public AggregateFunction Aggregate { get; init; }
 
-    /// <summary>Of the values; null where no function needs it.</summary>
+    /// <summary>The type of the values; null if no function needs it.</summary>
     public CqlType? Type { get; init; }
 
     /// <summary>The value of a column.</summary>
-    /// <param name="slotOf">Asked for static and regular columns.</param>
+    /// <param name="slotOf">Gives the slot of a static or regular column.</param>
     public static Projected Of(ColumnSchema column, Func<ColumnSchema, int> slotOf) => column.Kind switch
     {
         ColumnKind.PartitionKey => new Projected(ProjectedKind.PartitionKey, column.Position),
@@ -49,7 +49,7 @@ internal readonly record struct Projected(ProjectedKind Kind, int Source)
 }
 
 /// <summary>
-/// How rows become result rows. Slots are the static and regular columns that are needed, each once, however often it is selected.
+/// Maps stored rows to result rows. Each static or regular column that is needed gets one slot, however often it is selected.
 /// </summary>
 internal sealed class Projection
 {
@@ -65,20 +65,25 @@ internal sealed class Projection
         _slotOfStatic = SlotsById(slots, ColumnKind.Static);
         _slotOfRegular = SlotsById(slots, ColumnKind.Regular);
 
-        // Whether a row of which columns were dropped is alive cannot be told from a part of it.
-        ColumnsToRead = table.Dropped.IsEmpty && table.Statics.Concat(table.Regulars).Any(column => column.Type.IsOftenLarge && !slots.Contains(column)) ? [.. slots.Select(static column => column.Id).Distinct().OrderBy(static id => id.Value)] : null;
+        // If the table has dropped columns, all columns must be read to tell whether a row is live.
+        ColumnsToRead = table.Dropped.IsEmpty
+            && table.Statics.Concat(table.Regulars).Any(column => column.Type.IsOftenLarge && !slots.Contains(column))
+            ? [.. slots.Select(static column => column.Id).Distinct().OrderBy(static id => id.Value)]
+            : null;
         NeedsClustering = columns.Any(static column => column.Kind == ProjectedKind.Clustering);
     }
 
-    /// <summary>These columns as they are.</summary>
-    /// <param name="hidden">Of these, shown as null whatever is there.</param>
+    /// <summary>A projection of these columns, without functions.</summary>
+    /// <param name="hidden">Columns that are shown as null regardless of their values.</param>
     public static Projection Of(TableSchema table, ImmutableArray<ColumnSchema> columns, IReadOnlySet<ColumnId>? hidden = null)
     {
         ImmutableArray<ColumnSchema> slots = [.. columns.Where(static c => c.Kind is ColumnKind.Static or ColumnKind.Regular)];
-        return new Projection(table, [.. columns.Select(column => hidden?.Contains(column.Id) == true && !column.IsKey ? new Projected(ProjectedKind.Null, 0) : Projected.Of(column, of => slots.IndexOf(of)))], slots, []);
+        return new Projection(table, [.. columns.Select(column => hidden?.Contains(column.Id) == true && !column.IsKey
+            ? new Projected(ProjectedKind.Null, 0)
+            : Projected.Of(column, of => slots.IndexOf(of)))], slots, []);
     }
 
-    /// <summary>The same, with other columns to compare, which are in no result.</summary>
+    /// <summary>A copy that also reads these columns for filtering or sorting, without adding them to the result.</summary>
     public Projection With(ImmutableArray<ColumnSchema> compared) => compared.IsEmpty
         ? this
         : new Projection(Table, Columns, [.. Slots.Union(compared.Where(static column => column.Kind is ColumnKind.Static or ColumnKind.Regular))], Functions)
@@ -96,25 +101,25 @@ internal sealed class Projection
 
     public ImmutableArray<BoundTerm> Functions { get; }
 
-    /// <summary>Null: all, since none of the others can be large.</summary>
+    /// <summary>The columns to read; null for all, if no other column can be large or the table has dropped columns.</summary>
     public IReadOnlyList<ColumnId>? ColumnsToRead { get; }
 
     public bool NeedsClustering { get; init; }
 
-    /// <summary>What the result has, computed of what has become of all rows; empty: that itself.</summary>
+    /// <summary>The result columns as terms over the aggregated values; empty if those values are returned unchanged.</summary>
     public ImmutableArray<BoundTerm> Outcome { get; init; } = [];
 
-    /// <summary>Rows that have the same values there become one; they come one after the other.</summary>
+    /// <summary>The GROUP BY values. Consecutive rows in which they are equal form one group.</summary>
     public ImmutableArray<Projected> Groups { get; init; } = [];
 
     public bool NeedsStatic => _slotOfStatic.Length > 0;
 
     public bool IsAggregate => Columns.Any(static column => column.Kind == ProjectedKind.CountOfRows || column.Aggregate != AggregateFunction.None);
 
-    /// <summary>Where the value of a column is that is needed.</summary>
+    /// <summary>The location of a column's value. The column must be part of the projection.</summary>
     public Projected Of(ColumnSchema column) => Projected.Of(column, of => SlotOf(of.Kind == ColumnKind.Static, of.Id));
 
-    /// <summary>−1: not needed.</summary>
+    /// <summary>The column's slot; −1 if the column is not needed.</summary>
     public int SlotOf(bool isStatic, ColumnId column)
     {
         var slots = isStatic ? _slotOfStatic : _slotOfRegular;

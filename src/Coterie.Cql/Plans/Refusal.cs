@@ -7,10 +7,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What a client is shown if a conditional write was not applied: the rows that its conditions are about.</summary>
+/// <summary>Builds the result of a conditional write that was not applied: the rows that its conditions test.</summary>
 /// <remarks>
-/// As Cassandra shows them. It reads no more columns than the write needs, and what it has not read it shows as null: static columns, unless one is written or they are in a condition, and those of
-/// rows, if the write names none. Leader-based keyspaces, which had conditions first, show all that is there, in the order of the conditions.
+/// As in Cassandra, columns that the write does not need are shown as null: static columns unless one is written or they are in a
+/// condition, and regular columns if the write names no row. Leader-based keyspaces show all values, in the order of the conditions.
 /// </remarks>
 internal sealed class Refusal
 {
@@ -19,8 +19,8 @@ internal sealed class Refusal
     private readonly ImmutableArray<ColumnSchema> _columns;
     private readonly FrozenSet<ColumnId> _hidden = FrozenSet<ColumnId>.Empty;
 
-    /// <param name="plans">Of one table.</param>
-    /// <param name="isBatch">Then what is shown begins with the key: it may be of several rows.</param>
+    /// <param name="plans">The statements, all on one table.</param>
+    /// <param name="isBatch">If true, result rows start with the primary key, because a batch may test several rows.</param>
     public Refusal(IReadOnlyList<KeyedPlan> plans, bool isBatch, bool isLeaderBased, long nowSeconds)
     {
         _table = plans[0].Table;
@@ -41,14 +41,14 @@ internal sealed class Refusal
 
     public IEnumerable<ResultColumn> Columns => _columns.Select(column => new ResultColumn(_table.Keyspace, _table.Name, column.Name, column.Type));
 
-    /// <summary>Appends the rows that are there, each with a false before it. Returns how many.</summary>
+    /// <summary>Appends the existing rows, each prefixed with [applied] = false. Returns the row count.</summary>
     public int Show(PartitionRows partition, IBufferWriter<byte> destination) =>
         new Projector(Projection.Of(_table, _columns, _hidden), HasStatic(partition.Static), _nowSeconds).Project(partition, int.MaxValue, destination);
 
     private static IEnumerable<ColumnSchema> Compared(RowCondition? condition, bool isLeaderBased) =>
         condition is null ? [] : isLeaderBased ? condition.Columns : condition.Columns.OrderBy(static column => column.Kind == ColumnKind.Static);
 
-    /// <summary>Whether there is anything in the static columns that are not hidden. Then they are shown, also if there is no row.</summary>
+    /// <summary>Whether any visible static column has a value. If so, the static columns are shown even if there is no row.</summary>
     private bool HasStatic(ReadOnlyMemory<byte> row)
     {
         ImmutableArray<ColumnSchema> statics = [.. _table.Statics.Where(column => !_hidden.Contains(column.Id))];

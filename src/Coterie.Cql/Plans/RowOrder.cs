@@ -5,19 +5,19 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>ORDER BY over several partitions: all that may be among the first result rows is kept, and put in order.</summary>
-/// <param name="order">Clustering columns, and whether each is wanted from its end.</param>
-/// <param name="limit">Rows that are wanted: of what lies behind them no more is kept than there are of them.</param>
+/// <summary>Implements ORDER BY across partitions: buffers the rows that may be within the limit, and sorts them.</summary>
+/// <param name="order">The clustering columns to sort by, each with whether it is descending.</param>
+/// <param name="limit">The number of rows to return. Rows beyond it are discarded when the buffer is trimmed.</param>
 internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSchema Column, bool Descending)> order, int limit)
 {
     private List<Row> _rows = [];
     private long _bytes;
 
-    /// <summary>Where a row has what it is ordered by.</summary>
+    /// <summary>The locations of the sort columns in a row.</summary>
     public ImmutableArray<Projected> Places { get; } = [.. order.Select(by => projection.Of(by.Column))];
 
     /// <param name="keys">The values of <see cref="Places"/>.</param>
-    /// <param name="row">As the result has it.</param>
+    /// <param name="row">The encoded result row.</param>
     public void Add(byte[]?[] keys, ReadOnlySpan<byte> row)
     {
         _rows.Add(new Row(keys, row.ToArray()));
@@ -33,7 +33,7 @@ internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSche
         }
     }
 
-    /// <returns>How many there are.</returns>
+    /// <returns>The number of rows written.</returns>
     public int Write(IBufferWriter<byte> destination)
     {
         Cut();
@@ -45,7 +45,7 @@ internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSche
         return _rows.Count;
     }
 
-    /// <summary>Rows that are alike stay in the order in which they came.</summary>
+    /// <summary>Sorts the rows and keeps those within the limit. The sort is stable.</summary>
     private void Cut()
     {
         _rows = [.. _rows.Order(Comparer<Row>.Create(Compare)).Take(limit)];
@@ -60,7 +60,7 @@ internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSche
             var (column, descending) = order[i];
             if (first is null || second is null)
             {
-                // A partition with nothing but static cells stands before the others in the order of the table, whatever that is.
+                // A partition with only static cells sorts first in the table's clustering order, whichever direction that has.
                 var byPresence = (first is null ? 0 : 1) - (second is null ? 0 : 1);
                 return descending == column.Descending ? byPresence : -byPresence;
             }

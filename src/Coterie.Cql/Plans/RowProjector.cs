@@ -7,8 +7,8 @@ using Coterie.Model.Reads;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// Writes result rows from encoded ones. A row is seen if its marker or any cell is live. A partition of which only the static row is live
-/// gives one row, its clustering and regular columns null, unless rows were asked for by their clustering columns.
+/// Writes result rows from encoded rows. A row is visible if its marker or any cell is live. A partition with only a live static row gives
+/// one row with null clustering and regular columns, unless clustering columns are restricted.
 /// </summary>
 internal class RowProjector(Projection projection, bool staticAlone, bool onePerPartition, long nowSeconds) : IRowProjector, IRowValues
 {
@@ -21,16 +21,16 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
     private ArrayBufferWriter<byte>? _clusteringBytes;
     private ArrayBufferWriter<byte>? _compared;
 
-    /// <summary>For terms that are evaluated for each row; most statements have none.</summary>
+    /// <summary>The row for terms that are evaluated per row. Created lazily, because most statements have none.</summary>
     private CurrentRow? _current;
 
-    /// <summary>For rows that were read without being asked for; null: there are none.</summary>
+    /// <summary>Filters out rows that were read but do not match the clustering restrictions; null if there can be none.</summary>
     public ClusteringCheck? Check { get; init; }
 
-    /// <summary>What is bound to the statement, for terms that are evaluated for each row.</summary>
+    /// <summary>The statement's bound values, for terms that are evaluated per row.</summary>
     public BoundValues Bound { get; init; } = NoValues;
 
-    /// <summary>What a row must be like.</summary>
+    /// <summary>The filters that a row must match.</summary>
     public BoundFilter[] Filters { get; init; } = [];
 
     public bool IsFiltering => Filters.Length > 0;
@@ -109,7 +109,7 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
         return BinaryPrimitives.ReadInt32BigEndian(bytes.WrittenSpan) >= 0;
     }
 
-    /// <summary>The value of a column in the current row; false: it has none.</summary>
+    /// <summary>Gets a column's value in the current row. Returns false if it is null.</summary>
     private protected bool TryGet(Projected column, PartitionRows partition, ReadOnlyMemory<byte> row, out ReadOnlySpan<byte> value)
     {
         var bytes = _compared ??= new ArrayBufferWriter<byte>(64);
@@ -119,7 +119,7 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
         return BinaryPrimitives.ReadInt32BigEndian(bytes.WrittenSpan) >= 0;
     }
 
-    /// <summary>The values of several columns in the current row; null: it has none.</summary>
+    /// <summary>The values of several columns in the current row, with null for missing ones.</summary>
     private protected byte[]?[] Values(ImmutableArray<Projected> columns, PartitionRows partition, ReadOnlyMemory<byte> row)
     {
         var values = new byte[]?[columns.Length];
@@ -131,7 +131,7 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
         return values;
     }
 
-    /// <returns>False: there is no room for it, and no more rows are wanted.</returns>
+    /// <returns>False if there is no room for the row, so that no more rows should be sent.</returns>
     private protected virtual bool TryWriteRow(PartitionRows partition, ReadOnlyMemory<byte> row, IBufferWriter<byte> destination)
     {
         foreach (var column in projection.Columns)
@@ -250,7 +250,7 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
 
         public ReadOnlyMemory<byte> Row { get; set; }
 
-        /// <summary>The value that a term has asked for last.</summary>
+        /// <summary>A buffer for the value that a term read last.</summary>
         public ArrayBufferWriter<byte> Operand { get; } = new(64);
     }
 }

@@ -6,12 +6,12 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Slices as a read takes them: in order, none over another.</summary>
+/// <summary>Operations on lists of row slices, which a read needs sorted and non-overlapping.</summary>
 internal static class RowSlices
 {
     /// <summary>
-    /// The rows whose values equal those of a key, of which this is the last one: spelled in whatever way, where the type has several. They are next to each other, as a
-    /// spelling is the end of an encoding.
+    /// The slice of rows whose key equals <paramref name="key"/>, with its last value in any encoding (1.0, 1.00). These rows are adjacent,
+    /// because the encodings differ only in their last bytes.
     /// </summary>
     public static RowSlice EqualTo(ColumnSchema column, ReadOnlySpan<byte> value, byte[] key)
     {
@@ -24,7 +24,7 @@ internal static class RowSlices
         return new RowSlice(key.AsMemory(0, key.Length - spelling), end.WrittenMemory);
     }
 
-    /// <summary>Adds what is in both, each of which is in order; what touches is one slice.</summary>
+    /// <summary>Adds the intersection of two sorted slice lists, merging adjacent slices.</summary>
     public static void AddCommon(List<RowSlice> left, List<RowSlice> right, List<RowSlice> common)
     {
         var (i, j) = (0, 0);
@@ -49,7 +49,7 @@ internal static class RowSlices
         }
     }
 
-    /// <summary>Cuts the bounds to the length that replicas accept. Stored keys are shorter than that, so the slices select the same rows.</summary>
+    /// <summary>Truncates bounds to the length that replicas accept. Stored keys are shorter, so the same rows are selected.</summary>
     public static List<RowSlice> Shortened(List<RowSlice> slices)
     {
         return slices.TrueForAll(static slice => Math.Max(slice.Start.Length, slice.End.Length) <= Limits.EntryKeyBytesMax)
@@ -59,7 +59,7 @@ internal static class RowSlices
         static ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> bound) => bound[..Math.Min(bound.Length, Limits.EntryKeyBytesMax)];
     }
 
-    /// <exception cref="CqlInvalidException">They are more than a read may have.</exception>
+    /// <exception cref="CqlInvalidException">There are more slices than one read may have.</exception>
     public static List<RowSlice> Checked(List<RowSlice> slices) => slices.Count <= Limits.ReadSlicesMax
         ? slices
         : throw new CqlInvalidException($"The restrictions on clustering columns make {slices.Count} ranges of rows; at most {Limits.ReadSlicesMax} are supported");

@@ -7,8 +7,8 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// Where in one encoded row the needed columns are, found in one walk. Holds offsets, not bytes: the row must be given again to write
-/// a column out. Reused from row to row.
+/// Locates the needed columns in an encoded row, in one pass. It holds only offsets, so the row must be passed again to write a column.
+/// Reused from row to row.
 /// </summary>
 internal sealed class RowSlots(Projection projection, bool isStatic, long nowSeconds)
 {
@@ -16,10 +16,10 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
     private ElementPlace[] _elements = [];
     private int _elementCount;
 
-    // Made for the first collection that is written.
+    // Created when the first collection is written.
     private ByType? _order;
 
-    /// <summary>Walks the row. True if a read sees it: its marker or any cell is live, whether needed or not.</summary>
+    /// <summary>Scans the row. Returns true if it is visible: its marker or any cell is live, even in an unneeded column.</summary>
     public bool Read(ReadOnlyMemory<byte> encoded)
     {
         Array.Clear(_slots);
@@ -78,7 +78,7 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
         return _slots[slot].IsPresent;
     }
 
-    /// <summary>False where there is no value or it never expires.</summary>
+    /// <summary>Gets the remaining TTL. Returns false if there is no value or it never expires.</summary>
     public bool TryGetTimeToLive(int slot, out int seconds)
     {
         seconds = _slots[slot].TimeToLive;
@@ -107,7 +107,7 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
         }
     }
 
-    /// <summary>Writes for each element of a column of many cells, or each field, when it was written or how long it lives: a list, with null for none.</summary>
+    /// <summary>Writes a list of the write times or TTLs of a multi-cell column's elements or fields, with null for missing ones.</summary>
     public void WriteStamps(ReadOnlyMemory<byte> row, int index, bool isTime, IBufferWriter<byte> destination)
     {
         if (!_slots[index].IsPresent)
@@ -149,7 +149,7 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
         Wire.WriteBytes(destination, stamps.WrittenSpan);
     }
 
-    /// <summary>Its value is the sum of what all replicas have counted, and was written when the last of them did.</summary>
+    /// <summary>Adds one replica's share to a counter. The counter's value is their sum, and its timestamp the latest of theirs.</summary>
     private void AddToCounter(int slot, in Cell cell)
     {
         if (slot >= 0)
@@ -222,7 +222,7 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
         }
     }
 
-    /// <summary>Their cells are in their order.</summary>
+    /// <summary>Writes a non-frozen UDT value. The cells are in field order.</summary>
     private static void WriteFields(ReadOnlySpan<byte> row, UserType type, ReadOnlySpan<ElementPlace> cells, IBufferWriter<byte> destination)
     {
         var length = type.Fields.Length * sizeof(int);
@@ -246,7 +246,7 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
         }
     }
 
-    /// <summary>Cells are in the order of their keys' bytes, which is a list's order but not that of, say, negative integers.</summary>
+    /// <summary>Sorts set and map elements by type. Cells are in byte order, which differs for e.g. negative integers.</summary>
     private void SortByType(ReadOnlyMemory<byte> row, CqlType type, int index)
     {
         if (type switch { SetType set => set.Element, MapType map => map.Key, _ => null } is { } keys)
@@ -260,7 +260,7 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
         }
     }
 
-    /// <summary>Most are: and Array.Sort allocates.</summary>
+    /// <summary>Whether the elements are already sorted. They usually are, which avoids the allocation in Array.Sort.</summary>
     private static bool IsSorted(ReadOnlySpan<ElementPlace> elements, ByType order)
     {
         for (var i = 1; i < elements.Length; i++)
@@ -274,13 +274,16 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
         return true;
     }
 
-    /// <summary>−1: it never expires.</summary>
+    /// <summary>The cell's remaining TTL in seconds; −1 if it never expires.</summary>
     private int TimeToLiveOf(in Cell cell) => cell.Kind == CellKind.Expiring ? (int)(cell.ExpiresAtSeconds - nowSeconds) : -1;
 
-    /// <summary>0 for an empty part, which is nowhere.</summary>
+    /// <summary>The offset of a part within the row; 0 for an empty part.</summary>
     private static int OffsetOf(ReadOnlySpan<byte> row, ReadOnlySpan<byte> part) => row.Overlaps(part, out var offset) ? offset : 0;
 
-    /// <summary>One column. Of a collection <see cref="Start"/> and <see cref="Length"/> count elements, else bytes. The larger fields come first: one is made for each column of each read.</summary>
+    /// <summary>
+    /// One column's location. <see cref="Start"/> and <see cref="Length"/> count elements for a collection, otherwise bytes. Larger fields
+    /// come first to keep it small, as there is one per column per read.
+    /// </summary>
     private struct Slot
     {
         public long Timestamp;
@@ -289,7 +292,7 @@ internal sealed class RowSlots(Projection projection, bool isStatic, long nowSec
         public int TimeToLive;
         public bool IsPresent;
 
-        /// <summary>Of a counter, which is nowhere in the row: in the place of where it would be.</summary>
+        /// <summary>A counter's sum. It has no location in the row, so it is packed into Start and Length.</summary>
         public long Sum
         {
             readonly get => ((long)Length << 32) | (uint)Start;

@@ -4,17 +4,17 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What replicas look for. Restrictions of one value become one test, so that an index is read between both ends of a range, and not from one of them on.</summary>
+/// <summary>Collects the row filters for replicas. Filters on one value are merged, so that an index scan has both bounds.</summary>
 internal sealed class RowTests
 {
     private readonly List<RowTest> _tests = [];
 
     public IReadOnlyList<RowTest> Tests => _tests;
 
-    /// <summary>Whether they say all that the restrictions do.</summary>
+    /// <summary>Whether the filters express all the restrictions.</summary>
     public bool Suffice { get; private set; } = true;
 
-    /// <summary>Two restrictions contradict each other: no row passes.</summary>
+    /// <summary>True if two restrictions contradict each other, so that no row can match.</summary>
     public bool AreContradictory { get; private set; }
 
     public void Add(BoundFilter filter)

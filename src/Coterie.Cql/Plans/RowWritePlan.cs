@@ -6,19 +6,19 @@ using Coterie.Model.Rows;
 namespace Coterie.Cql.Plans;
 
 /// <summary>
-/// INSERT, UPDATE, and DELETE of columns: cells of one row or, by IN, of several. INSERT also writes the row's marker, unless it names
-/// only static columns. Static columns go into the partition's static row.
+/// INSERT, UPDATE, and DELETE of columns: writes cells of one row, or of several with IN. INSERT also writes the row marker, unless it
+/// names only static columns. Static columns go into the partition's static row.
 /// </summary>
 internal sealed class RowWritePlan : KeyedPlan
 {
-    /// <summary>In the order of column ids, as a row is written.</summary>
+    /// <summary>The writes to static columns, sorted by column id as the row encoding requires.</summary>
     public required ImmutableArray<ColumnWrite> StaticWrites { get; init; }
 
     public required ImmutableArray<ColumnWrite> RegularWrites { get; init; }
 
     public required bool WritesMarker { get; init; }
 
-    /// <summary>DELETE of columns: it names rows that are there, where INSERT and UPDATE make the one that they name.</summary>
+    /// <summary>True for DELETE of columns, which addresses existing rows; INSERT and UPDATE create the row that they name.</summary>
     public bool IsDeletion { get; init; }
 
     public override bool WritesStatic => !StaticWrites.IsEmpty;
@@ -29,7 +29,7 @@ internal sealed class RowWritePlan : KeyedPlan
 
     private bool ReadsRows => FindsSpellings || RegularWrites.Any(static write => write.NeedsPrior);
 
-    /// <summary>A condition is about one row, spelled as it is in the statement.</summary>
+    /// <summary>Whether equal keys in other encodings (1.0, 1.00) are included. A conditional delete uses only the exact key.</summary>
     private bool FindsSpellings => IsDeletion && Condition is null && Rows is { HasSpellings: true };
 
     public override IReadOnlyList<ReadCommand> PriorReads(BoundValues values, long nowSeconds)
@@ -100,7 +100,7 @@ internal sealed class RowWritePlan : KeyedPlan
         }
     }
 
-    /// <summary>The rows as they are named, which may be there by the time that this is written, and those that are there under other spellings.</summary>
+    /// <summary>Writes to the exact keys named, which may exist by the time of the write, and to existing rows with equal keys.</summary>
     private void AppendSpellings(MutationSet mutations, ReadOnlySpan<byte> partitionKey, in TermContext context, in CellStamp cells, PartitionRows? prior)
     {
         var named = Rows!.RowKeys(context);
@@ -160,7 +160,7 @@ internal sealed class RowWritePlan : KeyedPlan
             write.Append(ref row, rowContext);
         }
 
-        // Nothing was set: nothing is written.
+        // If every value was unset, the row is not written.
         if (!row.IsEmpty)
         {
             row.Finish();

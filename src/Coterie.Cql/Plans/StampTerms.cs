@@ -3,7 +3,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>USING TIMESTAMP and USING TTL, as written or bound, with the table's default.</summary>
+/// <summary>The terms of USING TIMESTAMP and USING TTL, with the table's default TTL.</summary>
 internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, int defaultTimeToLiveSeconds)
 {
     /// <summary>20 years, as in Cassandra.</summary>
@@ -11,7 +11,7 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
 
     public bool HasTimestamp => timestamp is not null;
 
-    /// <summary>False also where the value bound to USING TIMESTAMP is not set: then it is as if it had not been said.</summary>
+    /// <summary>Whether the statement supplies a timestamp. An unset bound value counts as no USING TIMESTAMP.</summary>
     public bool GivesTimestamp(BoundValues values) =>
         timestamp is not null && !(timestamp is BoundMarker marker && marker.Index < values.Count && values.State(marker.Index) == ValueState.Unset);
 
@@ -26,7 +26,7 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
         };
     }
 
-    /// <summary>Null where there is no term, or the value bound to it is not set.</summary>
+    /// <summary>Evaluates USING TIMESTAMP. Null if there is no such clause, or its bound value is unset.</summary>
     public static WriteTimestamp? Timestamp(BoundTerm? term, scoped in TermContext context)
     {
         if (term is null)
@@ -39,7 +39,7 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
             case ValueState.Unset:
                 return null;
             case ValueState.Set when bytes.Length == sizeof(long):
-                // The least stands for "none", and so for what is before any write.
+                // The minimum value is reserved: it means "no timestamp", and sorts before every write.
                 var microseconds = BinaryPrimitives.ReadInt64BigEndian(bytes);
                 return microseconds > long.MinValue
                     ? new WriteTimestamp(microseconds)
@@ -49,7 +49,10 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
         }
     }
 
-    /// <summary>What has expired is a deletion formed at that time, and none may come to replicas that is older than they believe all to be: so it cannot have expired before it is written.</summary>
+    /// <summary>
+    /// The expiry time, which must not precede the write. An expired cell is a deletion created at that time, and replicas must not receive
+    /// a deletion older than their horizon.
+    /// </summary>
     private static long ExpiresAt(int timeToLiveSeconds, in StampContext stamp)
     {
         var formed = stamp.Formed.Milliseconds / 1000;
@@ -59,7 +62,7 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
             : throw new CqlInvalidException($"By the request's own time, {stamp.NowSeconds}, the value would have expired {formed - expires} seconds before it is written");
     }
 
-    /// <summary>0: never expires.</summary>
+    /// <summary>The TTL in seconds; 0 means no expiry.</summary>
     private int TimeToLive(scoped in TermContext context)
     {
         if (timeToLive is null)
@@ -70,7 +73,7 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
         var state = timeToLive.Evaluate(context, out var bytes);
         if (state != ValueState.Set || bytes.Length != sizeof(int))
         {
-            // As in Cassandra: null says "none", not set says nothing.
+            // As in Cassandra, null means no TTL, and unset means the table's default.
             return state == ValueState.Unset ? defaultTimeToLiveSeconds : 0;
         }
 

@@ -12,20 +12,20 @@ namespace Coterie.Cql.Plans;
 /// <summary>SELECT bound to one table: which partitions, which rows of them, and how they become result rows.</summary>
 internal sealed class TableSelectPlan : SelectPlan
 {
-    /// <summary>Null: all within <see cref="Tokens"/>.</summary>
+    /// <summary>The partitions to read; null to read all within <see cref="Tokens"/>.</summary>
     public required PartitionKeys? Partitions { get; init; }
 
-    /// <summary>Also of partitions that are named only those within it are read.</summary>
+    /// <summary>The token range to read. It also restricts partitions that are named explicitly.</summary>
     public required TokenFilter Tokens { get; init; }
 
     public required ClusteringFilter Rows { get; init; }
 
     public required Projection Projection { get; init; }
 
-    /// <summary>What the keys do not answer.</summary>
+    /// <summary>The restrictions that the primary key cannot serve.</summary>
     public required ImmutableArray<ColumnFilter> Filters { get; init; }
 
-    /// <summary>All members know how to look for what is wanted themselves.</summary>
+    /// <summary>True if all members support row filters, so that filtering can be pushed down to the replicas.</summary>
     public required bool ReplicasTest { get; init; }
 
     public required bool Reversed { get; init; }
@@ -36,7 +36,7 @@ internal sealed class TableSelectPlan : SelectPlan
 
     public required BoundTerm? LimitTerm { get; init; }
 
-    /// <summary>ORDER BY where there are several partitions; else empty.</summary>
+    /// <summary>The ORDER BY columns if several partitions are read; otherwise empty.</summary>
     public required ImmutableArray<(ColumnSchema Column, bool Descending)> Order { get; init; }
 
     public override bool IsOrdered => !Order.IsEmpty && (!IsFolded || IsGrouped);
@@ -45,7 +45,7 @@ internal sealed class TableSelectPlan : SelectPlan
 
     public override bool IsAggregate => IsFolded || IsOrdered;
 
-    /// <summary>What is returned are no rows, but what becomes of them: limits are not about these.</summary>
+    /// <summary>True if the result consists of aggregates or groups, so that limits do not apply to the rows read.</summary>
     private bool IsFolded => Projection.IsAggregate || !Projection.Groups.IsEmpty;
 
     private bool StaticAlone => Rows.IsEmpty;
@@ -97,10 +97,10 @@ internal sealed class TableSelectPlan : SelectPlan
     }
 
     /// <summary>
-    /// The commonest read: one buffer holds the partition's key and both bounds of the slice. More than one row cannot come, so a limit of two
-    /// ends nothing and is below that of any page: the command need not be copied for one.
+    /// The fast path for a single-row read: one buffer holds the partition key and both slice bounds. At most one row can match, so a limit
+    /// of two never truncates, and is below any page size, so paging need not copy the command.
     /// </summary>
-    /// <returns>Null if the key is too long for any row to have it.</returns>
+    /// <returns>Null if the key is too long to be stored.</returns>
     private ReadCommand? ReadOneRow(in TermContext context, long nowSeconds, int limit)
     {
         var buffer = new ArrayBufferWriter<byte>(64);
@@ -111,7 +111,9 @@ internal sealed class TableSelectPlan : SelectPlan
         buffer.Write([0x00]);
         var bytes = buffer.WrittenMemory;
         var slice = new RowSlice(bytes.Slice(rowStart, rowLength), bytes.Slice(rowStart, rowLength + 1));
-        return rowLength >= Limits.EntryKeyBytesMax ? null : PartitionRead.Of(Table, bytes[..rowStart], [slice], nowSeconds, reversed: false, WithStatic, Math.Min(limit, 2), int.MaxValue, Projection.ColumnsToRead);
+        return rowLength >= Limits.EntryKeyBytesMax ? null : PartitionRead.Of(
+            Table, bytes[..rowStart], [slice], nowSeconds, reversed: false, WithStatic, Math.Min(limit, 2), int.MaxValue,
+            Projection.ColumnsToRead);
     }
 
     private List<ReadCommand> ReadPartitions(in TermContext context, long nowSeconds, int limit)
@@ -193,7 +195,8 @@ internal sealed class TableSelectPlan : SelectPlan
     }
 
     /// <summary>
-    /// Rows of each partition that replicas need to send. That cannot be told where rows are filtered, nor where there may be rows of which nothing is left but columns that were dropped: replicas count them.
+    /// The per-partition row limit for replicas. There is none if rows are filtered, or if the table has dropped columns, because replicas
+    /// also count rows that have only dropped columns left.
     /// </summary>
     private int RowsOfPartition(in TermContext context) => !Table.Dropped.IsEmpty && !(Distinct && IsFolded) ? int.MaxValue
         : Distinct ? 1

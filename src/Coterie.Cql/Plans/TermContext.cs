@@ -1,20 +1,20 @@
 namespace Coterie.Cql.Plans;
 
-/// <summary>The row that a selection is about.</summary>
+/// <summary>Gives a selection's terms access to the current row.</summary>
 internal interface IRowValues
 {
-    /// <summary>The value at this place, good until the next call. False: it has none.</summary>
+    /// <summary>Gets the value at this location, valid until the next call. Returns false if it is null.</summary>
     bool TryGet(in Projected place, out ReadOnlySpan<byte> value);
 }
 
-/// <summary>What terms are evaluated with.</summary>
+/// <summary>The context in which terms are evaluated.</summary>
 internal readonly struct TermContext(BoundValues values)
 {
     public BoundValues Values { get; } = values;
 
-    /// <summary>The row that is selected; null where there is none.</summary>
+    /// <summary>The current row of a SELECT; otherwise null.</summary>
     public IRowValues? Row { get; init; }
 
-    /// <summary>The term gives a value for each of several rows that are written, and <c>uuid()</c> must differ between them.</summary>
+    /// <summary>True if the term is evaluated for each of several written rows, so that <c>uuid()</c> must differ between them.</summary>
     public bool IsForEachRow { get; init; }
 }

@@ -5,10 +5,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>LIKE, and texts whose index compares them without regard to case or accents, or word by word.</summary>
+/// <summary>Matches text for LIKE, and for columns whose index ignores case or accents, or compares word by word.</summary>
 internal sealed class TextFilter
 {
-    /// <summary>Sorts behind every text that begins with what stands before it.</summary>
+    /// <summary>Appended to a prefix, this byte sorts after every string that starts with the prefix.</summary>
     private const byte AfterText = 0xFF;
 
     private readonly TextAnalysis? _analysis;
@@ -21,21 +21,25 @@ internal sealed class TextFilter
         Range = analysis is not null || pattern.IsSuffix ? null : RangeOf(pattern);
     }
 
-    /// <summary>All that it can hold for; null: that is no range.</summary>
+    /// <summary>The range that contains all matching values; null if they do not form a range.</summary>
     public ValueRange? Range { get; }
 
-    /// <summary>Null: values are compared as they are.</summary>
+    /// <summary>Creates the filter for a restriction; null if values are compared unchanged.</summary>
     public static TextFilter? Of(IndexSchema index, ComparisonOperator comparison, string column, KeyPart values, scoped in TermContext context)
     {
         var analysis = TextAnalysis.Of(index);
         if (comparison != ComparisonOperator.Like)
         {
-            return analysis is null || analysis.Splits || comparison is not (ComparisonOperator.Equal or ComparisonOperator.Contains or ComparisonOperator.ContainsKey) ? null : new TextFilter(analysis, new TextPattern(Encoding.UTF8.GetString(values.Value(context)), IsPrefix: false, IsSuffix: false));
+            return analysis is null || analysis.Splits
+                || comparison is not (ComparisonOperator.Equal or ComparisonOperator.Contains or ComparisonOperator.ContainsKey)
+                ? null
+                : new TextFilter(analysis, new TextPattern(Encoding.UTF8.GetString(values.Value(context)), IsPrefix: false, IsSuffix: false));
         }
 
         var pattern = TextPattern.Parse(values.Value(context), column);
         return pattern.IsSuffix && !index.FindsParts ? throw new CqlInvalidException($"LIKE '%…' is only supported by an index with mode 'CONTAINS' ({index.Name} on {column})")
-            : pattern is { IsPrefix: true, IsSuffix: false } && index.FindsParts && analysis is { Splits: true } ? throw new CqlInvalidException($"LIKE '…%' is not supported by an index of words with mode 'CONTAINS' ({index.Name} on {column})")
+            : pattern is { IsPrefix: true, IsSuffix: false } && index.FindsParts && analysis is { Splits: true }
+                ? throw new CqlInvalidException($"LIKE '…%' is not supported by an index of words with mode 'CONTAINS' ({index.Name} on {column})")
             : new TextFilter(analysis, pattern);
     }
 

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>What LIKE asks for: <c>x%</c>, <c>%x</c>, <c>%x%</c>, or <c>x</c> itself.</summary>
+/// <summary>A LIKE pattern: <c>x%</c>, <c>%x</c>, <c>%x%</c>, or plain <c>x</c>.</summary>
 internal sealed record TextPattern(string Text, bool IsPrefix, bool IsSuffix)
 {
-    /// <exception cref="CqlInvalidException">There is nothing but percent signs in it.</exception>
+    /// <exception cref="CqlInvalidException">The pattern has nothing but percent signs.</exception>
     public static TextPattern Parse(ReadOnlySpan<byte> pattern, string column)
     {
         var text = Encoding.UTF8.GetString(pattern);

@@ -3,14 +3,14 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Between milliseconds since the Unix epoch and the types of time. A time-based UUID counts 100 ns since 1582-10-15 (RFC 9562 §5.1).</summary>
+/// <summary>Converts between Unix milliseconds and CQL time types. A timeuuid counts 100 ns since 1582-10-15 (RFC 9562 §5.1).</summary>
 public static class TimeUuids
 {
     private const long MillisecondsPerDay = 86_400_000;
     private const long EpochIn100Nanoseconds = 0x01B2_1DD2_1381_4000;
     private const long EpochDay = 1L << 31;
 
-    /// <summary>Writes time and version over the first eight bytes; sets the variant in the ninth.</summary>
+    /// <summary>Writes the time and version into the first eight bytes, and sets the variant in the ninth.</summary>
     public static void WriteTime(Span<byte> uuid, long milliseconds, long more100Nanoseconds = 0)
     {
         var time = (ulong)unchecked((milliseconds * 10_000) + more100Nanoseconds + EpochIn100Nanoseconds);
@@ -21,8 +21,8 @@ public static class TimeUuids
     }
 
     /// <summary>
-    /// The least or greatest of a millisecond in Cassandra's order, which compares the last eight bytes signed one by one: so 0x80 is the
-    /// least byte and 0x7F the greatest.
+    /// The least or greatest timeuuid of a millisecond. Cassandra compares the last eight bytes as signed values, so 0x80 is the least byte
+    /// and 0x7F the greatest.
     /// </summary>
     public static byte[] Bound(long milliseconds, bool max)
     {

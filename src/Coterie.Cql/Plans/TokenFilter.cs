@@ -3,17 +3,17 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>One end of a range of tokens.</summary>
+/// <summary>One bound of a token range.</summary>
 internal sealed record TokenBound(BoundTerm Value, bool Inclusive);
 
-/// <summary>Which tokens: all, or a range given by token().</summary>
+/// <summary>The token range of a query: the whole ring, or a range given by token() restrictions.</summary>
 internal sealed class TokenFilter(TokenBound? lower, TokenBound? upper)
 {
     public static TokenFilter All { get; } = new(null, null);
 
     public bool IsAll => lower is null && upper is null;
 
-    /// <summary>The range as a read has it: start exclusive, end inclusive. False: no token can match.</summary>
+    /// <summary>Evaluates the range, with start exclusive and end inclusive. Returns false if no token can match.</summary>
     public bool TryEvaluate(scoped in TermContext context, out Token start, out Token end)
     {
         start = Token.Minimum;
@@ -29,7 +29,7 @@ internal sealed class TokenFilter(TokenBound? lower, TokenBound? upper)
             var value = Value(upper, context);
             if (value == long.MinValue && !ReferenceEquals(upper.Value, lower?.Value))
             {
-                // No key has the least token: as an upper bound it is the end of the ring, and so drivers write the last of its ranges.
+                // No key has the minimum token. As an upper bound it means the end of the ring; drivers use it for the last range.
                 return start.Value < end.Value;
             }
 

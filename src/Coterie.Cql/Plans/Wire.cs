@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>[bytes] of the native protocol (v4 §3): a length, −1 for null, and the bytes.</summary>
+/// <summary>Writes the native protocol's [bytes] (v4 §3): a length, −1 for null, followed by the bytes.</summary>
 internal static class Wire
 {
     public static void WriteInt32(IBufferWriter<byte> destination, int value)
@@ -20,7 +20,7 @@ internal static class Wire
         destination.Write(bytes);
     }
 
-    /// <summary>A bigint.</summary>
+    /// <summary>Writes a CQL bigint with its length prefix.</summary>
     public static void WriteBigInt(IBufferWriter<byte> destination, long value)
     {
         WriteInt32(destination, sizeof(long));
@@ -28,7 +28,7 @@ internal static class Wire
         destination.Advance(sizeof(long));
     }
 
-    /// <summary>An int.</summary>
+    /// <summary>Writes a CQL int with its length prefix.</summary>
     public static void WriteInt(IBufferWriter<byte> destination, int value)
     {
         WriteInt32(destination, sizeof(int));

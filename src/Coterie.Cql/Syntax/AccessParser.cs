@@ -3,13 +3,13 @@ using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>A statement about roles and permissions. A resource without a keyspace is one of the session's.</summary>
+/// <summary>A statement about roles and permissions. A resource without a keyspace is in the session's keyspace.</summary>
 internal sealed record AccessStatement(AccessRequest Request) : Statement;
 
-/// <summary>Roles, users and permissions.</summary>
+/// <summary>Parses statements about roles, users and permissions.</summary>
 internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
 {
-    /// <summary>After CREATE, where ROLE or USER stands. Null: it is about something else.</summary>
+    /// <summary>Parses the rest of CREATE ROLE or CREATE USER. Null if neither ROLE nor USER follows.</summary>
     public Statement? TryParseCreate()
     {
         if (!TryTakeKind(out var isUser))
@@ -23,7 +23,7 @@ internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
         return new AccessStatement(new CreateRoleRequest(name, ifNotExists, options));
     }
 
-    /// <summary>After ALTER.</summary>
+    /// <summary>Parses the rest of ALTER ROLE or ALTER USER. Null if neither ROLE nor USER follows.</summary>
     public Statement? TryParseAlter()
     {
         if (!TryTakeKind(out var isUser))
@@ -36,7 +36,7 @@ internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
         return new AccessStatement(new AlterRoleRequest(name, ifExists, isUser ? ParseUserOptions() : ParseRoleOptions()));
     }
 
-    /// <summary>After DROP.</summary>
+    /// <summary>Parses the rest of DROP ROLE or DROP USER. Null if neither ROLE nor USER follows.</summary>
     public Statement? TryParseDrop()
     {
         if (!TryTakeKind(out _))
@@ -97,7 +97,7 @@ internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
         return isUser || cursor.TryTakeKeyword("role");
     }
 
-    /// <summary>A name, or a text in quotes: letters count in both.</summary>
+    /// <summary>Takes a role name: an identifier, or a string literal, which keeps its case.</summary>
     private string TakeRole() => cursor.Current.Kind == LexemeKind.String ? cursor.Take().Text : cursor.TakeName("name of a role");
 
     private Permissions ParsePermissions()
@@ -159,7 +159,8 @@ internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
             return Resource.OfRole(TakeRole());
         }
 
-        if (cursor.Current is { Kind: LexemeKind.Identifier, Text: "function" or "mbean" or "mbeans" } other && cursor.Peek(1).Kind is LexemeKind.Identifier or LexemeKind.QuotedIdentifier or LexemeKind.String)
+        if (cursor.Current is { Kind: LexemeKind.Identifier, Text: "function" or "mbean" or "mbeans" } other
+            && cursor.Peek(1).Kind is LexemeKind.Identifier or LexemeKind.QuotedIdentifier or LexemeKind.String)
         {
             throw NotSupported(other.Text.ToUpperInvariant());
         }
@@ -171,7 +172,7 @@ internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
 
     private static CqlInvalidException NotSupported(string what) => new($"Permissions on {what} are not supported: there are none");
 
-    /// <summary>WITH … AND …</summary>
+    /// <summary>Parses a role's optional <c>WITH option AND option …</c> clause.</summary>
     private RoleOptions ParseRoleOptions()
     {
         var options = new RoleOptions();
@@ -216,7 +217,7 @@ internal sealed class AccessParser(Cursor cursor, SchemaParser schema)
         }
     }
 
-    /// <summary>ACCESS TO ALL DATACENTERS is what every role has; less than that there is not.</summary>
+    /// <summary>Accepts only ACCESS TO ALL DATACENTERS, which every role has. Access cannot be restricted.</summary>
     private void ParseAccess()
     {
         var isAll = cursor.TryTakeKeyword("to") && cursor.TryTakeKeyword("all") && cursor.TryTakeKeyword("datacenters");

@@ -4,7 +4,7 @@ using Coterie.Model;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>ALTER TABLE, from the table's name on.</summary>
+/// <summary>Parses the rest of a statement after ALTER TABLE.</summary>
 internal sealed class AlterTableParser(Cursor cursor, SchemaParser schema)
 {
     public AlterTableStatement Parse()
@@ -46,7 +46,7 @@ internal sealed class AlterTableParser(Cursor cursor, SchemaParser schema)
         return cursor.IsKeyword("with") ? new SetOptionsSyntax(schema.ParseOptions()) : throw cursor.Unexpected("ADD, DROP, RENAME or WITH expected");
     }
 
-    /// <summary>One, or several in parentheses.</summary>
+    /// <summary>Parses one item, or several in parentheses.</summary>
     private ImmutableArray<T> ParseList<T>(Func<T> parse)
     {
         if (!cursor.TryTakeSymbol("("))

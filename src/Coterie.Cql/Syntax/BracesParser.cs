@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>What begins with a brace: a set, a map, or a value of a user-defined type.</summary>
+/// <summary>Parses a literal in braces: a set, a map, or a value of a user-defined type.</summary>
 internal sealed class BracesParser(Cursor cursor, TermParser terms)
 {
     public Term Parse()

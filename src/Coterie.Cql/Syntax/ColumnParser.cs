@@ -1,6 +1,6 @@
 namespace Coterie.Cql.Syntax;
 
-/// <summary>The definition of a column, in CREATE TABLE and in ALTER TABLE.</summary>
+/// <summary>Parses a column definition in CREATE TABLE or ALTER TABLE.</summary>
 internal sealed class ColumnParser(Cursor cursor)
 {
     public ColumnSyntax Parse()

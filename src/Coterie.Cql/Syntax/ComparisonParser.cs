@@ -3,10 +3,10 @@ using Coterie.Cql.Plans;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>What WHERE and IF share: an operator, and what stands to the right of it.</summary>
+/// <summary>Parses an operator and its right-hand side, for both WHERE and IF.</summary>
 internal sealed class ComparisonParser(Cursor cursor, TermParser terms)
 {
-    /// <summary>What only a whole column can have: CONTAINS, CONTAINS KEY. Null: there is something else.</summary>
+    /// <summary>Parses CONTAINS or CONTAINS KEY, which apply only to a whole column. Null if neither follows.</summary>
     public ComparisonOperator? TryParseContains() =>
         !cursor.TryTakeKeyword("contains") ? null : cursor.TryTakeKeyword("key") ? ComparisonOperator.ContainsKey : ComparisonOperator.Contains;
 
@@ -34,7 +34,7 @@ internal sealed class ComparisonParser(Cursor cursor, TermParser terms)
         return found.Value;
     }
 
-    /// <returns>One term; for IN in parentheses all of them, and true; for another IN the marker that stands for the list.</returns>
+    /// <returns>A single term; for <c>IN (…)</c> all its terms, with InList true; for <c>IN ?</c> the list's bind marker.</returns>
     public (ImmutableArray<Term> Values, bool InList) ParseRight(ComparisonOperator comparison)
     {
         if (comparison != ComparisonOperator.In)

@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>IF …: under which condition a statement writes.</summary>
+/// <summary>Parses the IF clause of a conditional write.</summary>
 internal sealed class ConditionParser(Cursor cursor, TermParser terms)
 {
     private readonly ComparisonParser _comparisons = new(cursor, terms);
 
-    /// <summary>IF NOT EXISTS; null if there is no IF.</summary>
+    /// <summary>Parses an INSERT's IF NOT EXISTS; null if there is no IF.</summary>
     public Condition? TryParseOfInsert()
     {
         if (!cursor.TryTakeKeyword("if"))
@@ -24,7 +24,7 @@ internal sealed class ConditionParser(Cursor cursor, TermParser terms)
         return new Condition(ConditionKind.NotExists, []);
     }
 
-    /// <summary>What UPDATE and DELETE may have: IF EXISTS, or comparisons of columns. Null if there is no IF.</summary>
+    /// <summary>Parses the condition of UPDATE or DELETE: IF EXISTS, or column comparisons. Null if there is no IF.</summary>
     public Condition? TryParse()
     {
         if (!cursor.TryTakeKeyword("if"))

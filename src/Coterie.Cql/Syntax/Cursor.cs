@@ -3,8 +3,8 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>The parsers' place in the text: a few words of lookahead, the count of markers, the depth of nesting.</summary>
-/// <remarks>A stack overflow kills a .NET process, so whatever recurses goes through <see cref="Enter"/> and <see cref="Leave"/>.</remarks>
+/// <summary>The parsers' position in the text, with a few lexemes of lookahead, the marker count and the nesting depth.</summary>
+/// <remarks>A stack overflow kills a .NET process, so all recursion goes through <see cref="Enter"/> and <see cref="Leave"/>.</remarks>
 internal sealed class Cursor(string text)
 {
     private const int Lookahead = 4;
@@ -14,12 +14,12 @@ internal sealed class Cursor(string text)
     private int _aheadCount;
     private int _depth;
 
-    /// <summary>Markers met so far.</summary>
+    /// <summary>The number of bind markers parsed so far.</summary>
     public int MarkerCount { get; set; }
 
     public Lexeme Current => Peek(0);
 
-    /// <summary>The current word as it stands in the text: names do not tell cases apart, durations do.</summary>
+    /// <summary>The current lexeme in its original case. Names are case-insensitive, but ISO durations are not.</summary>
     public string Written => text.Substring(Current.Offset, Current.Text.Length);
 
     public Lexeme Peek(int distance)
@@ -82,7 +82,7 @@ internal sealed class Cursor(string text)
         }
     }
 
-    /// <summary>A name: quoted, or a word that is not reserved.</summary>
+    /// <summary>Takes a name: a quoted identifier, or a word that is not reserved.</summary>
     public string TakeName(string what)
     {
         var current = Current;
@@ -113,8 +113,8 @@ internal sealed class Cursor(string text)
     public void Leave() => _depth--;
 
     /// <summary>
-    /// Every outermost term passes through here. Loops build deep trees without recursing, as in <c>a + b + c</c> and <c>a.b.c</c>, and the binder would then overflow its stack.
-    /// So the tree itself is measured, level by level.
+    /// Limits the depth of every top-level term. Loops build deep trees without recursion (<c>a + b + c</c>, <c>a.b.c</c>), which would
+    /// overflow the binder's stack, so the tree itself is measured, level by level.
     /// </summary>
     public Term Checked(Term term)
     {
@@ -126,7 +126,9 @@ internal sealed class Cursor(string text)
         IEnumerable<Term> level = [term];
         for (var depth = 0; level.Any(); depth++)
         {
-            level = depth <= Limits.OperatorsMax + Limits.NestingMax ? [.. level.SelectMany(static one => one.Parts())] : throw Error($"over {Limits.OperatorsMax} operators, fields or elements in one value");
+            level = depth <= Limits.OperatorsMax + Limits.NestingMax
+                ? [.. level.SelectMany(static one => one.Parts())]
+                : throw Error($"over {Limits.OperatorsMax} operators, fields or elements in one value");
         }
 
         return term;

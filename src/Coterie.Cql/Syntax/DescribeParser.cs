@@ -1,6 +1,6 @@
 namespace Coterie.Cql.Syntax;
 
-/// <summary>DESCRIBE: what shells ask for a schema that they can show, and people can run again.</summary>
+/// <summary>Parses DESCRIBE, which shells use to get the schema as statements that can be run again.</summary>
 internal sealed class DescribeParser(Cursor cursor)
 {
     public DescribeStatement Parse()
@@ -59,7 +59,10 @@ internal sealed class DescribeParser(Cursor cursor)
     {
         cursor.ExpectKeyword("keyspace");
         return new DescribeStatement(
-            DescribedKind.Keyspace, cursor.Current.Kind is LexemeKind.Identifier or LexemeKind.QuotedIdentifier && !cursor.IsKeyword("with") ? new TableName(null, cursor.TakeName("name of a keyspace")) : null);
+            DescribedKind.Keyspace,
+            cursor.Current.Kind is LexemeKind.Identifier or LexemeKind.QuotedIdentifier && !cursor.IsKeyword("with")
+                ? new TableName(null, cursor.TakeName("name of a keyspace"))
+                : null);
     }
 
     private DescribeStatement ParseOne()
@@ -87,7 +90,7 @@ internal sealed class DescribeParser(Cursor cursor)
         return new DescribeStatement(kind ?? DescribedKind.Any, cursor.TakeTableName());
     }
 
-    /// <summary>Words that are not reserved may be names themselves.</summary>
+    /// <summary>Whether a name follows. If not, the current word, which is not reserved, is itself the name.</summary>
     private bool HasName() => cursor.Peek(1).Kind is LexemeKind.Identifier or LexemeKind.QuotedIdentifier && !cursor.Peek(1).IsKeyword("with");
 }
 
@@ -108,19 +111,19 @@ internal enum DescribedKind : byte
     View,
     Index,
 
-    /// <summary>Whatever has the name, except types.</summary>
+    /// <summary>Any object with this name, except a type.</summary>
     Any,
 }
 
-/// <param name="Name">Null: the session's keyspace, or everything.</param>
+/// <param name="Name">The object to describe; null for the session's keyspace, or for everything.</param>
 internal sealed record DescribeStatement(DescribedKind Kind, TableName? Name) : Statement
 {
-    /// <summary>The system's keyspaces too.</summary>
+    /// <summary>FULL: includes the system keyspaces.</summary>
     public bool IsFull { get; init; }
 
-    /// <summary>A keyspace without what is in it.</summary>
+    /// <summary>ONLY: describes a keyspace without its contents.</summary>
     public bool IsOnly { get; init; }
 
-    /// <summary>With the ids of tables.</summary>
+    /// <summary>WITH INTERNALS: includes table ids.</summary>
     public bool WithInternals { get; init; }
 }

@@ -3,9 +3,9 @@ using System.Globalization;
 namespace Coterie.Cql.Syntax;
 
 /// <summary>
-/// The three ways of writing a duration (CQL reference, "Working with durations"): with units, <c>1y2mo3w4d5h6m7s8ms9us10ns</c>;
-/// ISO 8601 with designators, <c>P1Y2M3DT4H5M6S</c> or <c>P3W</c>; and ISO 8601's alternative, <c>P0001-02-03T04:05:06</c>. Units may be written
-/// in either case, ISO 8601 only in capitals.
+/// Parses the three duration formats (CQL reference, "Working with durations"): with units, <c>1y2mo3w4d5h6m7s8ms9us10ns</c>; ISO 8601 with
+/// designators, <c>P1Y2M3DT4H5M6S</c> or <c>P3W</c>; and ISO 8601's alternative format, <c>P0001-02-03T04:05:06</c>. Units are
+/// case-insensitive; ISO 8601 must be in upper case.
 /// </summary>
 internal static class DurationText
 {
@@ -13,7 +13,7 @@ internal static class DurationText
     private const int WeekRank = 3;
     private const int LastRankOfDate = 4;
 
-    // By rank: units must be given from the largest to the smallest, each once.
+    // The rank gives the required order: units go from largest to smallest, each at most once.
     private static readonly (string Name, int Rank, long Months, long Days, long Nanoseconds)[] Units =
     [
         ("ns", 10, 0, 0, 1),
@@ -31,7 +31,7 @@ internal static class DurationText
     /// <summary>Whether the word has the shape of a duration with units; its order and range are checked by <see cref="TryParse"/>.</summary>
     public static bool IsUnits(ReadOnlySpan<char> word) => TryParseUnits(word, out _, out _, out _, checkOrder: false);
 
-    /// <summary>Whether ISO's alternative format begins at <paramref name="start"/>: it alone would not be one word otherwise.</summary>
+    /// <summary>Whether an ISO alternative-format duration starts here. The lexer would otherwise split it.</summary>
     public static bool IsAlternativeIsoAt(string text, int start, out int length)
     {
         const string Pattern = "Pdddd-dd-ddTdd:dd:dd";
@@ -53,7 +53,7 @@ internal static class DurationText
         return true;
     }
 
-    /// <summary>Reads any of the three forms, without sign. False: not a duration, or over the range of its parts.</summary>
+    /// <summary>Parses an unsigned duration in any format. Returns false if it is malformed or a part is out of range.</summary>
     public static bool TryParse(ReadOnlySpan<char> word, out int months, out int days, out long nanoseconds)
     {
         long wideMonths = 0, wideDays = 0;
@@ -145,7 +145,7 @@ internal static class DurationText
             rank = next;
         }
 
-        // Something follows the T, if there is one.
+        // A T must be followed by a time part.
         return inTime ? rank > LastRankOfDate : rank > 0;
     }
 
@@ -163,7 +163,7 @@ internal static class DurationText
 
     private static bool TryParseAlternative(ReadOnlySpan<char> word, out long months, out long days, out long nanoseconds)
     {
-        // Pdddd-dd-ddTdd:dd:dd, whose shape the lexer has checked, or something else in a string literal.
+        // The lexer has checked the shape Pdddd-dd-ddTdd:dd:dd, but a string literal may contain anything.
         months = days = nanoseconds = 0;
         if (!IsAlternativeIsoAt(word.ToString(), 0, out var length) || length != word.Length)
         {
@@ -188,7 +188,7 @@ internal static class DurationText
 
         if (!long.TryParse(word[start..at], NumberStyles.None, CultureInfo.InvariantCulture, out number))
         {
-            // Too many digits still have the shape of a number; the value is refused for its range.
+            // A number with too many digits is still well-formed; it is rejected later as out of range.
             number = long.MaxValue;
         }
 

@@ -2,7 +2,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>What follows CREATE [CUSTOM] INDEX and DROP INDEX.</summary>
+/// <summary>Parses the rest of CREATE [CUSTOM] INDEX and DROP INDEX.</summary>
 internal sealed class IndexParser(Cursor cursor, SchemaParser schema)
 {
     public CreateIndexStatement ParseCreate(bool isCustom)

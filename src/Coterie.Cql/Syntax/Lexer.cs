@@ -4,8 +4,8 @@ using Coterie.Model;
 namespace Coterie.Cql.Syntax;
 
 /// <summary>
-/// Cuts a statement's text into words, one at a time, so that a long statement does not become a long list. A minus sign is always a
-/// word of its own; the parser joins it to a number. Constants: CQL reference, "Constants" and "Comments".
+/// Splits a statement into lexemes on demand, so that a long statement does not become a long list. A minus sign is always a separate
+/// lexeme; the parser joins it to a number. See the CQL reference, "Constants" and "Comments".
 /// </summary>
 internal sealed class Lexer(string text)
 {
@@ -42,7 +42,7 @@ internal sealed class Lexer(string text)
         };
     }
 
-    /// <summary>Line from 1, column from 0, as Cassandra counts them.</summary>
+    /// <summary>Creates a syntax error at an offset. As in Cassandra, lines count from 1 and columns from 0.</summary>
     public CqlSyntaxException Error(int offset, string message)
     {
         var line = 1;
@@ -94,12 +94,12 @@ internal sealed class Lexer(string text)
         return name.Length > 0 ? Name(name, start) : throw Error(start, "empty name in double quotes");
     }
 
-    /// <summary>The protocol gives the length of a name two bytes: a longer one could not be told to a client.</summary>
+    /// <summary>Checks a name's length. The protocol encodes it in two bytes, so a longer name could not be sent to clients.</summary>
     private string Name(string name, int start) => name.Length <= ushort.MaxValue && Encoding.UTF8.GetByteCount(name) <= ushort.MaxValue
         ? name
         : throw Error(start, $"name longer than {ushort.MaxValue} bytes");
 
-    /// <summary>Between two quotes; two quotes in a row stand for one.</summary>
+    /// <summary>Reads the text between two quotes. A doubled quote stands for one.</summary>
     private string TextIn(char quote)
     {
         var start = _at++;

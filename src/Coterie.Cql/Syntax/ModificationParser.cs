@@ -4,7 +4,7 @@ using Coterie.Model;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>INSERT, UPDATE, DELETE and BEGIN BATCH.</summary>
+/// <summary>Parses INSERT, UPDATE, DELETE and BEGIN BATCH.</summary>
 internal sealed class ModificationParser(Cursor cursor, TermParser terms, RelationParser relations)
 {
     private readonly ConditionParser _conditions = new(cursor, terms);

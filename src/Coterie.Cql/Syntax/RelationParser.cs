@@ -3,7 +3,7 @@ using Coterie.Cql.Plans;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>WHERE: relations joined by AND. What is CQL but would need an index is refused here by name.</summary>
+/// <summary>Parses a WHERE clause: relations joined by AND. Unsupported operators that would need an index are rejected by name.</summary>
 internal sealed class RelationParser(Cursor cursor, TermParser terms)
 {
     private readonly ComparisonParser _comparisons = new(cursor, terms);
@@ -93,7 +93,7 @@ internal sealed class RelationParser(Cursor cursor, TermParser terms)
     {
         var (values, inList) = _comparisons.ParseRight(comparison);
 
-        // IN of one written value is =, as in Cassandra: indexes, ORDER BY and conditions may rely on it.
+        // As in Cassandra, IN with a single value is treated as =. Indexes, ORDER BY and conditions may rely on this.
         return comparison == ComparisonOperator.In && inList && values.Length == 1
             ? new Relation(target, columns, ComparisonOperator.Equal, values, InList: false)
             : new Relation(target, columns, comparison, values, inList);

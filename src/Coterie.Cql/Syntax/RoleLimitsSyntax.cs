@@ -4,7 +4,7 @@ using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>OPTIONS of a role: what it may take of each node. What is not named there has no limit.</summary>
+/// <summary>Parses a role's OPTIONS: its request limits on each node. A limit that is not given does not apply.</summary>
 internal static class RoleLimitsSyntax
 {
     public static RoleLimits Read(OptionSyntax options)
@@ -29,7 +29,7 @@ internal static class RoleLimitsSyntax
         return limits;
     }
 
-    /// <summary>With quotes, as LIST ROLES shows it, or without.</summary>
+    /// <summary>Parses a number, either quoted (as LIST ROLES shows it) or unquoted.</summary>
     private static int Number(string name, LiteralTerm value) =>
         int.TryParse(value.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= RoleLimits.Most
             ? number

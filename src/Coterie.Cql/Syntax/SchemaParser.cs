@@ -3,7 +3,7 @@ using Coterie.Model;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>CREATE, ALTER, DROP, TRUNCATE and USE. The kinds of things that Coterie does not have are refused by name.</summary>
+/// <summary>Parses CREATE, ALTER, DROP, TRUNCATE and USE. Unsupported kinds of objects are rejected by name.</summary>
 internal sealed class SchemaParser(Cursor cursor, TermParser terms)
 {
     public Statement ParseCreate()
@@ -20,7 +20,7 @@ internal sealed class SchemaParser(Cursor cursor, TermParser terms)
             : new AccessParser(cursor, this).TryParseCreate() ?? throw Refused("CREATE");
     }
 
-    /// <summary>ALTER KEYSPACE, TABLE, TYPE and ROLE; all else that can be altered in CQL is refused by name.</summary>
+    /// <summary>Parses ALTER KEYSPACE, TABLE, TYPE and ROLE. Other ALTER statements are rejected by name.</summary>
     public Statement ParseAlter()
     {
         cursor.ExpectKeyword("alter");
@@ -82,7 +82,7 @@ internal sealed class SchemaParser(Cursor cursor, TermParser terms)
         return cursor.TryTakeKeyword("index");
     }
 
-    /// <summary>DROP of a kind of thing that Coterie does not have, so that none exists. Null: it is of another kind.</summary>
+    /// <summary>Parses DROP of an unsupported kind of object (function, aggregate, trigger, view); null for other kinds.</summary>
     private DropNothingStatement? TryParseDropOfNothing()
     {
         var kind = cursor.Current switch
@@ -136,7 +136,7 @@ internal sealed class SchemaParser(Cursor cursor, TermParser terms)
         return new UseStatement(cursor.TakeName("name of a keyspace"));
     }
 
-    /// <summary>The exception for what can be created, altered or dropped in CQL but not here.</summary>
+    /// <summary>The exception for a CREATE, ALTER or DROP that is valid CQL but not supported.</summary>
     public Exception Refused(string verb)
     {
         var words = new List<string> { verb };
@@ -190,7 +190,7 @@ internal sealed class SchemaParser(Cursor cursor, TermParser terms)
         cursor.ExpectSymbol("(");
         do
         {
-            // After the first one a definition may be missing, as in Cassandra: most often behind the last comma.
+            // As in Cassandra, any definition after the first may be empty, typically after a trailing comma.
             if ((columns.Count > 0 || hasKey) && (cursor.IsSymbol(",") || cursor.IsSymbol(")")))
             {
                 continue;

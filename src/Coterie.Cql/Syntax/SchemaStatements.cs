@@ -26,7 +26,7 @@ internal abstract record AlterationSyntax;
 
 internal sealed record AddColumnsSyntax(ImmutableArray<ColumnSyntax> Columns, bool IfNotExists) : AlterationSyntax;
 
-/// <param name="Microseconds">USING TIMESTAMP; null: now.</param>
+/// <param name="Microseconds">The value of USING TIMESTAMP; null for the current time.</param>
 internal sealed record DropColumnsSyntax(ImmutableArray<string> Names, bool IfExists, long? Microseconds) : AlterationSyntax;
 
 internal sealed record RenameColumnsSyntax(ImmutableArray<(string From, string To)> Names) : AlterationSyntax;
@@ -47,21 +47,21 @@ internal sealed record DropTypeStatement(TableName Name, bool IfExists) : Statem
 
 internal sealed record DropTableStatement(TableName Table, bool IfExists) : Statement;
 
-/// <param name="Name">Empty: it is made of the table's and the column's.</param>
-/// <param name="Target">Null: the column alone was named.</param>
+/// <param name="Name">Empty if the name is to be derived from the table and column names.</param>
+/// <param name="Target">Null if the column is named without keys(), values(), entries() or full().</param>
 internal sealed record CreateIndexStatement(
     TableName Table, string Name, bool IfNotExists, string Column, IndexTarget? Target, string? ClassName, bool IsCustom, OptionSyntax? Options) : Statement;
 
 internal sealed record DropIndexStatement(TableName Index, bool IfExists) : Statement;
 
-/// <summary>DROP FUNCTION, … of a kind that Coterie has none of.</summary>
-/// <param name="Kind">In small letters.</param>
+/// <summary>DROP of a kind of object that Coterie does not support, such as a function.</summary>
+/// <param name="Kind">The kind of object, in lower case.</param>
 internal sealed record DropNothingStatement(string Kind, TableName Name, bool IfExists) : Statement;
 
 internal sealed record TruncateStatement(TableName Table) : Statement;
 
 /// <summary>One option of WITH: a constant, or a map of constants.</summary>
-/// <param name="Text">The constant as CQL writes it back: strings in quotes.</param>
+/// <param name="Text">The value as CQL text, with strings in quotes.</param>
 internal sealed record OptionSyntax(string Name, LiteralTerm? Value, ImmutableArray<(LiteralTerm Key, LiteralTerm Value)> Map, string Text)
 {
     public bool IsMap => Value is null;

@@ -59,7 +59,7 @@ internal sealed class SelectParser(Cursor cursor, TermParser terms, RelationPars
         return terms.ParseIntegerOrMarker("PER PARTITION LIMIT");
     }
 
-    /// <summary>It may be the name of a column, too.</summary>
+    /// <summary>Takes a keyword such as JSON or DISTINCT, unless it is used here as a column name.</summary>
     private bool TryTakeWord(string word)
     {
         var isThere = cursor.IsKeyword(word) && !IsEndOfSelector(cursor.Peek(1));

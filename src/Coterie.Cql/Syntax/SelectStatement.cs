@@ -17,19 +17,19 @@ internal sealed record SelectStatement(
     bool AllowFiltering,
     int MarkerCount) : Statement;
 
-/// <param name="Alias">Null: the column is called as it is written.</param>
+/// <param name="Alias">Null if the result column is named after the term's text.</param>
 internal sealed record Selector(Term Value, string? Alias);
 
 /// <summary>One restriction of WHERE.</summary>
-/// <param name="Columns">One column; more in a tuple or in token().</param>
+/// <param name="Columns">One column, or several in a tuple or in token().</param>
 /// <param name="Values">
-/// One term; for <see cref="ComparisonOperator.In"/> in parentheses all of them (then <paramref name="InList"/> is true), else the marker
-/// that stands for the list.
+/// A single term. For <see cref="ComparisonOperator.In"/>, all terms in the parentheses (<paramref name="InList"/> is true), or else the
+/// list's bind marker.
 /// </param>
 internal sealed record Relation(
     RelationTarget Target, ImmutableArray<string> Columns, ComparisonOperator Operator, ImmutableArray<Term> Values, bool InList)
 {
-    /// <summary>Of <c>m[key] = value</c>; null: the whole column.</summary>
+    /// <summary>The key in <c>m[key] = value</c>; null if the whole column is restricted.</summary>
     public Term? Key { get; init; }
 }
 

@@ -10,15 +10,15 @@ internal sealed record TableName(string? Keyspace, string Name);
 
 internal sealed record UseStatement(string Keyspace) : Statement;
 
-/// <summary>INSERT, UPDATE or DELETE: what may stand in a batch.</summary>
+/// <summary>INSERT, UPDATE or DELETE: the statements that a batch may contain.</summary>
 internal abstract record ModificationStatement(TableName Table, UsingClause Using) : Statement
 {
-    /// <summary>The first marker of the text that is the statement's own; not 0 only inside a batch.</summary>
+    /// <summary>The index of the statement's first bind marker in the whole text; non-zero only inside a batch.</summary>
     public int FirstMarker { get; init; }
 
     public int MarkerCount { get; init; }
 
-    /// <summary>IF …; null: it writes whatever is there.</summary>
+    /// <summary>The IF clause; null if the write is unconditional.</summary>
     public Condition? Condition { get; init; }
 }
 
@@ -37,9 +37,9 @@ internal enum ConditionKind : byte
 /// <param name="Columns">Empty unless the kind is <see cref="ConditionKind.Columns"/>.</param>
 internal sealed record Condition(ConditionKind Kind, ImmutableArray<ColumnComparison> Columns);
 
-/// <summary>What IF says of one column.</summary>
-/// <param name="Key">For an element of a collection, or a field; null for the column.</param>
-/// <param name="Values">One term; for IN in parentheses all of them (then <paramref name="InList"/> is true), else the marker that stands for the list.</param>
+/// <summary>One comparison in an IF clause.</summary>
+/// <param name="Key">The element's key or the field's name; null for the whole column.</param>
+/// <param name="Values">A single term. For IN, all the terms in parentheses (InList is true), or else the list's marker.</param>
 internal sealed record ColumnComparison(string Column, Term? Key, ComparisonOperator Operator, ImmutableArray<Term> Values, bool InList);
 
 internal sealed record UsingClause(Term? Timestamp, Term? TimeToLive)
@@ -50,8 +50,8 @@ internal sealed record UsingClause(Term? Timestamp, Term? TimeToLive)
 internal sealed record InsertStatement(TableName Table, ImmutableArray<(string Column, Term Value)> Values, UsingClause Using)
     : ModificationStatement(Table, Using);
 
-/// <summary>INSERT … JSON: an object that names columns.</summary>
-/// <param name="LeavesOthers">DEFAULT UNSET: columns that it does not name stay as they are, and are not null.</param>
+/// <summary>INSERT … JSON: the column values are given as a JSON object.</summary>
+/// <param name="LeavesOthers">DEFAULT UNSET: omitted columns are left unchanged instead of being set to null.</param>
 internal sealed record InsertJsonStatement(TableName Table, Term Json, bool LeavesOthers, UsingClause Using) : ModificationStatement(Table, Using);
 
 internal sealed record UpdateStatement(TableName Table, UsingClause Using, ImmutableArray<Assignment> Assignments, ImmutableArray<Relation> Where)
@@ -78,17 +78,17 @@ internal enum AssignmentKind : byte
     SetField,
 }
 
-/// <param name="Key">For an element: a term; for a field: its name.</param>
+/// <param name="Key">The element's key or the field's name; null for the whole column.</param>
 internal sealed record Assignment(AssignmentKind Kind, string Column, Term? Key, Term Value);
 
-/// <summary>The name of a field of a user-defined type, where an element has its key.</summary>
+/// <summary>The name of a field of a user-defined type, used in place of an element's key.</summary>
 internal sealed record FieldName(string Name) : Term;
 
-/// <param name="Selections">What to delete of a row; empty for all of it.</param>
+/// <param name="Selections">The columns or elements to delete; empty to delete whole rows.</param>
 internal sealed record DeleteStatement(TableName Table, ImmutableArray<DeleteSelection> Selections, UsingClause Using, ImmutableArray<Relation> Where)
     : ModificationStatement(Table, Using);
 
-/// <param name="Key">For an element of a collection, or a field; null for the column.</param>
+/// <param name="Key">The element's key or the field's name; null for the whole column.</param>
 internal sealed record DeleteSelection(string Column, Term? Key);
 
 internal sealed record BatchStatement(BatchKind Kind, Term? Timestamp, ImmutableArray<ModificationStatement> Statements, int MarkerCount) : Statement;

@@ -3,8 +3,8 @@ using Coterie.Model;
 namespace Coterie.Cql.Syntax;
 
 /// <summary>
-/// From text to syntax tree: recursive descent, depth counted. Statements that are CQL but that Coterie does not have are recognised by
-/// their first words and refused by name, so that a client is told what is missing rather than that its syntax is wrong.
+/// A depth-limited recursive descent parser for CQL. Valid but unsupported statements are recognised by their first words and rejected by
+/// name, so that the client sees the missing feature rather than a syntax error.
 /// </summary>
 internal static class StatementParser
 {

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>Something that stands for a value.</summary>
+/// <summary>A syntax tree node for a value or expression.</summary>
 internal abstract record Term
 {
-    /// <summary>The terms directly below this one.</summary>
+    /// <summary>The direct subterms.</summary>
     public IEnumerable<Term> Parts() => this switch
     {
         OperationTerm operation => [operation.Left, operation.Right],
@@ -37,7 +37,7 @@ internal enum LiteralKind : byte
     Duration,
 }
 
-/// <summary>A constant, as text: what bytes it becomes depends on the type that it is assigned to.</summary>
+/// <summary>A constant, kept as text, because its encoding depends on the type that it is assigned to.</summary>
 internal sealed record LiteralTerm(LiteralKind Kind, string Text) : Term;
 
 internal sealed record NullTerm : Term
@@ -46,12 +46,12 @@ internal sealed record NullTerm : Term
 }
 
 /// <summary>A <c>?</c> (no name) or <c>:name</c>.</summary>
-/// <param name="Index">Its place among all markers of the text, from 0.</param>
+/// <param name="Index">The marker's zero-based index among all markers of the text.</param>
 internal sealed record MarkerTerm(int Index, string? Name) : Term;
 
 internal sealed record ListTerm(ImmutableArray<Term> Items) : Term;
 
-/// <summary>Items in braces. Without items it is the empty map as well.</summary>
+/// <summary>A set literal. Without items, it also stands for the empty map.</summary>
 internal sealed record SetTerm(ImmutableArray<Term> Items) : Term;
 
 internal sealed record MapTerm(ImmutableArray<(Term Key, Term Value)> Entries) : Term;
@@ -66,10 +66,10 @@ internal sealed record TypeHintTerm(TypeSyntax Type, Term Term) : Term;
 /// <summary><c>{name: term, ...}</c>: a value of a user-defined type.</summary>
 internal sealed record FieldsTerm(ImmutableArray<(string Field, Term Value)> Fields) : Term;
 
-/// <summary>A type by name, with its parameters, of which one may be a number.</summary>
-/// <param name="Keyspace">Of a user-defined type, if it was given.</param>
+/// <summary>A type name with its parameters. A parameter may be a number, as in a vector's dimension.</summary>
+/// <param name="Keyspace">The keyspace of a user-defined type, if it was given.</param>
 internal sealed record TypeSyntax(string? Keyspace, string Name, ImmutableArray<TypeSyntax> Parameters)
 {
-    /// <summary>In quotes, and so the name of a user-defined type, whatever it is.</summary>
+    /// <summary>True if the name is quoted, in which case it always refers to a user-defined type.</summary>
     public bool IsQuoted { get; init; }
 }

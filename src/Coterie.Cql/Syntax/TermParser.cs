@@ -3,16 +3,16 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>Values, and what is computed from them.</summary>
-/// <param name="takesNames">Between SELECT and FROM, where columns stand for their values.</param>
+/// <summary>Parses values and expressions.</summary>
+/// <param name="takesNames">True in the selection of a SELECT, where column names are valid terms.</param>
 internal sealed class TermParser(Cursor cursor, bool takesNames = false)
 {
     private readonly TypeParser _types = new(cursor);
 
-    /// <summary>A term, or a sum of some.</summary>
+    /// <summary>Parses a term or an arithmetic expression.</summary>
     public Term ParseValue() => ParseRest(ParseOperand());
 
-    /// <summary>What goes on behind a term that has been read.</summary>
+    /// <summary>Parses the rest of an expression whose first operand has already been read.</summary>
     public Term ParseRest(Term first) => cursor.Checked(ParseSum(ParseProduct(first)));
 
     private Term ParseSum(Term left)
@@ -52,7 +52,7 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
         return term;
     }
 
-    /// <summary>A marker, an integer: what LIMIT, TTL and TIMESTAMP take.</summary>
+    /// <summary>Parses an integer or a bind marker, for LIMIT, TTL and TIMESTAMP.</summary>
     public Term ParseIntegerOrMarker(string what)
     {
         var current = cursor.Current;
@@ -78,7 +78,7 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
         return items.DrainToImmutable();
     }
 
-    /// <summary>A field, an element or a slice of what stands before.</summary>
+    /// <summary>Parses a field, element or slice access on the preceding term.</summary>
     private Term ParsePart(Term of)
     {
         if (cursor.TryTakeSymbol("."))
@@ -168,7 +168,7 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
         return IsDuration() ? new LiteralTerm(LiteralKind.Duration, TakeWritten()) : throw cursor.Unexpected("value expected");
     }
 
-    /// <summary>Whether the current word, which may be a name elsewhere, is a duration by ISO 8601.</summary>
+    /// <summary>Whether the current word, which could be a name elsewhere, is an ISO 8601 duration.</summary>
     private bool IsDuration() => cursor.Current.Text[0] == 'p' && DurationText.TryParse(cursor.Written, out _, out _, out _);
 
     private string TakeWritten()
@@ -201,7 +201,7 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
         return new FunctionTerm(name, takesNames && name is "writetime" or "maxwritetime" or "ttl" ? [ParseColumn()] : ParseList(")"));
     }
 
-    /// <summary>A column or a part of it, in the parentheses of a function that is about columns and not their values.</summary>
+    /// <summary>Parses the argument of writetime, maxwritetime or ttl: a column, or a part of one.</summary>
     private Term ParseColumn()
     {
         Term column = new NameTerm(cursor.TakeName("name of a column"));
@@ -213,7 +213,8 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
         return column;
     }
 
-    private static bool IsConstant(Lexeme word) => word.Text is "true" or "false" || word.Kind is LexemeKind.Integer or LexemeKind.Float or LexemeKind.String or LexemeKind.Uuid or LexemeKind.Hex or LexemeKind.Duration;
+    private static bool IsConstant(Lexeme word) => word.Text is "true" or "false"
+        || word.Kind is LexemeKind.Integer or LexemeKind.Float or LexemeKind.String or LexemeKind.Uuid or LexemeKind.Hex or LexemeKind.Duration;
 
     private CastTerm ParseCast()
     {
@@ -260,7 +261,7 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
         return new MarkerTerm(cursor.MarkerCount++, cursor.Take().Text);
     }
 
-    /// <summary>The sign of a number or a duration is part of it; before anything else it is an operator.</summary>
+    /// <summary>A minus sign before a number or a duration is part of the literal; before anything else it is an operator.</summary>
     private Term ParseNegative()
     {
         cursor.Take();
@@ -283,7 +284,7 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
         return new LiteralTerm(kind.Value, text switch { "nan" => "NaN", "infinity" => "-Infinity", _ => "-" + text });
     }
 
-    /// <summary>A tuple, a term in parentheses, or a type hint: <c>(int) 5</c>.</summary>
+    /// <summary>Parses a tuple, a term in parentheses, or a type hint such as <c>(int) 5</c>.</summary>
     private Term ParseParentheses()
     {
         cursor.Take();
@@ -300,14 +301,15 @@ internal sealed class TermParser(Cursor cursor, bool takesNames = false)
 
     private bool IsTypeHint() =>
         cursor.Peek(1).IsSymbol("<")
-        || (cursor.Peek(1).IsSymbol(")") && cursor.Current.Text is not ("true" or "false" or "null" or "nan" or "infinity") && !IsDuration() && (!takesNames || BeginsTerm(cursor.Peek(2)) || IsSignedNumber(cursor.Peek(2), cursor.Peek(3))));
+        || (cursor.Peek(1).IsSymbol(")") && cursor.Current.Text is not ("true" or "false" or "null" or "nan" or "infinity") && !IsDuration()
+            && (!takesNames || BeginsTerm(cursor.Peek(2)) || IsSignedNumber(cursor.Peek(2), cursor.Peek(3))));
 
-    /// <summary><c>(int) -3</c>, but <c>(n) - 3</c>.</summary>
+    /// <summary>Distinguishes the type hint <c>(int) -3</c> from the subtraction <c>(n) - 3</c>.</summary>
     private bool IsSignedNumber(Lexeme sign, Lexeme number) =>
         sign.IsSymbol("-") && number is { Kind: LexemeKind.Integer or LexemeKind.Float } or { Kind: LexemeKind.Identifier, Text: "nan" or "infinity" }
         && number.Offset == sign.Offset + 1 && CqlTypeParser.FindNative(cursor.Current.Text) is not null;
 
-    /// <summary>Behind a column in parentheses something else follows.</summary>
+    /// <summary>Whether a term starts here. If so, the preceding name in parentheses is a type hint rather than a column.</summary>
     private static bool BeginsTerm(Lexeme next) => next.Kind switch
     {
         LexemeKind.End => false,

@@ -1,6 +1,6 @@
 namespace Coterie.Cql.Syntax;
 
-/// <summary>How a selected term is written back, as in Cassandra: the name of its column, where it is given none.</summary>
+/// <summary>Formats a term as Cassandra does for the name of a result column that has no alias.</summary>
 internal static class TermText
 {
     public static string Of(Term term) => term switch
@@ -29,7 +29,7 @@ internal static class TermText
         _ => term.ToString(),
     };
 
-    /// <summary>The columns that it is made of.</summary>
+    /// <summary>The names of the columns that the term refers to.</summary>
     public static IEnumerable<string> ColumnsOf(Term? term) => term switch
     {
         null => [],

@@ -3,7 +3,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>Names of types, with their parameters.</summary>
+/// <summary>Parses type names with their parameters.</summary>
 internal sealed class TypeParser(Cursor cursor)
 {
     public TypeSyntax Parse()
@@ -11,7 +11,7 @@ internal sealed class TypeParser(Cursor cursor)
         cursor.Enter();
         if (cursor.Current.Kind == LexemeKind.String)
         {
-            // Old schemas have them: 'org.apache.cassandra.db.marshal.UTF8Type'.
+            // Old schemas use class names, such as 'org.apache.cassandra.db.marshal.UTF8Type'.
             var className = cursor.Take().Text;
             cursor.Leave();
             return MarshalNames.FindNative(className) is { } native
@@ -19,7 +19,7 @@ internal sealed class TypeParser(Cursor cursor)
                 : throw new CqlInvalidException($"custom types ('{Model.Quoted.Of(className)}') are not supported");
         }
 
-        // SET is reserved, and the name of a type.
+        // SET is a reserved word, but also the name of a type.
         var isQuoted = cursor.Current.Kind == LexemeKind.QuotedIdentifier;
         var name = cursor.IsKeyword("set") ? cursor.Take().Text : cursor.TakeName("type");
         string? keyspace = null;
@@ -35,10 +35,11 @@ internal sealed class TypeParser(Cursor cursor)
         return ProblemOf(type) is { } problem ? throw cursor.Error(problem) : type;
     }
 
-    /// <summary>In words; null: it has the parameters that a type of its name has. Without any, a name may be that of a user-defined type.</summary>
+    /// <summary>An error message if the type has the wrong parameters; otherwise null. A name without parameters may be a UDT.</summary>
     private static string? ProblemOf(TypeSyntax type) => (type.Name, type.Parameters) switch
     {
-        ("vector", var parameters) => parameters.Length == 2 && parameters[1].Name.TrimStart('-').All(char.IsAsciiDigit) ? null : "a vector needs the type of its elements and their number: vector<float, 3>",
+        ("vector", var parameters) => parameters.Length == 2 && parameters[1].Name.TrimStart('-').All(char.IsAsciiDigit)
+            ? null : "a vector needs the type of its elements and their number: vector<float, 3>",
         (_, []) => null,
         ("frozen", [{ Parameters.IsEmpty: true, IsQuoted: false, Name: var frozen }]) when CqlTypeParser.FindNative(frozen) is not null || frozen == "counter" =>
             $"frozen<> is only allowed on collections, tuples, and user-defined types (got {frozen})",
@@ -53,7 +54,7 @@ internal sealed class TypeParser(Cursor cursor)
         var parameters = ImmutableArray.CreateBuilder<TypeSyntax>();
         do
         {
-            // A number below zero is one, though no vector has so many elements.
+            // A negative dimension is syntactically valid, although no vector can have it.
             var sign = cursor.IsSymbol("-") && cursor.Peek(1).Kind == LexemeKind.Integer ? cursor.Take().Text : "";
             parameters.Add(cursor.Current.Kind == LexemeKind.Integer ? new TypeSyntax(null, sign + cursor.Take().Text, []) : Parse());
         }

@@ -4,10 +4,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>What follows CREATE TYPE, ALTER TYPE and DROP TYPE.</summary>
+/// <summary>Parses the rest of CREATE TYPE, ALTER TYPE and DROP TYPE.</summary>
 internal sealed class UserTypeParser(Cursor cursor, SchemaParser schema)
 {
-    /// <summary>Names that Cassandra keeps for types that there may be one day.</summary>
+    /// <summary>Names that Cassandra reserves for future types.</summary>
     private static readonly string[] ReservedNames = ["byte", "complex", "enum", "date", "interval", "macaddr", "bitstring"];
 
     public CreateTypeStatement ParseCreate()

@@ -4,8 +4,8 @@ using System.Collections.Frozen;
 namespace Coterie.Cql.TextSearch;
 
 /// <summary>
-/// The stems of English words: "running" and "runs" are "run". By Porter's second algorithm, as in Cassandra's SASI, so the same words are found. It knows lower-case letters; of others only endings that are
-/// written so change.
+/// The Porter2 stemmer for English ("running" and "runs" become "run"), as in Cassandra's SASI, so that the same words match. Only
+/// lower-case endings are recognised.
 /// </summary>
 internal static class EnglishStems
 {
@@ -21,11 +21,13 @@ internal static class EnglishStems
 
     private static readonly string[] Doubles = ["bb", "dd", "ff", "gg", "mm", "nn", "pp", "rr", "tt"];
 
-    /// <summary>Longer endings first: the first that fits counts, whether or not it is then replaced.</summary>
+    /// <summary>The suffixes of step 2, longest first. Only the first match is considered, whether or not it is replaced.</summary>
     private static readonly (string Ending, string Stem)[] Second =
     [
-        ("ization", "ize"), ("ational", "ate"), ("fulness", "ful"), ("ousness", "ous"), ("iveness", "ive"), ("tional", "tion"), ("biliti", "ble"), ("lessli", "less"), ("entli", "ent"), ("ation", "ate"), ("alism", "al"),
-        ("aliti", "al"), ("ousli", "ous"), ("iviti", "ive"), ("fulli", "ful"), ("enci", "ence"), ("anci", "ance"), ("abli", "able"), ("izer", "ize"), ("ator", "ate"), ("alli", "al"), ("bli", "ble"), ("ogi", "og"), ("li", ""),
+        ("ization", "ize"), ("ational", "ate"), ("fulness", "ful"), ("ousness", "ous"), ("iveness", "ive"), ("tional", "tion"),
+        ("biliti", "ble"), ("lessli", "less"), ("entli", "ent"), ("ation", "ate"), ("alism", "al"),
+        ("aliti", "al"), ("ousli", "ous"), ("iviti", "ive"), ("fulli", "ful"), ("enci", "ence"), ("anci", "ance"),
+        ("abli", "able"), ("izer", "ize"), ("ator", "ate"), ("alli", "al"), ("bli", "ble"), ("ogi", "og"), ("li", ""),
     ];
 
     private static readonly (string Ending, string Stem)[] Third =
@@ -64,11 +66,11 @@ internal static class EnglishStems
 
     private static bool IsVowel(char letter) => Vowels.Contains(letter);
 
-    /// <summary>A y at the beginning or after a vowel is a consonant, written Y.</summary>
+    /// <summary>Marks each y that is a consonant (at the start, or after a vowel) as Y.</summary>
     private static string WithConsonants(string word) =>
         string.Concat(word.Select((letter, i) => letter == 'y' && (i == 0 || (IsVowel(word[i - 1]) && !(word[i - 1] == 'y' && (i == 1 || IsVowel(word[i - 2]))))) ? 'Y' : letter));
 
-    /// <summary>Behind the first consonant after a vowel.</summary>
+    /// <summary>The start of a Porter2 region: the index after the first consonant that follows a vowel.</summary>
     private static int RegionAfter(string word, int from)
     {
         for (var i = from + 1; i < word.Length; i++)
@@ -133,7 +135,7 @@ internal static class EnglishStems
         return word;
     }
 
-    /// <summary>In a vowel between consonants, of which the last is none of w, x and Y; or a vowel and a consonant are all.</summary>
+    /// <summary>Whether the word ends in a short syllable: consonant-vowel-consonant (not w, x, Y), or is vowel-consonant.</summary>
     private static bool EndsShort(string word) => word.Length == 2 ? IsVowel(word[0]) && !IsVowel(word[1])
         : word.Length > 2 && !IsVowel(word[^3]) && IsVowel(word[^2]) && !IsVowel(word[^1]) && word[^1] is not ('w' or 'x' or 'Y');
 

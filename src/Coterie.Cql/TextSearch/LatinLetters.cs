@@ -4,12 +4,12 @@ using System.Text;
 namespace Coterie.Cql.TextSearch;
 
 /// <summary>
-/// Latin letters with their marks, put together and taken apart: servers run without the system's tables of all scripts. Source: the canonical decompositions of the Unicode Character Database for Latin-1, Latin
-/// Extended-A and -B, and Latin Extended Additional.
+/// Composes and strips the diacritics of Latin letters, because servers run without the system's Unicode tables. Source: the canonical
+/// decompositions of the Unicode Character Database for Latin-1, Latin Extended-A and -B, and Latin Extended Additional.
 /// </summary>
 internal static class LatinLetters
 {
-    /// <summary>For each mark the letters that take it: without it, then with it.</summary>
+    /// <summary>For each combining mark, pairs of letters: the base letter, then the letter with the mark.</summary>
     private static readonly (char Mark, string Pairs)[] Marks =
     [
         ('\u0300', "AÀEÈIÌOÒUÙaàeèiìoòuùÜǛüǜNǸnǹĒḔēḕŌṐōṑWẀwẁÂẦâầĂẰăằÊỀêềÔỒôồƠỜơờƯỪưừYỲyỳ"),
@@ -39,7 +39,7 @@ internal static class LatinLetters
         ('\u0331', "BḆbḇDḎdḏKḴkḵLḺlḻNṈnṉRṞrṟTṮtṯZẔzẕhẖ"),
     ];
 
-    /// <summary>Letters that are no others with a mark, as Lucene's folding writes them.</summary>
+    /// <summary>Lucene's ASCII folding of letters that do not decompose into a base letter and a mark.</summary>
     private static readonly FrozenDictionary<char, string> Others = new Dictionary<char, string>
     {
         ['ß'] = "ss", ['æ'] = "ae", ['Æ'] = "AE", ['œ'] = "oe", ['Œ'] = "OE", ['ø'] = "o", ['Ø'] = "O", ['ð'] = "d", ['Ð'] = "D",
@@ -52,7 +52,7 @@ internal static class LatinLetters
 
     private static readonly FrozenDictionary<char, char> Bases = Composed.ToFrozenDictionary(static pair => pair.Value, static pair => pair.Key.Letter);
 
-    /// <summary>Each letter and the marks behind it as one character, where there is one.</summary>
+    /// <summary>Combines each letter and its following marks into one precomposed character, where one exists.</summary>
     public static string Compose(string text)
     {
         var composed = new StringBuilder(text.Length);
@@ -71,7 +71,7 @@ internal static class LatinLetters
         return composed.ToString();
     }
 
-    /// <summary>Without marks, whether they are part of a letter or stand behind it.</summary>
+    /// <summary>Removes diacritics, whether they are precomposed or separate combining marks.</summary>
     public static string WithoutMarks(string text)
     {
         var plain = new StringBuilder(text.Length);

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Coterie.Cql.TextSearch;
 
-/// <summary>Texts without regard to case or accents, as storage-attached indexes compare them.</summary>
+/// <summary>The text analysis of storage-attached indexes, which can ignore case and accents.</summary>
 internal sealed class LetterAnalysis(bool ignoresCase, bool normalizes, bool isAscii) : TextAnalysis
 {
     public static LetterAnalysis? Of(ImmutableSortedDictionary<string, string> options)

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Coterie.Cql.TextSearch;
 
-/// <summary>The analyzers of SASI: a text as it is or in one case, its words, or what stands between delimiters.</summary>
+/// <summary>The SASI analyzers: they keep a text whole or split it into words or at delimiters, and can fold its case.</summary>
 internal sealed class PatternAnalysis : TextAnalysis
 {
     private const string Standard = "StandardAnalyzer";
@@ -28,16 +28,20 @@ internal sealed class PatternAnalysis : TextAnalysis
 
     public override bool Splits => _analyzer is Standard or Delimiter;
 
-    /// <summary>Null: texts are compared as they are.</summary>
+    /// <summary>The analysis that the options select; null if text is compared unchanged.</summary>
     public static PatternAnalysis? Of(ImmutableSortedDictionary<string, string> options) => AnalyzerOf(options) is { } analyzer and not None ? new PatternAnalysis(analyzer, options) : null;
 
-    /// <summary>What is wrong with the options; null: nothing.</summary>
+    /// <summary>An error message if the options are invalid; otherwise null.</summary>
     public static string? ProblemOf(ImmutableSortedDictionary<string, string> options)
     {
         var analyzer = AnalyzerOf(options);
         return analyzer is not (null or Standard or NonTokenizing or Delimiter or None) ? $"Unable to find analyzer class '{Model.Quoted.Of(analyzer)}'"
-            : analyzer == NonTokenizing && options.ContainsKey("case_sensitive") && (options.ContainsKey("normalize_lowercase") || options.ContainsKey("normalize_uppercase")) ? "case_sensitive option cannot be specified together with either normalize_lowercase or normalize_uppercase"
-            : analyzer == Standard && Stems(options) && !options.GetValueOrDefault("tokenization_locale", "en").StartsWith("en", StringComparison.OrdinalIgnoreCase) ? "tokenization_enable_stemming is supported for English only"
+            : analyzer == NonTokenizing && options.ContainsKey("case_sensitive")
+                && (options.ContainsKey("normalize_lowercase") || options.ContainsKey("normalize_uppercase"))
+                ? "case_sensitive option cannot be specified together with either normalize_lowercase or normalize_uppercase"
+            : analyzer == Standard && Stems(options)
+                && !options.GetValueOrDefault("tokenization_locale", "en").StartsWith("en", StringComparison.OrdinalIgnoreCase)
+                ? "tokenization_enable_stemming is supported for English only"
             : analyzer == Standard && Is(options, "tokenization_skip_stop_words", "true") ? "tokenization_skip_stop_words is not supported"
             : null;
     }
@@ -54,7 +58,7 @@ internal sealed class PatternAnalysis : TextAnalysis
         };
     }
 
-    /// <summary>The last word of its class; null: none.</summary>
+    /// <summary>The analyzer's simple class name; null if there is no analyzer.</summary>
     private static string? AnalyzerOf(ImmutableSortedDictionary<string, string> options) => options.TryGetValue("analyzer_class", out var name) ? name[(name.LastIndexOf('.') + 1)..]
         : Is(options, "analyzed", "true") ? Standard
         : null;

@@ -2,13 +2,13 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.TextSearch;
 
-/// <summary>What an index makes of texts before it compares them.</summary>
+/// <summary>The normalization and tokenization that an index applies to text before comparing it.</summary>
 internal abstract class TextAnalysis
 {
-    /// <summary>Whether a text becomes several: words, or what stands between delimiters. These have no equality, and LIKE asks for each of them.</summary>
+    /// <summary>Whether text is split into tokens. If so, = is unsupported, and LIKE must match each token of its pattern.</summary>
     public virtual bool Splits => false;
 
-    /// <summary>Null: texts are compared as they are.</summary>
+    /// <summary>The index's analysis; null if text is compared unchanged.</summary>
     public static TextAnalysis? Of(IndexSchema index) => index.Kind switch
     {
         IndexKind.Attached => LetterAnalysis.Of(index.Options),
@@ -16,6 +16,6 @@ internal abstract class TextAnalysis
         _ => null,
     };
 
-    /// <summary>The texts that one is compared as.</summary>
+    /// <summary>The normalized tokens of a text.</summary>
     public abstract IEnumerable<string> Apply(string text);
 }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Coterie.Cql.TextSearch;
 
-/// <summary>The words of a text by the word boundaries of Unicode (UAX 29), as far as search needs them: what has neither a letter nor a digit is no word.</summary>
+/// <summary>Splits text at Unicode word boundaries (UAX 29), as far as search needs. A word must have a letter or digit.</summary>
 internal static class TextWords
 {
     private enum Kind : byte
@@ -12,13 +12,13 @@ internal static class TextWords
         Letter,
         Digit,
 
-        /// <summary>Han and Hiragana: each is a word.</summary>
+        /// <summary>Han and Hiragana: each character is a word.</summary>
         Ideograph,
 
         /// <summary>Joins letters and digits, such as an underscore.</summary>
         Joiner,
 
-        /// <summary>Belongs to what stands before it.</summary>
+        /// <summary>A combining mark, which belongs to the preceding character.</summary>
         Mark,
     }
 
@@ -82,7 +82,7 @@ internal static class TextWords
         return end;
     }
 
-    /// <summary>"don't" and "a.b" are one word, and so is "1,000.5".</summary>
+    /// <summary>Whether this punctuation joins its neighbours: "don't", "a.b" and "1,000.5" are each one word.</summary>
     private static bool IsBetween(Rune rune, Kind around) => around switch
     {
         Kind.Letter => rune.Value is '\'' or '.' or ':' or 0xB7 or 0x2018 or 0x2019,

@@ -5,10 +5,12 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary><c>cast(value as type)</c>: between numbers, between types of time, and to text.</summary>
+/// <summary><c>cast(value as type)</c>: between numeric types, between date and time types, and to text.</summary>
 internal static class Casts
 {
-    private static readonly CqlType[] Written = [.. Numbers.Operands, NativeType.Boolean, NativeType.Date, NativeType.Time, NativeType.Timestamp, NativeType.Uuid, NativeType.TimeUuid, NativeType.Inet];
+    private static readonly CqlType[] Written =
+        [.. Numbers.Operands, NativeType.Boolean, NativeType.Date, NativeType.Time, NativeType.Timestamp,
+        NativeType.Uuid, NativeType.TimeUuid, NativeType.Inet];
 
     public static string NameOf(CqlType type) => $"cast_as_{type.CqlName}";
 

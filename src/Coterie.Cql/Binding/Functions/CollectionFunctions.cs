@@ -6,7 +6,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>Of one collection: its keys and values, and what becomes of all its elements.</summary>
+/// <summary>Functions of one collection: map_keys, map_values, and the count, minimum, maximum, sum and average of its elements.</summary>
 internal static class CollectionFunctions
 {
     public static BoundTerm? TryBind(FunctionArguments arguments)
@@ -42,7 +42,7 @@ internal static class CollectionFunctions
     {
         var column = new Projected(ProjectedKind.Function, 0) { Aggregate = function, Type = element };
 
-        // Refused here, and not when the first row comes.
+        // Rejects an unsupported element type at bind time rather than at the first row.
         _ = Accumulator.Of(column);
         return arguments.Compute(element, [collection], values =>
         {
@@ -59,7 +59,7 @@ internal static class CollectionFunctions
         });
     }
 
-    /// <param name="part">0: the keys, 1: the values.</param>
+    /// <param name="part">0 for the keys, 1 for the values.</param>
     private static byte[] Part(ReadOnlySpan<byte> map, int part)
     {
         var parts = new CollectionWriter(1);

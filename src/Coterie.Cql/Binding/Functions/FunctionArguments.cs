@@ -6,7 +6,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>The arguments of one call of a function. Some functions take any type: then what is given decides.</summary>
+/// <summary>The arguments of one function call. For functions that accept any type, the type is inferred from the argument.</summary>
 internal sealed class FunctionArguments(FunctionTerm function, TermBinder terms)
 {
     public FunctionTerm Function => function;
@@ -15,7 +15,7 @@ internal sealed class FunctionArguments(FunctionTerm function, TermBinder terms)
 
     public int Count => function.Arguments.Length;
 
-    /// <exception cref="CqlInvalidException">There are more or fewer.</exception>
+    /// <exception cref="CqlInvalidException">The number of arguments differs.</exception>
     public void Require(int count)
     {
         if (Count != count)
@@ -24,18 +24,18 @@ internal sealed class FunctionArguments(FunctionTerm function, TermBinder terms)
         }
     }
 
-    /// <summary>As a value of this type.</summary>
+    /// <summary>Binds the argument as a value of this type.</summary>
     public BoundTerm As(int place, CqlType type) => terms.Bind(function.Arguments[place], type, terms.NameOfArgument(Name, place));
 
-    /// <summary>As what it is by itself; null: nothing says what.</summary>
+    /// <summary>Binds the argument with its inferred type; null if the type cannot be inferred.</summary>
     public BoundTerm? TryInfer(int place) => terms.TryInfer(function.Arguments[place]);
 
-    /// <summary>As what it is by itself; a constant as the type that holds it best.</summary>
+    /// <summary>Binds the argument with its inferred type. A constant gets its default type.</summary>
     public BoundTerm Infer(int place) => terms.InferOrPrefer(function.Arguments[place], terms.NameOfArgument(Name, place));
 
     public bool IsNull(int place) => function.Arguments[place] is NullTerm;
 
-    /// <summary>Of a list that is written out.</summary>
+    /// <summary>The number of items in an argument that is a list literal.</summary>
     public int ItemsOf(int place) => function.Arguments[place] is ListTerm list ? list.Items.Length : throw new CqlInvalidException($"Invalid argument {place} of system.{Name}: a vector is needed");
 
     public ComputedTerm Compute(CqlType type, ImmutableArray<BoundTerm> arguments, Func<byte[]?[], byte[]?> compute, bool takesNull = false) => new(Name, type, arguments, compute, takesNull);

@@ -7,7 +7,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>The functions that may stand for a value, each the only one of its name.</summary>
+/// <summary>Binds calls of scalar functions that are not overloaded.</summary>
 internal sealed class FunctionBinder(IdSource ids)
 {
     public BoundTerm Bind(FunctionTerm function, TermBinder terms)
@@ -59,7 +59,7 @@ internal sealed class FunctionBinder(IdSource ids)
         });
     }
 
-    /// <summary><c>intAsBlob(5)</c>, <c>blob_as_int(0x00000005)</c>, and so for every native type.</summary>
+    /// <summary><c>intAsBlob(5)</c>, <c>blob_as_int(0x00000005)</c>, and likewise for every native type.</summary>
     private static BytesConversion? BlobConversion(FunctionArguments arguments)
     {
         const string AsBlob = "asblob", BlobAs = "blobas";

@@ -31,7 +31,7 @@ internal static class JsonFunctions
 
     public static bool IsFromJson(FunctionTerm function) => function.Name is "fromjson" or "from_json";
 
-    /// <summary>A value of the type that is needed where it stands.</summary>
+    /// <summary>Binds fromJson. Its result has the type that the context needs.</summary>
     public static BoundTerm BindFromJson(FunctionTerm function, CqlType type, TermBinder terms)
     {
         var arguments = new FunctionArguments(function, terms);
@@ -49,7 +49,7 @@ internal static class JsonFunctions
         });
     }
 
-    /// <summary>Without its key, which is in columns of its own. Null: a transaction holds the place of an item that is not there yet.</summary>
+    /// <summary>The item as JSON, without its key. Null if the cell has only a write intent for a new item.</summary>
     private static byte[]? JsonOfItem(byte[] cell)
     {
         try

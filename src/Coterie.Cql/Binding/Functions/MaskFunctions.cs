@@ -9,7 +9,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>Values that are shown in part, or not at all.</summary>
+/// <summary>The data masking functions (<c>mask_*</c>), which hide all or part of a value.</summary>
 internal static class MaskFunctions
 {
     private const string Stars = "****";
@@ -41,7 +41,7 @@ internal static class MaskFunctions
         };
     }
 
-    /// <summary>The value, and the name of an algorithm as Java has it; SHA-256 where there is none.</summary>
+    /// <summary>Binds <c>mask_hash(value[, algorithm])</c>. The algorithm has its Java name, and defaults to SHA-256.</summary>
     private static ComputedTerm BindHash(FunctionArguments arguments)
     {
         if (arguments.Count is < 1 or > 2)
@@ -50,7 +50,9 @@ internal static class MaskFunctions
         }
 
         var algorithm = arguments.Count == 2 ? arguments.As(1, NativeType.Text) : new ConstantTerm(NativeType.Text, null);
-        return arguments.Compute(NativeType.Blob, [arguments.Infer(0), algorithm], static values => values[0] is { } value ? Hash(value, values[1] is { } name ? Encoding.UTF8.GetString(name) : "SHA-256") : null, takesNull: true);
+        return arguments.Compute(NativeType.Blob, [arguments.Infer(0), algorithm],
+            static values => values[0] is { } value ? Hash(value, values[1] is { } name ? Encoding.UTF8.GetString(name) : "SHA-256") : null,
+            takesNull: true);
     }
 
     private static byte[] Hash(byte[] value, string algorithm)
@@ -67,7 +69,7 @@ internal static class MaskFunctions
         return CryptographicOperations.HashData(name, value);
     }
 
-    /// <summary>The text, how many letters at its begin and at its end are meant, and what stands for each letter that is hidden.</summary>
+    /// <summary>Binds mask_inner and mask_outer: (text, prefix length, suffix length[, padding character]).</summary>
     private static ComputedTerm BindPart(FunctionArguments arguments, bool inner)
     {
         if (arguments.Count is < 3 or > 4)

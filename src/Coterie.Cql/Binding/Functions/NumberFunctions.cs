@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>Of one number, which the result has the type of.</summary>
+/// <summary>Math functions of one number. The result has the argument's type.</summary>
 internal static class NumberFunctions
 {
     public static ImmutableArray<string> Names { get; } = ["abs", "round", "exp", "log", "log10"];
@@ -23,7 +23,7 @@ internal static class NumberFunctions
         Of("log10", type, Math.Log10, DecimalMath.Log10),
     ]);
 
-    /// <summary>Numbers without a limit are computed as decimals, others as doubles.</summary>
+    /// <summary>Computes decimal and varint as decimals, and all other types as doubles.</summary>
     private static Overload Of(string name, CqlType type, Func<double, double> compute, Func<BigDecimal, BigDecimal> computeDecimal) => new(
         name,
         type,
@@ -32,6 +32,6 @@ internal static class NumberFunctions
             ? values => Numbers.Convert(NativeType.Decimal, computeDecimal(Numbers.ToDecimal(type, values[0])).ToBytes(), type)
             : values => Numbers.Convert(NativeType.Double, Numbers.FromDouble(NativeType.Double, compute(Numbers.ToDouble(type, values[0]))), type));
 
-    /// <summary>Halves go up, as in Java; adding one half first would lift the number below it, too.</summary>
+    /// <summary>Rounds halves up, as Java does. Adding 0.5 first would also round up the double just below 0.5.</summary>
     private static double Rounded(double value) => Math.Floor(value) is var floor && value - floor >= 0.5 ? floor + 1 : floor;
 }

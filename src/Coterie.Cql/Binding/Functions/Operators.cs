@@ -3,7 +3,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>What is written between two values, and the sign before one.</summary>
+/// <summary>The binary operators and unary minus, as function overloads.</summary>
 internal static class Operators
 {
     public const string Negation = "_negate";

@@ -3,6 +3,6 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>One of several functions of a name. Which is meant depends on what it is called with, and on what its value is for.</summary>
-/// <param name="Compute">Of the arguments' values, of which none is null.</param>
+/// <summary>One signature of an overloaded function. It is chosen by the argument types and the needed result type.</summary>
+/// <param name="Compute">Computes the result from the argument values, none of which is null.</param>
 internal sealed record Overload(string Function, CqlType Result, ImmutableArray<CqlType> Parameters, Func<byte[]?[], byte[]?> Compute);

@@ -9,17 +9,17 @@ namespace Coterie.Cql.Binding.Functions;
 internal sealed record Call(Term Term, string Function, ImmutableArray<Term> Arguments);
 
 /// <summary>
-/// Which of the functions of a name a call means, nearly by Cassandra's rules (<c>FunctionResolver</c>): the result must be good for what is needed; the one that the arguments fit exactly is taken, and without one the only that
-/// they may fit. What is made of numbers alone is computed in the type that is needed.
+/// Overload resolution, close to Cassandra's (<c>FunctionResolver</c>). The result must fit the needed type. An exact match of the
+/// arguments wins, or else the only possible match. Expressions of numeric literals are computed in the needed type.
 /// </summary>
-/// <remarks>A call inside of others is looked at a fixed number of times: statements may have a hundred thousand.</remarks>
+/// <remarks>Each nested call is visited a constant number of times, because a statement may have a hundred thousand.</remarks>
 internal sealed class OverloadChoice(TermBinder terms)
 {
     private readonly Dictionary<Term, bool> _areNumbers = new(ReferenceEqualityComparer.Instance);
 
-    /// <param name="needed">Null: nothing says what the value is for.</param>
-    /// <returns>Null: it depends on that, or on a marker's type.</returns>
-    /// <exception cref="CqlInvalidException">None fits.</exception>
+    /// <param name="needed">The needed result type; null if the context does not give one.</param>
+    /// <returns>Null if the choice depends on an unknown result type or on a bind marker's type.</returns>
+    /// <exception cref="CqlInvalidException">No overload fits.</exception>
     public Overload? Choose(Call call, CqlType? needed)
     {
         if (needed is not null && Numbers.IsNumber(needed) && IsOfNumbers(call.Term) && Overloads.Of(call.Function, call.Arguments.Select(_ => needed)) is { } ofOneType)
@@ -54,18 +54,19 @@ internal sealed class OverloadChoice(TermBinder terms)
         {
             var parameter = overload.Parameters[i];
             takes = WithoutParentheses(arguments[i]) is LiteralTerm literal ? Fits.Of(literal, parameter) != Fit.None
-                : types[i] is not { } type || Fits.Of(type, parameter) != Fit.None || (IsComputedOfNumbers(arguments[i]) && Numbers.IsNumber(parameter) && (Numbers.IsWhole(type) || !Numbers.IsWhole(parameter)));
+                : types[i] is not { } type || Fits.Of(type, parameter) != Fit.None
+                    || (IsComputedOfNumbers(arguments[i]) && Numbers.IsNumber(parameter) && (Numbers.IsWhole(type) || !Numbers.IsWhole(parameter)));
         }
 
         return takes;
     }
 
-    /// <summary>What a term is by itself. Null: it may be of several types.</summary>
+    /// <summary>The term's inferred type; null if it could have several types.</summary>
     private CqlType? TypeOf(Term term) => WithoutParentheses(term) is LiteralTerm literal ? Fits.Preferred(literal) : terms.TryInfer(term)?.Type;
 
     private static Term WithoutParentheses(Term term) => term is TupleTerm { Items: [var only] } ? WithoutParentheses(only) : term;
 
-    /// <summary>It may be computed in several types, but for a selection, where nothing says in which.</summary>
+    /// <summary>True for an expression of numeric literals, whose type is flexible. Never in a selection: it has no target type.</summary>
     private bool IsComputedOfNumbers(Term term) => terms.Selection is null && WithoutParentheses(term) is not LiteralTerm && IsOfNumbers(term);
 
     private bool IsOfNumbers(Term term)

@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>From one type of time to another, and down to the begin of a period.</summary>
+/// <summary>Date and time functions: conversions between types, adding durations, and <c>floor</c>.</summary>
 internal static class TimeFunctions
 {
     private const long MillisecondsPerDay = 86_400_000;
@@ -42,7 +42,7 @@ internal static class TimeFunctions
         new("floor", NativeType.Time, [NativeType.Time, NativeType.Duration], static values => FloorOfDay(values[0]!, values[1]!)),
     ];
 
-    /// <summary>The type that a function makes of others; null: it is no conversion.</summary>
+    /// <summary>The result type of a time conversion function; null for any other function.</summary>
     public static CqlType? ResultOf(string function) => Conversions.FirstOrDefault(conversion => conversion.Names.Contains(function)).Type;
 
     /// <summary>A time plus or minus a duration.</summary>
@@ -72,10 +72,11 @@ internal static class TimeFunctions
         });
     }
 
-    /// <summary><c>floor(time, duration[, from])</c>: the begin of the period in which the time lies.</summary>
+    /// <summary><c>floor(time, duration[, from])</c>: the start of the period that contains the time.</summary>
     private static Overload[] Floors(CqlType time, CqlType type) =>
     [
-        new("floor", type, [time, NativeType.Duration], values => Floor(type, TimeUuids.Convert(time, values[0], type), values[1]!, type.Equals(NativeType.Date) ? DateBytes(0) : new byte[sizeof(long)])),
+        new("floor", type, [time, NativeType.Duration],
+            values => Floor(type, TimeUuids.Convert(time, values[0], type), values[1]!, type.Equals(NativeType.Date) ? DateBytes(0) : new byte[sizeof(long)])),
         new("floor", type, [time, NativeType.Duration, type], values => Floor(type, TimeUuids.Convert(time, values[0], type), values[1]!, values[2]!)),
     ];
 
@@ -112,7 +113,7 @@ internal static class TimeFunctions
         return Numbers.FromInteger(NativeType.BigInt, nanoseconds == 0 ? ofDay : ofDay - (ofDay % nanoseconds));
     }
 
-    /// <summary>Periods of months have no fixed length: they are counted from the origin on.</summary>
+    /// <summary>Months have no fixed length, so periods that include months are counted from the origin.</summary>
     private static long Floor(long time, long from, long months, long step, Func<long, int, long> addMonths)
     {
         if (time < from)
@@ -125,7 +126,7 @@ internal static class TimeFunctions
             return step == 0 ? time : from + ((time - from) / step * step);
         }
 
-        // By halves: the last period that has begun.
+        // Binary search for the last period that starts at or before the time.
         var (low, high) = (0L, int.MaxValue / 2 / months);
         while (low < high)
         {

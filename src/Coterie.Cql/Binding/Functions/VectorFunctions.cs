@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
 
-/// <summary>How alike two vectors are, from 0 to 1.</summary>
+/// <summary>Vector similarity functions, with results from 0 to 1.</summary>
 internal static class VectorFunctions
 {
     public static BoundTerm? TryBind(FunctionArguments arguments)

@@ -4,22 +4,22 @@ using System.Buffers.Binary;
 
 namespace Coterie.Cql.Plans.Functions;
 
-/// <summary>A decimal of any length: unscaled × 10^−scale. It computes and is written as Java's, whose values Cassandra answers with.</summary>
+/// <summary>An arbitrary-precision decimal, unscaled × 10^−scale. It computes and formats as Java's does, to match Cassandra.</summary>
 internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
 {
-    /// <summary>A client may choose scales up to 2^31: numbers that lie further apart are not computed with.</summary>
+    /// <summary>The largest scale difference that arithmetic accepts; clients may send scales up to 2^31.</summary>
     private const int PlacesMax = 10_000;
 
-    /// <summary>Digits of a quotient that does not end, and the most places that it has.</summary>
+    /// <summary>The number of digits computed for a non-terminating quotient. QuotientScaleMax caps its scale.</summary>
     private const int QuotientDigits = 32;
     private const int QuotientScaleMax = 1_000;
 
-    /// <summary>A fraction with more zeros at its front is written with an exponent.</summary>
+    /// <summary>A fraction with more leading zeros than this is written with an exponent.</summary>
     private const int ZerosWritten = 6;
 
     public int Precision => Unscaled.IsZero ? 1 : BigInteger.Abs(Unscaled).ToString(CultureInfo.InvariantCulture).Length;
 
-    /// <summary>Of its first digit: 2 for 123.4.</summary>
+    /// <summary>The decimal exponent of the first digit: 2 for 123.4.</summary>
     public int Exponent => checked((int)(Precision - 1 - (long)Scale));
 
     public static BigDecimal Read(ReadOnlySpan<byte> value) => new(new BigInteger(value[sizeof(int)..], isBigEndian: true), BinaryPrimitives.ReadInt32BigEndian(value));
@@ -64,7 +64,7 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
         return new BigDecimal(quotient, scale).WithoutTrailingZeros();
     }
 
-    /// <summary>As Java has it: with the places of what is taken away from the left number, which is the right one times a whole number without zeros at its end.</summary>
+    /// <summary>The remainder with Java's scale: that of left − right × (integer quotient without trailing zeros).</summary>
     /// <exception cref="DivideByZeroException"/>
     public static BigDecimal operator %(BigDecimal left, BigDecimal right)
     {
@@ -74,7 +74,7 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
         return new BigDecimal(rest, scale).Round(Math.Max(left.Scale, whole.Scale + right.Scale));
     }
 
-    /// <summary>The quotient to so many digits; one that ends earlier has no zeros at its end.</summary>
+    /// <summary>Divides to the given number of significant digits. An exact quotient has its trailing zeros removed.</summary>
     /// <exception cref="DivideByZeroException"/>
     public BigDecimal Divide(BigDecimal divisor, int digits)
     {
@@ -84,7 +84,7 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
         return rest.IsZero ? quotient.WithoutTrailingZeros(Scale - (long)divisor.Scale).RoundDigits(digits) : quotient.RoundDigits(digits);
     }
 
-    /// <summary>The quotient with as many places as this has, half to the even neighbour.</summary>
+    /// <summary>Divides at this number's scale, rounding half to even.</summary>
     public BigDecimal DivideEvenly(long divisor)
     {
         var quotient = BigInteger.DivRem(Unscaled, divisor, out var rest);
@@ -92,14 +92,14 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
         return this with { Unscaled = quotient + (half > 0 || (half == 0 && !quotient.IsEven) ? Unscaled.Sign : 0) };
     }
 
-    /// <summary>To so many digits at most, half away from zero.</summary>
+    /// <summary>Rounds to at most this many significant digits, half away from zero.</summary>
     public BigDecimal RoundDigits(int digits)
     {
         var rounded = Round(checked(Scale - Math.Max(0, Precision - digits)));
         return rounded.Precision > digits ? rounded.Round(rounded.Scale - 1) : rounded;
     }
 
-    /// <summary>To so many places, half away from zero.</summary>
+    /// <summary>Rounds to the given scale, half away from zero.</summary>
     public BigDecimal Round(int scale)
     {
         if (scale >= Scale)
@@ -112,7 +112,7 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
         return new BigDecimal(quotient + (BigInteger.Abs(rest) * 2 >= unit ? Unscaled.Sign : 0), scale);
     }
 
-    /// <summary>What stands before the point.</summary>
+    /// <summary>The integer part.</summary>
     public BigInteger ToInteger() => Scale > PlacesMax && Precision < Scale ? 0 : Scale > 0 ? Unscaled / Power(Scale) : Unscaled * Power(-(long)Scale);
 
     public override string ToString()
@@ -130,7 +130,7 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
         return Scale == 0 ? sign + digits : $"{sign}{padded[..^Scale]}.{padded[^Scale..]}";
     }
 
-    /// <param name="scaleMin">Zeros before this place stay.</param>
+    /// <param name="scaleMin">The scale is not reduced below this.</param>
     public BigDecimal WithoutTrailingZeros(long scaleMin = int.MinValue)
     {
         if (Unscaled.IsZero)
@@ -147,7 +147,7 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
         return new BigDecimal(unscaled, scale);
     }
 
-    /// <summary>The unscaled number of the same at a scale that is not less.</summary>
+    /// <summary>The unscaled value at the given scale, which must not be less than this number's.</summary>
     public BigInteger At(int scale) => Unscaled.IsZero ? 0 : Unscaled * Power(scale - (long)Scale);
 
     private static BigInteger Power(long places) => places <= PlacesMax

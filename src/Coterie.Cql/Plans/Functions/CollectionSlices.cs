@@ -3,7 +3,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans.Functions;
 
-/// <summary>Parts of sets and maps, by their keys.</summary>
+/// <summary>Selects elements and slices of sets and maps by key.</summary>
 internal static class CollectionSlices
 {
     public static bool Contains(SetType set, ReadOnlySpan<byte> value, ReadOnlySpan<byte> element)
@@ -20,7 +20,7 @@ internal static class CollectionSlices
         return false;
     }
 
-    /// <summary>What lies between the two keys, with them; null for no end. Without anything it is null if the collection is of many cells, as that is itself.</summary>
+    /// <summary>The elements between two inclusive keys (null is unbounded). An empty multi-cell slice is null.</summary>
     public static byte[]? Slice(CollectionType type, ReadOnlySpan<byte> collection, byte[]? from, byte[]? to)
     {
         var (key, width) = (type.PartType(0), CollectionBytes.Width(type));
@@ -52,5 +52,6 @@ internal static class CollectionSlices
         return result.WrittenSpan.ToArray();
     }
 
-    public static bool IsBetween(CqlType type, ReadOnlySpan<byte> key, byte[]? from, byte[]? to) => (from is null || type.CompareValues(key, from) >= 0) && (to is null || type.CompareValues(key, to) <= 0);
+    public static bool IsBetween(CqlType type, ReadOnlySpan<byte> key, byte[]? from, byte[]? to) =>
+        (from is null || type.CompareValues(key, from) >= 0) && (to is null || type.CompareValues(key, to) <= 0);
 }

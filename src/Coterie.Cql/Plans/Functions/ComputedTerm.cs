@@ -4,9 +4,9 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans.Functions;
 
-/// <summary>A function of other terms, computed at each execution, or for each row.</summary>
-/// <param name="compute">Of the arguments' values; null for null.</param>
-/// <param name="takesNull">Otherwise null makes null.</param>
+/// <summary>A function of other terms, computed once per execution or once per row.</summary>
+/// <param name="compute">Computes the result from the argument values. A null array stands for a CQL null.</param>
+/// <param name="takesNull">If false, any null argument makes the result null.</param>
 internal sealed class ComputedTerm(string function, CqlType type, ImmutableArray<BoundTerm> arguments, Func<byte[]?[], byte[]?> compute, bool takesNull = false) : ConstructedTerm(type, arguments)
 {
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
@@ -22,7 +22,7 @@ internal sealed class ComputedTerm(string function, CqlType type, ImmutableArray
                 throw new CqlInvalidException($"Invalid unset value for argument {i} of {function}");
             }
 
-            // Some drivers send a number of no bytes, which is none.
+            // Some drivers send a number as zero bytes, which counts as null.
             values[i] = state == ValueState.Null || (value.IsEmpty && !IsText(Parts[i].Type)) ? null : value.ToArray();
             if (values[i] is null && !takesNull)
             {
@@ -45,14 +45,14 @@ internal sealed class ComputedTerm(string function, CqlType type, ImmutableArray
     private static bool IsText(CqlType type) => type.IsOftenLarge;
 }
 
-/// <summary>What the selected row has at a place.</summary>
+/// <summary>A term that reads one value of the current row.</summary>
 internal sealed class RowValue(Projected place, CqlType type) : BoundTerm(type)
 {
     public Projected Place { get; } = place;
 
     public override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)
     {
-        // Others are read into the same buffer before it is used.
+        // Copies the value, because other values are read into the same buffer before this one is used.
         var isThere = context.Row!.TryGet(Place, out var value);
         bytes = isThere ? value.ToArray() : default(ReadOnlySpan<byte>);
         return isThere ? ValueState.Set : ValueState.Null;

@@ -3,15 +3,15 @@ using System.Numerics;
 
 namespace Coterie.Cql.Plans.Functions;
 
-/// <summary>Exponentials and logarithms of decimals to 32 digits. They are computed with whole numbers, as so many parts of one.</summary>
+/// <summary>Exponentials and logarithms of decimals to 32 digits, computed in fixed-point integer arithmetic.</summary>
 internal static class DecimalMath
 {
     private const int Digits = 32;
 
-    /// <summary>Places that are computed beyond those that are wanted.</summary>
+    /// <summary>Extra digits computed beyond the requested precision.</summary>
     private const int GuardDigits = 30;
 
-    /// <summary>An exponential has more places than anybody wants long before.</summary>
+    /// <summary>The largest argument of exp. Results become uselessly large well below it.</summary>
     private const int ExponentMax = 1_000_000_000;
 
     /// <exception cref="OverflowException"/>
@@ -37,7 +37,7 @@ internal static class DecimalMath
     /// <exception cref="ArithmeticException">The number is not above zero.</exception>
     public static BigDecimal Log10(BigDecimal value)
     {
-        // As Cassandra's library does it: 100 has the logarithm 2, and 1000 has 3.0000000000000000000000000000000.
+        // Matches Cassandra's library: log10(100) is 2, and log10(1000) is 3.0000000000000000000000000000000.
         var precision = Digits + 2;
         return Log(value, precision).Divide(Log(new BigDecimal(10, 0), precision), precision).RoundDigits(Digits);
     }
@@ -54,13 +54,13 @@ internal static class DecimalMath
             return new BigDecimal(0, 0);
         }
 
-        // What is near one has a logarithm near zero, which takes so many places more.
+        // A value near one has a logarithm near zero, which needs correspondingly more decimal places.
         var exponent = value.Exponent;
         var places = digits + GuardDigits + (exponent is 0 or -1 ? Math.Max(0, -(value + new BigDecimal(-1, 0)).Exponent) : 0);
         var one = BigInteger.Pow(10, places);
         var mantissa = new BigDecimal(value.Unscaled, value.Precision - 1).Round(places);
 
-        // log(m) = y + log(m / e^y), of which the second is next to nothing if y is nearly right.
+        // log(m) = y + log(m / e^y), where the second term is tiny if y is a good estimate.
         var near = BigDecimal.Parse(Math.Log(double.Parse(mantissa.Round(17).ToString(), CultureInfo.InvariantCulture)).ToString("F17", CultureInfo.InvariantCulture));
         var (power, tens) = Exp(-near, places);
         var rest = mantissa.At(places) * power / one;
@@ -69,7 +69,7 @@ internal static class DecimalMath
         return new BigDecimal(result, places).RoundDigits(digits);
     }
 
-    /// <summary>e^value = result × 10^exponent, the result being so many parts of one, and below ten.</summary>
+    /// <summary>e^value = result × 10^exponent, where result is a fixed-point number below ten.</summary>
     private static (BigInteger Result, int Exponent) Exp(BigDecimal value, int places)
     {
         const int Halvings = 8;
@@ -96,7 +96,7 @@ internal static class DecimalMath
     /// <summary>10 = 2^3 × 5/4.</summary>
     private static BigInteger LogOfTen(BigInteger one) => (3 * LogNearOne(2 * one, one)) + LogNearOne(5 * one / 4, one);
 
-    /// <summary>log(x) = 2 artanh((x - 1) / (x + 1)), a series that is the shorter the nearer the number is to one.</summary>
+    /// <summary>log(x) = 2 artanh((x - 1) / (x + 1)). The series converges faster as x approaches one.</summary>
     private static BigInteger LogNearOne(BigInteger value, BigInteger one)
     {
         var ratio = (value - one) * one / (value + one);

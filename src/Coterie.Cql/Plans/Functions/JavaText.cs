@@ -8,12 +8,12 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans.Functions;
 
-/// <summary>Values of native types as text, as Cassandra's casts and JSON write them, which is how Java does.</summary>
+/// <summary>Formats native values as Java does, to match the text of Cassandra's casts and JSON.</summary>
 internal static class JavaText
 {
     private const long NanosecondsPerSecond = 1_000_000_000;
 
-    /// <summary>Not empty.</summary>
+    /// <summary>Formats a value, which must not be empty.</summary>
     public static string Of(CqlType type, ReadOnlySpan<byte> value) => type.CqlName switch
     {
         "text" or "ascii" => Encoding.UTF8.GetString(value),
@@ -31,7 +31,7 @@ internal static class JavaText
         _ => new BigInteger(value, isBigEndian: true).ToString(CultureInfo.InvariantCulture),
     };
 
-    /// <param name="separator">Between date and time.</param>
+    /// <param name="separator">The character between the date and the time.</param>
     public static string Timestamp(long milliseconds, char separator)
     {
         var day = Math.DivRem(milliseconds, 86_400_000, out var rest);
@@ -51,16 +51,17 @@ internal static class JavaText
         return string.Create(CultureInfo.InvariantCulture, $"{seconds / 3_600:00}:{seconds / 60 % 60:00}:{seconds % 60:00}.{nanoseconds % NanosecondsPerSecond:000000000}");
     }
 
-    /// <summary>An IPv6 address has all its parts.</summary>
+    /// <summary>Formats an IP address. An IPv6 address is written in full, with all eight groups.</summary>
     private static string Address(ReadOnlySpan<byte> value)
     {
         var address = new IPAddress(value);
         return address.AddressFamily == AddressFamily.InterNetwork
             ? address.ToString()
-            : string.Join(':', Enumerable.Range(0, 8).Select(part => ((address.GetAddressBytes()[2 * part] << 8) | address.GetAddressBytes()[(2 * part) + 1]).ToString("x", CultureInfo.InvariantCulture)));
+            : string.Join(':', Enumerable.Range(0, 8).Select(part =>
+                ((address.GetAddressBytes()[2 * part] << 8) | address.GetAddressBytes()[(2 * part) + 1]).ToString("x", CultureInfo.InvariantCulture)));
     }
 
-    /// <summary>Always with a fraction; with an exponent from ten millions on, and below a thousandth.</summary>
+    /// <summary>Formats as Java does: always with a fraction, and with an exponent from 10^7 up and below 10^-3.</summary>
     private static string Floating(double value, string shortest)
     {
         if (!double.IsFinite(value))

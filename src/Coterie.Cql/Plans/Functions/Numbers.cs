@@ -6,28 +6,28 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans.Functions;
 
-/// <summary>Values of the types of numbers: from one to another, and computed with, as Java does for Cassandra.</summary>
+/// <summary>Conversions and arithmetic on numeric values, with the Java semantics that Cassandra has.</summary>
 internal static class Numbers
 {
-    /// <summary>From the smallest on. Of two whole numbers the result has the larger type.</summary>
+    /// <summary>The integer types, smallest first. An operation on two integers has the larger type.</summary>
     private static readonly CqlType[] Whole = [NativeType.TinyInt, NativeType.SmallInt, NativeType.Int, NativeType.BigInt, NativeType.Varint];
 
-    /// <summary>From the largest on: of functions that would all do, the first loses least.</summary>
+    /// <summary>The numeric types, largest first, so that the first matching overload loses the least precision.</summary>
     public static ImmutableArray<CqlType> All { get; } = [NativeType.Decimal, NativeType.Double, NativeType.Float, .. Enumerable.Reverse(Whole)];
 
-    /// <summary>What functions of numbers take: counters, too, which no function makes of anything else.</summary>
+    /// <summary>The argument types of numeric functions. They include counter, to which no function converts.</summary>
     public static ImmutableArray<CqlType> Operands { get; } = [.. All, NativeType.Counter];
 
     public static bool IsNumber(CqlType type) => IsWhole(type) || IsFloating(type) || type.Equals(NativeType.Decimal);
 
     public static bool IsWhole(CqlType type) => SizeOf(type) >= 0;
 
-    /// <summary>Its place among the whole numbers; −1: it is none.</summary>
+    /// <summary>The type's rank among the integer types; −1 if it is not one.</summary>
     private static int SizeOf(CqlType type) => Array.IndexOf(Whole, type.Equals(NativeType.Counter) ? NativeType.BigInt : type);
 
     private static bool IsFloating(CqlType type) => type.Equals(NativeType.Float) || type.Equals(NativeType.Double);
 
-    /// <summary>The type of what is computed from two numbers.</summary>
+    /// <summary>The result type of an operation on two numbers.</summary>
     public static CqlType Common(CqlType left, CqlType right)
     {
         if (IsWhole(left) && IsWhole(right))
@@ -45,12 +45,15 @@ internal static class Numbers
         return isFloat ? NativeType.Float : NativeType.Double;
     }
 
-    /// <summary>The least type that a number in a statement has where nothing says which.</summary>
+    /// <summary>The smallest type that holds a numeric literal, used when the context gives no type.</summary>
     public static CqlType TypeOf(string number, bool isWhole)
     {
         if (!isWhole)
         {
-            return number is "NaN" or "Infinity" or "-Infinity" || double.TryParse(number, CultureInfo.InvariantCulture, out var value) && double.IsFinite(value) && BigDecimal.Parse(number).WithoutTrailingZeros() == BigDecimal.Parse(value.ToString("R", CultureInfo.InvariantCulture)).WithoutTrailingZeros()
+            return number is "NaN" or "Infinity" or "-Infinity"
+                || double.TryParse(number, CultureInfo.InvariantCulture, out var value) && double.IsFinite(value)
+                && BigDecimal.Parse(number).WithoutTrailingZeros()
+                == BigDecimal.Parse(value.ToString("R", CultureInfo.InvariantCulture)).WithoutTrailingZeros()
                 ? NativeType.Double
                 : NativeType.Decimal;
         }
@@ -59,8 +62,8 @@ internal static class Numbers
     }
 
     /// <param name="symbol">One of <c>+ - * / %</c>.</param>
-    /// <param name="type">Of the result: what <see cref="Common"/> says.</param>
-    /// <exception cref="DivideByZeroException">Whole numbers and decimals cannot be divided by zero.</exception>
+    /// <param name="type">The result type, from <see cref="Common"/>.</param>
+    /// <exception cref="DivideByZeroException">An integer or decimal is divided by zero.</exception>
     public static byte[] Compute(char symbol, CqlType type, CqlType leftType, ReadOnlySpan<byte> left, CqlType rightType, ReadOnlySpan<byte> right)
     {
         if (IsWhole(type))
@@ -99,7 +102,7 @@ internal static class Numbers
         : IsWhole(type) ? FromInteger(type, -ToInteger(type, value))
         : FromDouble(type, -ToDouble(type, value));
 
-    /// <summary>What is too large for the type loses its first bits, as in Java.</summary>
+    /// <summary>Converts between numeric types. As in Java, a value too large for the type loses its high bits.</summary>
     public static byte[] Convert(CqlType from, ReadOnlySpan<byte> value, CqlType to) =>
         to.Equals(NativeType.Decimal) ? ToDecimal(from, value).ToBytes()
         : IsFloating(to) ? FromDouble(to, ToDouble(from, value))
@@ -122,13 +125,14 @@ internal static class Numbers
             return new BigDecimal(new BigInteger(value, isBigEndian: true), 0);
         }
 
-        // By its text: 0.1 as a float is 0.1 as a decimal.
+        // Converts through text, so that the float 0.1 becomes the decimal 0.1.
         var text = JavaText.Of(type, value);
         return text is "NaN" or "Infinity" or "-Infinity" ? throw new CqlInvalidException($"A {text} cannot be converted to a decimal") : BigDecimal.Parse(text);
     }
 
     /// <summary>
-    /// Beside a decimal Cassandra takes the double of a number by its text: 2 is 2.0, and 0.1 as a float is 0.10000000149011612. Only whole numbers that no double holds are exact here.
+    /// Converts an operand of decimal arithmetic as Cassandra does, through the text of its double: 2 is 2.0, and the float 0.1 is
+    /// 0.10000000149011612. Only integers that a double cannot hold are converted exactly instead.
     /// </summary>
     private static BigDecimal DecimalOperand(CqlType type, ReadOnlySpan<byte> value)
     {
@@ -184,7 +188,7 @@ internal static class Numbers
         _ => left % right,
     };
 
-    /// <summary>A fraction that is too large becomes the greatest int or bigint, and only then loses bits.</summary>
+    /// <summary>Clamps a floating-point value to the range of bigint or int. Narrower types then drop the high bits.</summary>
     private static BigInteger Saturated(double value, CqlType to) => double.IsNaN(value) ? 0
         : to.Equals(NativeType.BigInt) ? value >= long.MaxValue ? long.MaxValue : value <= long.MinValue ? long.MinValue : (long)value
         : value >= int.MaxValue ? int.MaxValue : value <= int.MinValue ? int.MinValue : (int)value;
