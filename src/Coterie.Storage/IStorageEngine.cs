@@ -4,68 +4,69 @@ using Coterie.Model.Formats;
 namespace Coterie.Storage;
 
 /// <summary>
-/// A node's ordered, durable, crash-safe map. Two implementations pass one contract suite: RocksDB, and a memory engine that can crash.
+/// A node's ordered, durable, crash-safe key-value store. Two implementations pass the same contract tests: RocksDB, and an in-memory
+/// engine that simulates crashes.
 /// </summary>
 /// <remarks>
-/// Writes have one caller: the writer loop (<see cref="Writer.IStorageWriter"/>). Reads may come from anywhere at any time and see whole
-/// batches or nothing of them. After <see cref="StorageFailedException"/> the engine takes no more writes; <see cref="StorageFullException"/>
-/// is milder: that batch was not applied, and a later one may be.
+/// Only the writer loop (<see cref="Writer.IStorageWriter"/>) writes. Reads may come from any thread, and see each batch whole or not at
+/// all. After <see cref="StorageFailedException"/> the engine accepts no more writes. After <see cref="StorageFullException"/> that batch
+/// was not applied, but a later one may succeed.
 /// </remarks>
 public interface IStorageEngine : IAsyncDisposable
 {
     /// <summary>
-    /// Applies the batch as one atom and completes after it is durable (the fsync has returned), and with it all batches before it; of a batch that is not
-    /// <see cref="StorageBatch.IsSynced"/>, when it has been given to the system: it outlives the process, and not yet the machine. A machine that goes down
-    /// takes batches that were not synced from the end only, each whole. An empty batch that is synced needs no space.
+    /// Applies the batch atomically, and completes once it and all earlier batches are fsynced. A batch that is not
+    /// <see cref="StorageBatch.IsSynced"/> completes once the OS has it, so it survives a process crash but not a power loss. A power loss
+    /// drops only a suffix of whole unsynced batches. An empty synced batch needs no disk space.
     /// </summary>
-    /// <exception cref="StorageFullException">No space. Nothing of the batch was applied.</exception>
-    /// <exception cref="StorageFailedException">The disk failed; what was applied is unknown. The engine accepts nothing more.</exception>
+    /// <exception cref="StorageFullException">The disk is full. Nothing of the batch was applied.</exception>
+    /// <exception cref="StorageFailedException">The disk failed, and the batch's fate is unknown. No more writes are accepted.</exception>
     ValueTask CommitAsync(StorageBatch batch);
 
     /// <summary>
-    /// Appends the value to <paramref name="destination"/>. With <paramref name="cachedOnly"/> it never touches the disk and answers
-    /// <see cref="GetResult.NotCached"/> where it would have to.
+    /// Appends the value to <paramref name="destination"/>. With <paramref name="cachedOnly"/>, returns <see cref="GetResult.NotCached"/>
+    /// instead of reading the disk.
     /// </summary>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly);
 
-    /// <summary>Entries with <c>lower ≤ key &lt; upper</c>, in order of bytes, or the reverse of it. Sees one consistent state. Dispose it.</summary>
+    /// <summary>Scans a consistent snapshot of <c>lower ≤ key &lt; upper</c> in byte order, or in reverse. Dispose the cursor.</summary>
     IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse);
 
-    /// <summary>The same in order, for whoever reads much once, in the background: it does not take the place of what others read in the cache.</summary>
+    /// <summary>A forward scan for large one-off background reads. It does not evict other data from the block cache.</summary>
     IStorageCursor ScanOnce(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) => Scan(area, lower, upper, reverse: false);
 
     /// <summary>
-    /// Runs work that may wait for the disk where it is allowed to wait: the bounded I/O pool (RocksDB), or at once (memory).
-    /// False: the pool's queue is full; the caller refuses the request.
+    /// Schedules work that may block on the disk: on the bounded I/O pool (RocksDB), or inline (memory). Returns false if the pool's queue
+    /// is full; the caller then rejects the request.
     /// </summary>
     bool TrySchedule(IStorageWork work);
 
     /// <summary>
-    /// The format level of what is stored: nothing of a greater one has been written. Checked when the store is opened, by which a program that does not read it is
-    /// refused (<see cref="StorageTooNewException"/>). A new store has <see cref="FormatLevel.Zero"/>.
+    /// The store's format level: no data of a higher level has been written. A program that cannot read this level fails to open the store
+    /// (<see cref="StorageTooNewException"/>). A new store has <see cref="FormatLevel.Zero"/>.
     /// </summary>
     FormatLevel Format { get; }
 
     /// <summary>
-    /// Completes when the store durably has at least this level, which the program must read: before anything of it is written. Never lowers. Safe beside reads and
-    /// writes, and from anywhere; a crash leaves the old level or the new one.
+    /// Durably raises the format level; never lowers it. Call it before writing data of that level, which this program must support. It is
+    /// thread-safe alongside reads and writes. A crash leaves the old level or the new one.
     /// </summary>
-    /// <exception cref="StorageFullException">No space. The level is what it was.</exception>
-    /// <exception cref="StorageFailedException">The disk failed. Which level the store has is known when it is opened again.</exception>
+    /// <exception cref="StorageFullException">The disk is full. The level is unchanged.</exception>
+    /// <exception cref="StorageFailedException">The disk failed. The level is unknown until the store is reopened.</exception>
     ValueTask RaiseFormatAsync(FormatLevel level);
 
-    /// <summary>Approximate bytes held, for <c>status</c>.</summary>
+    /// <summary>The approximate size of the store in bytes, for <c>status</c>.</summary>
     long ApproximateBytes();
 
-    /// <summary>There is so little space left that what is not needed should go before writes are refused.</summary>
+    /// <summary>True if disk space is so low that dispensable data should be deleted before writes are rejected.</summary>
     bool IsRunningFull => false;
 
-    /// <summary>Rows are refused for lack of space.</summary>
+    /// <summary>True if row writes are being rejected because the disk is full.</summary>
     bool IsFull => false;
 
-    /// <summary>About how much room is taken by what lies between two keys. May wait for the disk, but reads no entry if the engine has an index that tells.</summary>
-    /// <exception cref="StorageFailedException">It could not be read.</exception>
+    /// <summary>The approximate size of a key range. May block on the disk, but reads no entries if the engine's index can tell.</summary>
+    /// <exception cref="StorageFailedException">The range could not be read.</exception>
     long ApproximateBytes(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
         var bytes = 0L;
@@ -95,11 +96,14 @@ public interface IStorageWork
 /// <summary>A position in a scan. Key and value are valid until the next call.</summary>
 public interface IStorageCursor : IDisposable
 {
-    /// <summary>Moves to the next entry (the first, at the first call). False at the end.</summary>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
+    /// <summary>Moves to the next entry, or to the first on the first call. Returns false at the end.</summary>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     bool MoveNext();
 
-    /// <summary>The next call of <see cref="MoveNext"/> finds the first entry from this key on; in reverse the last before it. It lies ahead, and within the bounds.</summary>
+    /// <summary>
+    /// Makes the next <see cref="MoveNext"/> go to the first entry at or after the key (in reverse, the last before it). The key must be
+    /// ahead of the cursor and within its bounds.
+    /// </summary>
     void SkipTo(ReadOnlySpan<byte> key);
 
     ReadOnlySpan<byte> Key { get; }

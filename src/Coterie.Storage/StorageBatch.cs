@@ -7,23 +7,23 @@ public enum BatchOperation : byte
 {
     Put = 1,
 
-    /// <summary>Joins the value with what is there, by the one merge of the model. <see cref="StorageArea.Data"/> only.</summary>
+    /// <summary>Merges the value into the stored row with the row merge function. <see cref="StorageArea.Data"/> only.</summary>
     Merge = 2,
     Delete = 3,
 
     /// <summary>Removes keys from <c>key</c> up to, not including, <c>value</c>.</summary>
     DeleteRange = 4,
 
-    /// <summary><see cref="Merge"/> of what another replica has had for a while: nobody need wait for it to be everywhere.</summary>
+    /// <summary>A <see cref="Merge"/> of older data from another replica, which does not count as a recent write.</summary>
     MergeSettled = 5,
 }
 
 /// <summary>
-/// Operations that become durable together, in order, in one reusable buffer. Filled by the writer loop, read by the engine.
+/// An atomic, ordered list of storage operations in one reusable buffer. The writer loop fills it, and the engine reads it.
 /// </summary>
 public sealed class StorageBatch
 {
-    // Operation, area, length of the key, length of the value.
+    // The header of an operation: kind, area, key length, value length.
     private const int HeaderBytes = 1 + 1 + 4 + 4;
     private const int InitialBytes = 64 * 1024;
 
@@ -42,29 +42,29 @@ public sealed class StorageBatch
     public int Bytes { get; private set; }
 
     /// <summary>
-    /// The commit waits for the disk. If false, a committed batch survives the death of the process, but that of the machine only once a later batch is synced.
+    /// Whether the commit waits for fsync. If not, the batch survives a process crash, but a power loss only once a later batch is synced.
     /// Set by the writer; true by default.
     /// </summary>
     public bool IsSynced { get; set; } = true;
 
-    /// <summary>All its writes may: see <see cref="Writer.IPendingWrite.MayUseReserve"/>.</summary>
+    /// <summary>True if all its writes may use the disk reserve: see <see cref="Writer.IPendingWrite.MayUseReserve"/>.</summary>
     public bool MayUseReserve { get; set; }
 
-    /// <summary>Something in it must be synced before anybody is told of it, whatever the writer's mode: the node's own state, or what asked for it.</summary>
+    /// <summary>True if the batch needs an fsync in every sync mode: it has node-local state, or a write asked for it.</summary>
     public bool MustBeSynced { get; private set; }
 
     /// <summary>
-    /// A lower bound in milliseconds: everything in this batch that may be purged one day was formed, or expires, at this time or later.
-    /// <see cref="long.MinValue"/>: not known.
+    /// A lower bound (milliseconds) on the creation or expiry time of all purgeable data in this batch; <see cref="long.MinValue"/> if
+    /// unknown.
     /// </summary>
     public long OldestFormed => _oldestFormed ?? long.MinValue;
 
-    /// <summary>Lowers <see cref="OldestFormed"/> to this time (milliseconds): nothing in the rows being added was formed, or expires, earlier.</summary>
+    /// <summary>Lowers <see cref="OldestFormed"/> to the earliest creation or expiry time (milliseconds) of the rows being added.</summary>
     public void NoteFormed(long milliseconds) => _oldestFormed = Math.Min(_oldestFormed ?? long.MaxValue, milliseconds);
 
     public void Put(StorageArea area, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Append(BatchOperation.Put, area, key, value);
 
-    /// <summary>For what is promised to others whatever the writer's mode. What is put into <see cref="StorageArea.Local"/> need not ask.</summary>
+    /// <summary>Forces an fsync in every sync mode, for promises to other nodes. Implied by writes to the Local area.</summary>
     public void RequireSync() => MustBeSynced = true;
 
     public void Merge(StorageArea area, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -73,7 +73,7 @@ public sealed class StorageBatch
         Append(BatchOperation.Merge, area, key, value);
     }
 
-    /// <summary>As <see cref="Merge"/>, of what another replica has had for a while: it does not count as written a moment ago.</summary>
+    /// <summary>Like <see cref="Merge"/>, for older data from another replica, which does not count as a recent write.</summary>
     public void MergeSettled(StorageArea area, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         Check.Request(area == StorageArea.Data);
@@ -95,10 +95,10 @@ public sealed class StorageBatch
 
     public Enumerator GetEnumerator() => new(_buffer.AsSpan(0, Bytes));
 
-    /// <summary>The operations that were added after the batch had this many bytes.</summary>
+    /// <summary>The operations that were added after this byte offset.</summary>
     internal Suffix From(int bytes) => new(_buffer.AsSpan(bytes, Bytes - bytes));
 
-    /// <summary>Takes back what was added after the batch had this many operations and bytes.</summary>
+    /// <summary>Rolls the batch back to an earlier operation count and size.</summary>
     internal void Rewind(int count, int bytes)
     {
         Check.That(count <= Count && bytes <= Bytes);
@@ -135,7 +135,7 @@ public sealed class StorageBatch
         public Enumerator GetEnumerator() => new(_operations);
     }
 
-    /// <summary>Walks the operations in the order in which they were added.</summary>
+    /// <summary>Enumerates the operations in the order in which they were added.</summary>
     public ref struct Enumerator
     {
         private ReadOnlySpan<byte> _rest;

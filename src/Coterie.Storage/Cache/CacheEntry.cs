@@ -2,46 +2,46 @@ using System.Runtime.InteropServices;
 
 namespace Coterie.Storage.Cache;
 
-/// <summary>An entry where it lies: a head, the key, the value, room for a longer one.</summary>
+/// <summary>A view of a cache entry in native memory: a header, the key, the value, and spare room for a longer value.</summary>
 internal readonly unsafe struct CacheEntry(byte* memory)
 {
     private const int Alignment = 8;
     private const int MergedBytesMax = 4 * 1024;
 
-    /// <summary>So that a row that a write has made longer mostly stays where it is.</summary>
+    /// <summary>Spare room, so that a row that grows with a write can usually be updated in place.</summary>
     private const int SpareBytes = 16;
 
-    /// <summary>The same of a row that is not merged for each write to it.</summary>
+    /// <summary>The spare room of a long row, which holds later writes instead of merging each into the row.</summary>
     private const int SpareBytesOfLong = 8 * 1024;
 
-    /// <summary>The position of the next entry with the same place in the table; negative: none.</summary>
+    /// <summary>The position of the next entry in the same hash bucket; negative if there is none.</summary>
     public ref int Next => ref Head->Next;
 
     public uint Hash => Head->Hash;
 
-    /// <summary>Of batches under way, to this key. While there is one the entry is hidden.</summary>
+    /// <summary>The number of batches in flight that write to this key. The entry is hidden while it is above zero.</summary>
     public ref int Writes => ref Head->Writes;
 
-    /// <summary>False: nothing leads to it any more.</summary>
+    /// <summary>False once the entry has been removed from the hash table.</summary>
     public ref bool IsLinked => ref Head->IsLinked;
 
-    /// <summary>False: it says that the engine has nothing for the key.</summary>
+    /// <summary>False for a negative entry, which records that the engine has no value for the key.</summary>
     public bool Exists => Head->Exists;
 
     public ReadOnlySpan<byte> Key => new(memory + sizeof(EntryHead), Head->KeyLength);
 
     public ReadOnlySpan<byte> Value => new(memory + sizeof(EntryHead) + Head->KeyLength, Head->ValueLength);
 
-    /// <summary>The row is not here, since it has no room here: only that it is so long.</summary>
+    /// <summary>True if the entry records only that the row is too long to cache.</summary>
     public ref bool IsTooLong => ref Head->IsTooLong;
 
-    /// <summary>What was written to a long row since, merged.</summary>
+    /// <summary>The merge of all writes to a long row since its value was cached.</summary>
     public ReadOnlySpan<byte> Since => new(memory + sizeof(EntryHead) + Head->KeyLength + Head->ValueLength, Head->SinceLength);
 
-    /// <summary>A longer row is not merged here for each write to it.</summary>
+    /// <summary>True if the row is too long to be merged again on every write.</summary>
     public bool IsLong => Head->ValueLength > MergedBytesMax;
 
-    /// <summary>With head and room.</summary>
+    /// <summary>The entry's total size, including its header and spare room.</summary>
     public int Bytes => Head->Bytes;
 
     private EntryHead* Head => (EntryHead*)memory;
@@ -55,7 +55,7 @@ internal readonly unsafe struct CacheEntry(byte* memory)
         key.CopyTo(new Span<byte>(memory + sizeof(EntryHead), key.Length));
     }
 
-    /// <summary>False: there is no room for it.</summary>
+    /// <summary>Replaces the value. Returns false if it does not fit.</summary>
     public bool TrySet(bool exists, ReadOnlySpan<byte> value)
     {
         var start = sizeof(EntryHead) + Head->KeyLength;
@@ -72,7 +72,7 @@ internal readonly unsafe struct CacheEntry(byte* memory)
         return true;
     }
 
-    /// <summary>False: there is no room for it.</summary>
+    /// <summary>Replaces the later writes stored after a long row. Returns false if they do not fit.</summary>
     public bool TrySetSince(ReadOnlySpan<byte> since)
     {
         var start = sizeof(EntryHead) + Head->KeyLength + Head->ValueLength;

@@ -2,22 +2,22 @@ using System.Runtime.InteropServices;
 
 namespace Coterie.Storage.Cache;
 
-/// <summary>Entries one after the other, outside the collector's heap: memory that it neither walks nor moves.</summary>
+/// <summary>A block of native memory that holds consecutive cache entries. The garbage collector neither scans nor moves it.</summary>
 internal sealed unsafe class CacheSegment(int bytes)
 {
     private readonly byte* _memory = (byte*)NativeMemory.Alloc((nuint)bytes);
 
     ~CacheSegment() => NativeMemory.Free(_memory);
 
-    /// <summary>Bytes of entries.</summary>
+    /// <summary>The number of bytes used by entries.</summary>
     public int Filled { get; private set; }
 
     public bool HasRoom(int more) => Filled + more <= bytes;
 
     public CacheEntry At(int offset) => new(_memory + offset);
 
-    /// <summary>Where the new entry is.</summary>
-    /// <param name="entryBytes">As <see cref="CacheEntry.BytesFor"/> says, and there is room for it.</param>
+    /// <summary>Reserves space for an entry, and returns its offset.</summary>
+    /// <param name="entryBytes">The size from <see cref="CacheEntry.BytesFor"/>. The segment must have room for it.</param>
     public int Append(int entryBytes)
     {
         var offset = Filled;

@@ -4,29 +4,30 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Cache;
 
-/// <summary>Whether what a reader is about to find may be put in: not if anything was written there since.</summary>
+/// <summary>Lets a reader cache the value that it reads after a miss, unless the key's stripe has been written in between.</summary>
 internal readonly record struct CachePermit(bool IsGiven, uint Closings, uint Version);
 
 /// <summary>
-/// A part of the cache: a hash table whose entries lie in segments outside the collector's heap. When all segments are full the oldest is emptied and filled anew.
+/// One shard of the row cache: a hash table whose entries live in native-memory segments. When all segments are full, the oldest is evicted
+/// and reused.
 /// </summary>
 /// <remarks>
-/// Invariant: an entry that is not hidden is what the engine holds. Keys share a stripe with others, which says how often any of them was written and whether one is being written now: that is
-/// remembered for all keys, also for those that are not here.
+/// Invariant: an entry that is not hidden equals the engine's value. Every key, cached or not, maps to a stripe, which counts the writes to
+/// its keys and tracks whether one is in flight.
 /// </remarks>
 internal sealed class CacheShard
 {
     private const int StripeCount = 1024;
     private const int EntriesOfSegmentMin = 4;
 
-    /// <summary>Room for one of the longest rows.</summary>
+    /// <summary>The largest segment size: enough for a row of the maximum size.</summary>
     public const int SegmentBytesMax = Limits.RowBytesMax + (1024 * 1024);
     public const int SegmentsMin = 8;
 
-    /// <summary>Rows that are read whole are not kept if they are longer: copying them is what they cost. Those of which parts are taken may fill a segment.</summary>
+    /// <summary>The largest cached row for whole-row reads, whose cost is the copy. Rows read in part may fill a segment.</summary>
     private const int WholeBytesMax = 1024 * 1024;
 
-    /// <summary>Whoever must not wait for the disk must not walk through more than this either.</summary>
+    /// <summary>The largest row that a non-blocking (cachedOnly) read may process.</summary>
     private const int AtOnceBytesMax = 64 * 1024;
 
     private readonly TrackedLock _lock = new();
@@ -62,7 +63,10 @@ internal sealed class CacheShard
         }
     }
 
-    /// <summary>True: <paramref name="found"/> is the answer. False: the engine has to be asked, and with the permit what it says may be put in.</summary>
+    /// <summary>
+    /// Returns true if <paramref name="found"/> is the result. On false, the caller reads the engine, and caches the value using the
+    /// permit.
+    /// </summary>
     public bool TryGet(ulong hash, ReadOnlySpan<byte> key, PooledBuffer destination, bool cachedOnly, IRowSelector? selector, out GetResult found, out CachePermit permit)
     {
         using (_lock.Enter())
@@ -90,7 +94,7 @@ internal sealed class CacheShard
         }
     }
 
-    /// <summary>Whether there was no room for the row when it was read.</summary>
+    /// <summary>Whether the row was too long to cache when it was last read.</summary>
     public bool IsTooLong(ulong hash, ReadOnlySpan<byte> key)
     {
         using (_lock.Enter())
@@ -100,7 +104,7 @@ internal sealed class CacheShard
         }
     }
 
-    /// <param name="exists">False: the engine has nothing for the key.</param>
+    /// <param name="exists">False if the engine has no value for the key.</param>
     public void Add(ulong hash, ReadOnlySpan<byte> key, bool exists, ReadOnlySpan<byte> value, in CachePermit permit, bool isSelected = false)
     {
         if (!permit.IsGiven)
@@ -127,7 +131,7 @@ internal sealed class CacheShard
         }
     }
 
-    /// <summary>A batch is about to write this key.</summary>
+    /// <summary>Hides a key that a batch is about to write.</summary>
     public void Hide(ulong hash, ReadOnlySpan<byte> key)
     {
         using (_lock.Enter())
@@ -143,7 +147,7 @@ internal sealed class CacheShard
         }
     }
 
-    /// <summary>A batch has written this key, or has not come to it.</summary>
+    /// <summary>Unhides a key after its batch has ended, and updates the cached entry if the batch was applied.</summary>
     public void Show(ulong hash, in StorageBatch.Item item, bool isApplied, RowMergeFunction merge, PooledBuffer merged)
     {
         using (_lock.Enter())
@@ -177,7 +181,7 @@ internal sealed class CacheShard
         }
     }
 
-    /// <summary>A batch is about to write a range of keys: whatever lies in it, nothing is answered from here until it has ended.</summary>
+    /// <summary>Clears the shard before a batch deletes a key range, and disables it until the batch has ended.</summary>
     public void Close()
     {
         using (_lock.Enter())
@@ -293,7 +297,7 @@ internal sealed class CacheShard
         }
         catch (MalformedDataException)
         {
-            // The engine counts and reports it; whoever reads it asks there.
+            // Drops the entry, so that readers go to the engine, which counts and reports the malformed row.
             Unlink(position);
         }
     }
@@ -354,7 +358,7 @@ internal sealed class CacheShard
         head = position;
     }
 
-    /// <summary>Takes an entry out. Its bytes are free when its segment is emptied.</summary>
+    /// <summary>Removes an entry from the hash table. Its bytes are reclaimed when its segment is evicted.</summary>
     private void Unlink(int position)
     {
         var entry = EntryAt(position);

@@ -6,19 +6,19 @@ using Coterie.Storage.Writer;
 namespace Coterie.Storage.Cache;
 
 /// <summary>
-/// What was read lately of <see cref="StorageArea.Data"/>, by its key in one step, already merged; also that there is nothing. In front of the engine's gets, where whoever reads rows for
-/// clients asks; scans, sweeps and comparisons go past it. Only a cache: what is acknowledged is in the engine.
+/// A cache of recently read, fully merged rows of <see cref="StorageArea.Data"/>, including absent keys. It serves clients' point reads;
+/// scans, sweeps and comparisons bypass it. Acknowledged data is always in the engine.
 /// </summary>
 /// <remarks>
-/// Invariant: what is answered from here is what the engine would answer. The writer says which keys a batch is about to change (<see cref="BeginWrite"/>): from then until it has ended they are
-/// read from the engine and nothing of them is put in here; then the batch is applied to what is here, too (<see cref="EndWrite"/>). A reader puts in what it found only if no such batch was
-/// under way when it began, and none has begun since: what the engine has dropped meanwhile is not forgotten here.
+/// Invariant: the cache returns what the engine would. From <see cref="BeginWrite"/> until the batch ends, its keys are read from the
+/// engine and not cached; <see cref="EndWrite"/> then applies the batch to the cache. A reader caches a value only if no such batch was in
+/// flight when it began and none has begun since; otherwise data that the engine has dropped could stay cached.
 /// </remarks>
 public sealed class RowCache : IWriteListener
 {
     private const int ShardsMax = 16;
 
-    /// <summary>Shards keep threads out of one another's way. In small ones a large row would have no place.</summary>
+    /// <summary>The minimum shard size. Sharding reduces lock contention, but a smaller shard could not hold a large row.</summary>
     private const long ShardBytesMin = CacheShard.SegmentsMin * (long)CacheShard.SegmentBytesMax;
 
     private readonly IStorageEngine _engine;
@@ -26,9 +26,9 @@ public sealed class RowCache : IWriteListener
     private readonly CacheShard[] _shards;
     private readonly PooledBuffer _merged = new();
 
-    /// <param name="engine">Asked for what is not here.</param>
-    /// <param name="merge">The engine's join.</param>
-    /// <param name="bytes">At most so much memory is taken, as it is needed.</param>
+    /// <param name="engine">The engine that is read on a miss.</param>
+    /// <param name="merge">The engine's merge function.</param>
+    /// <param name="bytes">The memory limit. Memory is allocated as needed.</param>
     public RowCache(IStorageEngine engine, RowMergeFunction merge, long bytes)
     {
         _engine = engine;
@@ -40,7 +40,7 @@ public sealed class RowCache : IWriteListener
         }
     }
 
-    /// <summary>Rows, and places without one, that were answered from here, and those that were not.</summary>
+    /// <summary>The numbers of cache hits and misses, including lookups of absent rows.</summary>
     public (long Hits, long Misses) Lookups
     {
         get
@@ -56,12 +56,12 @@ public sealed class RowCache : IWriteListener
         }
     }
 
-    /// <summary>Bytes of memory taken.</summary>
+    /// <summary>The number of bytes allocated.</summary>
     public long Bytes => _shards.Sum(static shard => shard.Bytes);
 
-    /// <summary>As <see cref="IStorageEngine.Get"/> of <see cref="StorageArea.Data"/>.</summary>
-    /// <param name="selector">What it takes of the row is enough, though there may come more.</param>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
+    /// <summary>Like <see cref="IStorageEngine.Get"/> on <see cref="StorageArea.Data"/>, but through the cache.</summary>
+    /// <param name="selector">Selects the needed part of the row. The whole row may be returned anyway.</param>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public GetResult Get(ReadOnlySpan<byte> key, PooledBuffer destination, bool cachedOnly, IRowSelector? selector = null)
     {
         var hash = XxHash3.HashToUInt64(key);
@@ -81,7 +81,7 @@ public sealed class RowCache : IWriteListener
         return result;
     }
 
-    /// <summary>Whether the row, when it was read, was so long that it was not put in: who wants all of it has it from a scan without a copy.</summary>
+    /// <summary>Whether the row was too long to cache when last read. A scan can return such a row without copying it.</summary>
     public bool IsTooLong(ReadOnlySpan<byte> key)
     {
         var hash = XxHash3.HashToUInt64(key);

@@ -3,15 +3,13 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Coterie.Storage.Files;
 
-/// <summary>
-/// Makes files and directories durable, and says so when it fails: the class library syncs files only, and reports success where fsync fails.
-/// </summary>
+/// <summary>Syncs files and directories, and reports failures. The .NET class library syncs only files, and ignores fsync errors.</summary>
 public static partial class DurableFile
 {
     private const int ReadOnly = 0;
 
-    /// <summary>What is in the file; or what was made, moved or deleted in the directory.</summary>
-    /// <exception cref="IOException">It could not be synced.</exception>
+    /// <summary>Syncs a file's contents, or a directory's created, moved and deleted entries.</summary>
+    /// <exception cref="IOException">The sync failed.</exception>
     public static void Sync(string path)
     {
         if (OperatingSystem.IsWindows())
@@ -35,7 +33,7 @@ public static partial class DurableFile
         }
     }
 
-    /// <summary>Appears under its name whole or not at all, and is durable when this returns.</summary>
+    /// <summary>Writes a file atomically. It is durable when this returns.</summary>
     /// <exception cref="IOException">It could not be written or synced.</exception>
     public static void Write(string path, ReadOnlySpan<byte> content)
     {
@@ -46,7 +44,7 @@ public static partial class DurableFile
         Sync(DirectoryOf(path));
     }
 
-    /// <summary>Is gone, durably, when this returns; nothing happens if it is not there.</summary>
+    /// <summary>Deletes a file durably. Does nothing if it does not exist.</summary>
     /// <exception cref="IOException">It could not be deleted or synced.</exception>
     public static void Delete(string path)
     {
@@ -57,8 +55,8 @@ public static partial class DurableFile
         }
     }
 
-    /// <summary>Ends there, durably, when this returns.</summary>
-    /// <exception cref="IOException">It could not be cut or synced.</exception>
+    /// <summary>Truncates a file durably.</summary>
+    /// <exception cref="IOException">The file could not be truncated or synced.</exception>
     public static void Truncate(string path, long length)
     {
         using (var stream = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.Read))
@@ -69,7 +67,7 @@ public static partial class DurableFile
         Sync(path);
     }
 
-    /// <summary>Windows syncs files only. NTFS keeps changes of directories in its own journal.</summary>
+    /// <summary>Windows can sync only files. NTFS journals directory changes itself.</summary>
     private static void SyncOnWindows(string path)
     {
         if (Directory.Exists(path))

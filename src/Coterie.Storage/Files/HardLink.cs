@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Coterie.Storage.Files;
 
-/// <summary>A second name for the same file. It takes no space, and each name stays when the other goes.</summary>
+/// <summary>Creates hard links: a second name for a file, which takes no space and survives the deletion of the first.</summary>
 internal static partial class HardLink
 {
-    /// <returns>False: it cannot be made, since the two are on different file systems, or theirs has no such links, or no more for this file.</returns>
+    /// <returns>False if the paths are on different file systems, links are unsupported, or the file's link limit is reached.</returns>
     public static bool TryMake(string file, string link) => OperatingSystem.IsWindows() ? CreateHardLink(link, file, securityAttributes: 0) : Link(file, link) == 0;
 
     [LibraryImport("kernel32", EntryPoint = "CreateHardLinkW", StringMarshalling = StringMarshalling.Utf16)]

@@ -1,9 +1,9 @@
 namespace Coterie.Storage.Memory;
 
-/// <summary>Walks one version of a map between two bounds. Later commits make new versions and do not touch it.</summary>
+/// <summary>Iterates over one version of a map between two bounds. Later commits create new versions and do not affect it.</summary>
 internal sealed class MemoryCursor : IStorageCursor
 {
-    // The nodes that still have to be visited after their nearer subtree, the next one on top.
+    // The traversal stack: tree nodes still to be visited, with the next one on top.
     private readonly Stack<MemoryMap> _path = new();
     private readonly MemoryMap? _map;
     private byte[] _lower;

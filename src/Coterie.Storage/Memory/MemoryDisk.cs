@@ -5,36 +5,34 @@ using Coterie.Model.Threading;
 namespace Coterie.Storage.Memory;
 
 /// <summary>
-/// What outlives the process in a simulated node: the synced state, and the batches that have been written but not yet synced.
-/// A crash loses a suffix of the latter, which may be visible already if nobody waited for their sync; a restarted node opens a new engine over the same disk.
+/// A simulated node's disk: the synced state, plus batches that are written but not yet synced. A crash loses a suffix of the unsynced
+/// batches, even ones already visible to readers. A restarted node opens a new engine on the same disk.
 /// </summary>
-/// <remarks>
-/// The switches are the faults that the engine's contract speaks of. Set them from the outside at any moment; they hold until reset.
-/// </remarks>
+/// <remarks>The properties inject the faults in the engine's contract. They can be set at any time, and apply until reset.</remarks>
 public sealed class MemoryDisk
 {
     private readonly TrackedLock _lock = new();
 
-    // Oldest first. Invariant: a batch leaves the list only together with all older ones, into the synced state or, by a crash, into nothing.
+    // Oldest first. Invariant: a batch leaves the list only together with all older ones, by being synced or lost in a crash.
     private readonly List<UnsyncedBatch> _unsynced = [];
     private volatile State _state = new(new MemoryMap?[StorageAreas.Count]);
     private State _synced = new(new MemoryMap?[StorageAreas.Count]);
     private long _nextBatch;
     private bool _hasSyncFailed;
 
-    // Written and not yet synced: a crash may leave it or the one before.
+    // A format level that is written but not yet synced. A crash may leave it or the previous level.
     private FormatLevel _raising;
 
-    /// <summary>Commits are refused with <see cref="StorageFullException"/>; nothing of them is applied.</summary>
+    /// <summary>If true, commits fail with <see cref="StorageFullException"/> and are not applied.</summary>
     public bool NoSpace { get; set; }
 
-    /// <summary>The next sync fails, and with it the engine: <see cref="StorageFailedException"/> until the disk is opened again.</summary>
+    /// <summary>Makes the next sync fail. The engine then throws <see cref="StorageFailedException"/> until the disk is reopened.</summary>
     public bool FailNextSync { get; set; }
 
-    /// <summary>Reads of keys for which it is true meet damaged bytes: <see cref="StorageCorruptException"/>.</summary>
+    /// <summary>Selects the keys whose reads throw <see cref="StorageCorruptException"/>.</summary>
     public Func<StorageArea, byte[], bool>? IsDamaged { get; set; }
 
-    /// <summary>Asked at each read with <c>cachedOnly</c>; true makes it <see cref="GetResult.NotCached"/>, so that the cold path is walked too.</summary>
+    /// <summary>Decides if a cachedOnly read returns <see cref="GetResult.NotCached"/>, to exercise the cold path.</summary>
     public Func<bool>? IsCold { get; set; }
 
     /// <summary>Batches written and not yet synced.</summary>
@@ -49,16 +47,16 @@ public sealed class MemoryDisk
         }
     }
 
-    /// <summary>Of everything on it.</summary>
+    /// <summary>The durable format level of the disk's contents.</summary>
     internal FormatLevel Format { get; private set; }
 
-    /// <summary>Counts openings and crashes: an engine of an older generation no longer reaches the disk.</summary>
+    /// <summary>Incremented at each open and crash. An engine from an older generation cannot reach the disk.</summary>
     internal int Generation { get; private set; }
 
     /// <summary>
-    /// Power loss or <c>kill -9</c>: of the unsynced batches the oldest few, chosen by <paramref name="random"/>, survive; engines opened before are cut off.
+    /// Simulates a power loss or <c>kill -9</c>: a random prefix of the unsynced batches survives, and open engines are disconnected.
     /// </summary>
-    /// <param name="isMachineDown">False: the system goes on, and with it everything that a commit has given to it, synced or not, unless a sync has failed.</param>
+    /// <param name="isMachineDown">If false, only the process dies: all batches handed to the OS survive, unless a sync has failed.</param>
     /// <returns>How many unsynced batches were lost.</returns>
     public int Crash(Random random, bool isMachineDown = true)
     {
@@ -88,7 +86,7 @@ public sealed class MemoryDisk
         }
     }
 
-    /// <summary>Another disk with what this one would have after a loss of power now: a copy that somebody made of the data.</summary>
+    /// <summary>A copy of the disk with only its synced state, as a power loss would leave it.</summary>
     public MemoryDisk Copy()
     {
         using (_lock.Enter())
@@ -97,7 +95,7 @@ public sealed class MemoryDisk
         }
     }
 
-    /// <exception cref="StorageTooNewException">It has a format level above the newest that whoever opens it reads. Nothing was changed.</exception>
+    /// <exception cref="StorageTooNewException">The disk's format level is too high. Nothing was changed.</exception>
     internal int Open(FormatLevel newest)
     {
         using (_lock.Enter())
@@ -109,7 +107,7 @@ public sealed class MemoryDisk
 
             Format = _raising;
 
-            // A process that opens the log reads what is there: whatever an earlier one wrote and did not lose by a crash.
+            // Opening replays the log, including unsynced batches that an earlier process wrote and no crash has lost.
             if (_unsynced.Count > 0)
             {
                 SyncThrough(_unsynced[^1].Id);
@@ -119,7 +117,7 @@ public sealed class MemoryDisk
         }
     }
 
-    /// <summary>What a write to the system does. <see cref="FinishRaise"/> is the fsync.</summary>
+    /// <summary>Writes the new format level without syncing it. <see cref="FinishRaise"/> is the fsync.</summary>
     internal void BeginRaise(FormatLevel level)
     {
         using (_lock.Enter())
@@ -150,10 +148,10 @@ public sealed class MemoryDisk
         }
     }
 
-    /// <summary>From now on the system may forget at any time what has not been synced: it takes it for written.</summary>
+    /// <summary>Records a failed sync. The OS treats the unsynced data as written, so it may lose it at any time.</summary>
     internal void SyncFailed() => _hasSyncFailed = true;
 
-    /// <summary>What a write to the system does: everything up to the batch can be read.</summary>
+    /// <summary>Simulates a write to the OS: all batches up to this one become readable.</summary>
     internal void ShowThrough(long id)
     {
         using (_lock.Enter())
@@ -165,7 +163,7 @@ public sealed class MemoryDisk
         }
     }
 
-    /// <summary>What an fsync does: everything up to the batch is now in the synced state.</summary>
+    /// <summary>Simulates an fsync: all batches up to this one join the synced state.</summary>
     internal void SyncThrough(long id)
     {
         using (_lock.Enter())
@@ -179,7 +177,7 @@ public sealed class MemoryDisk
 
     private sealed record UnsyncedBatch(long Id, StorageBatch Batch, RowMergeFunction Merge)
     {
-        /// <summary>What can be read since; null: it cannot be read yet.</summary>
+        /// <summary>The state after this batch; null if the batch is not readable yet.</summary>
         public State? After { get; set; }
     }
 

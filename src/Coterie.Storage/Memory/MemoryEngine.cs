@@ -5,12 +5,12 @@ using Coterie.Model.Formats;
 namespace Coterie.Storage.Memory;
 
 /// <summary>
-/// The engine of the simulator and of a cluster inside a unit test. Keeps the contract that RocksDB keeps, and can crash: see <see cref="MemoryDisk"/>.
+/// An in-memory engine for the simulator and for clusters in unit tests. It has the same contract as the RocksDB engine, and can crash: see
+/// <see cref="MemoryDisk"/>.
 /// </summary>
 /// <remarks>
-/// As in RocksDB, a batch becomes visible when its commit ends, never before. No threads: a sync is a delay on the given clock, so the
-/// whole engine runs on whatever scheduler its caller runs on. After <see cref="MemoryDisk.Crash"/> a commit under way never completes, like a call
-/// in a process that is gone.
+/// As in RocksDB, a batch becomes visible only when its commit ends. There are no threads: a sync is a delay on the given clock, so the
+/// engine runs on its caller's scheduler. After <see cref="MemoryDisk.Crash"/> a commit in flight never completes, as in a dead process.
 /// </remarks>
 public sealed class MemoryEngine : IStorageEngine
 {
@@ -23,12 +23,12 @@ public sealed class MemoryEngine : IStorageEngine
     private StorageFailedException? _failure;
     private bool _disposed;
 
-    /// <param name="disk">What outlives this engine.</param>
-    /// <param name="time">The clock that syncs take their time from.</param>
-    /// <param name="syncLatency">How long the next sync takes, asked once a commit. Zero: it completes at once.</param>
-    /// <param name="merge">The join of <see cref="StorageArea.Data"/>.</param>
-    /// <param name="newestFormat">The greatest format level that the program reads; null: this program's own.</param>
-    /// <exception cref="StorageTooNewException">The disk has a greater one. Nothing was changed.</exception>
+    /// <param name="disk">The simulated disk, which outlives this engine.</param>
+    /// <param name="time">The clock on which syncs are delayed.</param>
+    /// <param name="syncLatency">Gives the duration of each commit's sync. Zero completes it at once.</param>
+    /// <param name="merge">The merge function of <see cref="StorageArea.Data"/>.</param>
+    /// <param name="newestFormat">The highest format level to accept; null for the highest that this program supports.</param>
+    /// <exception cref="StorageTooNewException">The disk has a higher format level. Nothing was changed.</exception>
     public MemoryEngine(MemoryDisk disk, TimeProvider time, Func<TimeSpan> syncLatency, RowMergeFunction merge, FormatLevel? newestFormat = null)
     {
         _disk = disk;
@@ -152,7 +152,7 @@ public sealed class MemoryEngine : IStorageEngine
 
     private void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_disposed || IsCutOff, this);
 
-    // A commit of a process that is gone stays where it was: it must neither reach the disk nor be answered.
+    // After a simulated crash, a commit hangs forever: it must neither reach the disk nor complete.
     private Task ContinueUnlessCutOffAsync() => IsCutOff ? new TaskCompletionSource().Task : Task.CompletedTask;
 
     private sealed class DamagedCursor(MemoryCursor cursor, StorageArea area, MemoryDisk disk) : IStorageCursor

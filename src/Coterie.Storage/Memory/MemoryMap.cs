@@ -3,8 +3,8 @@ using System.IO.Hashing;
 namespace Coterie.Storage.Memory;
 
 /// <summary>
-/// An immutable ordered map of bytes to bytes: a treap whose priorities are hashes of the keys, so that its shape depends on its content
-/// alone. A snapshot is a reference to it, which is what gives scans one consistent state while commits go on.
+/// An immutable ordered map of bytes to bytes: a treap with key hashes as priorities, so that its shape depends only on its content. A
+/// snapshot is just a reference, which gives scans a consistent state during commits.
 /// </summary>
 /// <remarks>
 /// Aragon and Seidel, "Randomized search trees" (1989). Chosen over <c>ImmutableSortedDictionary</c> because it looks up by span, splits at a
@@ -68,7 +68,7 @@ internal sealed class MemoryMap
         return order < 0 ? map.With(Remove(map.Left, key), map.Right) : map.With(map.Left, Remove(map.Right, key));
     }
 
-    /// <summary>Without the keys from <paramref name="lower"/> up to, not including, <paramref name="upper"/>.</summary>
+    /// <summary>Removes the keys from <paramref name="lower"/> (inclusive) to <paramref name="upper"/> (exclusive).</summary>
     public static MemoryMap? RemoveRange(MemoryMap? map, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
         if (lower.SequenceCompareTo(upper) >= 0)
@@ -97,7 +97,7 @@ internal sealed class MemoryMap
             }
         }
 
-        // An equal key has an equal priority, so it cannot be below a node of lower priority: the split meets none.
+        // An equal key has an equal priority, so it cannot be below a node of lower priority: the split finds no duplicate.
         Split(map, key, out var left, out var right);
         return new MemoryMap(key, value, priority, left, right);
     }

@@ -5,8 +5,8 @@ using Coterie.Model.Rows;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// A run of entries of one table: from its own start to the next leaf's. Changed by the writer loop alone; whoever reads it on another thread
-/// holds the index's lock, or compares <see cref="LastBatch"/> before and after.
+/// A Merkle tree leaf: the entries of one table from its start key to the next leaf's. Only the writer loop changes it; other threads hold
+/// the index's lock, or compare <see cref="LastBatch"/> before and after reading.
 /// </summary>
 public sealed class Leaf
 {
@@ -15,10 +15,10 @@ public sealed class Leaf
     private const byte DirtyState = 0;
     private const byte CleanState = 1;
 
-    /// <summary>Clean, and the number of tombstones behind the rest: only where there are some, so that most records are as short as they were.</summary>
+    /// <summary>A clean leaf whose record ends with a tombstone count. Used only if there are any, to keep records short.</summary>
     private const byte TombstonesState = 2;
 
-    /// <summary>Added to the state of a clean leaf whose hash is of the meaning. Since format level 1.</summary>
+    /// <summary>Added to a clean leaf's state if its hash is of the rows' meaning, not their encoding. Since format level 1.</summary>
     private const byte MeaningStates = 2;
 
     private Leaf(byte[] start)
@@ -27,52 +27,52 @@ public sealed class Leaf
         Prefix = PrefixOf(start);
     }
 
-    /// <summary>The least key that belongs to it. The first leaf of a table starts with the table's storage id alone.</summary>
+    /// <summary>The leaf's inclusive lower bound. For a table's first leaf, it is just the table's storage id.</summary>
     public byte[] Start { get; }
 
-    /// <summary>The hash below is that of the entries. Not so since the last write: dirty.</summary>
+    /// <summary>True if the hash matches the leaf's entries. A write makes the leaf dirty until it is hashed again.</summary>
     public bool IsClean { get; private set; }
 
-    /// <summary>The sum of the hashes of its entries, while it is clean.</summary>
+    /// <summary>The sum of the entries' hashes; valid only while the leaf is clean.</summary>
     public UInt128 Hash { get; private set; }
 
-    /// <summary>What <see cref="Hash"/> stands for.</summary>
+    /// <summary>Whether <see cref="Hash"/> was computed from the rows' encoding or from their meaning.</summary>
     public DigestForm Form { get; private set; }
 
-    /// <summary>Entries when it was last read.</summary>
+    /// <summary>The number of entries when the leaf was last hashed.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Of these, those that held a tombstone or an expired cell.</summary>
+    /// <summary>The number of entries with a tombstone or an expired cell when the leaf was last hashed.</summary>
     public long Tombstones { get; private set; }
 
     /// <summary>
-    /// No formation time or expiry, in milliseconds, of anything in it that could be swept one day is less. <see cref="long.MaxValue"/>: there is
-    /// nothing; <see cref="long.MinValue"/>: not known.
+    /// A lower bound (milliseconds) on the creation or expiry time of the leaf's purgeable data. <see cref="long.MaxValue"/> if there is
+    /// none; <see cref="long.MinValue"/> if unknown.
     /// </summary>
     public long OldestPurgeable { get; private set; } = long.MinValue;
 
-    /// <summary>The number of the batch that last wrote to it; 0: none since the start.</summary>
+    /// <summary>The number of the last batch that wrote to the leaf; 0 if none has since the node started.</summary>
     public long LastBatch { get; internal set; }
 
-    /// <summary>Writes since it was last read: about how many entries it may have more than it had.</summary>
+    /// <summary>The number of writes since the leaf was last hashed, as an estimate of its growth.</summary>
     public int WritesSince { get; internal set; }
 
-    /// <summary>Nobody wants its hash: it waits to be read only once it has grown far beyond what a leaf should hold.</summary>
+    /// <summary>True if the leaf's hash is not needed, so that it is queued for hashing only once it is far too large.</summary>
     internal bool IsLetAlone { get; set; }
 
-    /// <summary>How often in a row it was written to again soon after it had been read: see <see cref="LeafRest"/>.</summary>
+    /// <summary>The backoff level: how many times in a row the leaf was written soon after hashing. See <see cref="LeafRest"/>.</summary>
     internal int Unrest { get; set; }
 
-    /// <summary>The period in which it was read.</summary>
+    /// <summary>The period in which the leaf was last hashed.</summary>
     internal long CleanSince { get; set; } = int.MinValue;
 
-    /// <summary>The batch being written changes it, and has its new hash: see <see cref="LeafUpdates"/>.</summary>
+    /// <summary>True if the batch being written changes the leaf and carries its new hash: see <see cref="LeafUpdates"/>.</summary>
     internal bool IsUpdating { get; set; }
 
-    /// <summary>The token of <see cref="Start"/>: compared first, since most leaves differ in it.</summary>
+    /// <summary>The token in <see cref="Start"/>. It is compared first, because most leaves differ in it.</summary>
     internal ulong Prefix { get; }
 
-    /// <param name="writes">About how many entries it has.</param>
+    /// <param name="writes">The estimated number of entries.</param>
     public static Leaf Dirty(byte[] start, long oldestPurgeable = long.MinValue, long writes = 0) =>
         new(start) { OldestPurgeable = oldestPurgeable, WritesSince = (int)Math.Clamp(writes, 0, int.MaxValue) };
 
@@ -83,7 +83,7 @@ public sealed class Leaf
         return leaf;
     }
 
-    /// <exception cref="MalformedDataException">Not a record of a leaf.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid leaf record.</exception>
     public static Leaf Decode(ReadOnlySpan<byte> start, ReadOnlySpan<byte> record)
     {
         if (record.Length == 1 && record[0] == DirtyState)
@@ -132,7 +132,7 @@ public sealed class Leaf
 
     internal void SetDirty() => IsClean = false;
 
-    /// <summary>As <see cref="OldestPurgeable"/>, of what was written since somebody began to look.</summary>
+    /// <summary>Like <see cref="OldestPurgeable"/>, but only for data written since the current scan of the leaf began.</summary>
     internal long OldestNoted { get; set; } = long.MaxValue;
 
     internal void NoteFormed(long oldest)
@@ -155,7 +155,7 @@ public sealed class Leaf
         IsClean = true;
     }
 
-    /// <summary>-1, 0, 1 as the leaf's start is before, at, behind the key.</summary>
+    /// <summary>Compares the leaf's start with a key: negative if the start is before it, zero if equal, positive if after.</summary>
     internal int CompareStartTo(ulong prefix, ReadOnlySpan<byte> key)
     {
         var order = Prefix.CompareTo(prefix);

@@ -4,14 +4,14 @@ using Coterie.Model.Rows;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// Finds where leaves are to be cut as rows of another replica are written: at each that starts a leaf. So a node that is given millions of rows can compare them at once, where otherwise one leaf would
-/// have to be read again and again to be cut. On the writer loop alone.
+/// Collects split points for Merkle leaves while rows from another replica are written: each key that starts a leaf. A node that receives
+/// millions of rows can then compare them at once, without rereading one huge leaf to split it. Writer loop only.
 /// </summary>
 internal sealed class LeafCuts
 {
     private readonly Dictionary<Leaf, SortedSet<byte[]>> _starts = [];
 
-    /// <summary>A record of such a row is written, which belongs to this leaf.</summary>
+    /// <summary>Notes that a record from another replica is being written to this leaf.</summary>
     public void Note(Leaf leaf, ReadOnlySpan<byte> recordKey)
     {
         var key = DataKey.RowOf(recordKey);
@@ -28,7 +28,7 @@ internal sealed class LeafCuts
         starts.Add(key.ToArray());
     }
 
-    /// <summary>The leaves to cut, each with what takes its place; and begins anew.</summary>
+    /// <summary>Returns the leaves to split, each with its replacements, and resets the collected split points.</summary>
     public List<(Leaf Old, IReadOnlyList<Leaf> New)> Take()
     {
         var cut = new List<(Leaf Old, IReadOnlyList<Leaf> New)>();

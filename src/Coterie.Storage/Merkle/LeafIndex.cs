@@ -5,17 +5,17 @@ using Coterie.Model;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// The leaves of one table in order of their starts, in chunks, so that a look-up is two binary searches and an insertion moves few.
-/// Not safe by itself: its owner holds a lock.
+/// The Merkle leaves of one table, sorted by start key. They are held in chunks, so that a lookup is two binary searches and an insertion
+/// moves few. Not thread-safe: the owner holds a lock.
 /// </summary>
-/// <remarks>Invariant: never empty; the first leaf starts with the table's id alone, so that every key of the table has a leaf.</remarks>
+/// <remarks>Invariant: it is never empty, and the first leaf starts at the bare table id, so every key has a leaf.</remarks>
 internal sealed class LeafIndex
 {
     private const int ChunkMax = 512;
 
     private readonly List<Chunk> _chunks = [];
 
-    /// <param name="leaves">In order; may be empty.</param>
+    /// <param name="leaves">The leaves, sorted by start key; may be empty.</param>
     public LeafIndex(uint table, IEnumerable<Leaf> leaves)
     {
         Table = table;
@@ -40,7 +40,7 @@ internal sealed class LeafIndex
         }
         else if (!_chunks[0][0].Start.AsSpan().SequenceEqual(first))
         {
-            // The record was lost or damaged: what it stood for is read anew.
+            // The first leaf's record was lost or damaged, so its range is hashed again.
             _chunks[0].Insert(0, [Leaf.Dirty(first)]);
             Count++;
         }
@@ -50,7 +50,7 @@ internal sealed class LeafIndex
 
     public int Count { get; private set; }
 
-    /// <summary>The number of the batch that last changed anything about the table; 0: none since the start.</summary>
+    /// <summary>The number of the last batch that changed the table or its leaves; 0 if none has since the node started.</summary>
     public long LastBatch { get; set; }
 
     public Leaf First => _chunks[0][0];
@@ -62,7 +62,7 @@ internal sealed class LeafIndex
         return _chunks[chunk][index];
     }
 
-    /// <summary>The leaf behind; null: there is none.</summary>
+    /// <summary>The next leaf; null if this is the last.</summary>
     public Leaf? After(Leaf leaf)
     {
         Locate(leaf.Start, out var chunk, out var index);
@@ -71,13 +71,13 @@ internal sealed class LeafIndex
             : null;
     }
 
-    /// <summary>Where the leaf's keys end: at the next leaf's start, or with the table.</summary>
+    /// <summary>The leaf's exclusive upper bound: the next leaf's start, or the end of the table.</summary>
     public byte[] EndOf(Leaf leaf) => After(leaf)?.Start ?? TreeLeaves.EndOfTable(Table);
 
-    /// <summary>Whether this very leaf is in the index: it may have been cut or joined since somebody looked.</summary>
+    /// <summary>Whether this leaf instance is still in the index. It may have been split or merged since it was looked up.</summary>
     public bool Contains(Leaf leaf) => ReferenceEquals(Find(leaf.Start), leaf);
 
-    /// <summary>Puts leaves in the place of one; none: its range falls to the leaf before it.</summary>
+    /// <summary>Replaces a leaf with others. If there are none, its range passes to the preceding leaf.</summary>
     public void Replace(Leaf leaf, IReadOnlyList<Leaf> leaves)
     {
         Locate(leaf.Start, out var chunk, out var index);
@@ -96,7 +96,7 @@ internal sealed class LeafIndex
         }
     }
 
-    /// <summary>The leaves that have keys from <paramref name="lower"/> up to <paramref name="upper"/>, in order.</summary>
+    /// <summary>The leaves that overlap the range from <paramref name="lower"/> up to <paramref name="upper"/>, in order.</summary>
     public IEnumerable<Leaf> Covering(byte[] lower, byte[] upper)
     {
         Locate(lower, out var chunk, out var index);
@@ -157,8 +157,8 @@ internal sealed class LeafIndex
     }
 
     /// <summary>
-    /// A run of leaves, and beside it their prefixes, which are all that a look-up reads as long as they differ: they lie side by side in memory, where
-    /// each leaf is somewhere else.
+    /// A run of leaves with a parallel array of their prefixes. Lookups read only that contiguous array unless prefixes are equal, which
+    /// avoids following a pointer to each leaf.
     /// </summary>
     private sealed class Chunk
     {
@@ -191,7 +191,7 @@ internal sealed class LeafIndex
             return taken;
         }
 
-        /// <summary>Where the last leaf stands that does not start behind the key; the first if there is none.</summary>
+        /// <summary>The index of the last leaf that starts at or before the key; 0 if there is none.</summary>
         public int Locate(ulong prefix, ReadOnlySpan<byte> key)
         {
             var prefixes = CollectionsMarshal.AsSpan(_prefixes);

@@ -4,13 +4,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>Reads the records of all leaves when a node starts. What is damaged is read anew later, and keeps nobody from starting.</summary>
+/// <summary>Loads the Merkle leaf records at startup. A damaged record is not fatal: its leaf is hashed again later.</summary>
 internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
 {
-    /// <summary>Records that could not be read.</summary>
+    /// <summary>The number of records that could not be decoded.</summary>
     public long Damaged { get; private set; }
 
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public void Load(SortedDictionary<uint, LeafIndex> tables)
     {
         var leaves = new List<Leaf>();
@@ -38,8 +38,8 @@ internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
     }
 
     /// <summary>
-    /// A table gets its first record when its first leaf has been read: until then only its rows tell that it is there. Damage ends the search early:
-    /// whoever reads the table later meets it, and a node is not to stay down for it.
+    /// Finds tables that have rows but no leaf record, which is written only once a leaf has been hashed. Corruption ends the search
+    /// without failing the start; a later read of the table reports it.
     /// </summary>
     private void LoadTablesWithoutLeaves(SortedDictionary<uint, LeafIndex> tables)
     {

@@ -1,16 +1,16 @@
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// Says which leaves have rested for long enough to be read. A hash saves reading the leaf when replicas are compared, about once a minute: that of a leaf which is written
-/// to again before was for nothing. So a leaf to which that has happened must rest longer the next time. Its owner holds a lock.
+/// Decides when a dirty Merkle leaf has been quiet long enough to hash. Replicas are compared about once a minute, so a hash is wasted if
+/// the leaf is written again before that; such a leaf waits longer the next time. The owner holds a lock.
 /// </summary>
 /// <remarks>
-/// A table of millions of rows that is written to all over has no leaf that stays as it is for a minute. Reading each as soon as it had rested for a moment took as much
-/// processor time as the writes themselves.
+/// In a large table with scattered writes, no leaf stays unchanged for a minute. Hashing each after a short pause took as much CPU time as
+/// the writes themselves.
 /// </remarks>
 internal sealed class LeafRest
 {
-    /// <summary>So many periods of some seconds, about a minute, make a hash worthwhile.</summary>
+    /// <summary>The number of periods (a few seconds each, about a minute in all) that a hash must stay valid to be worthwhile.</summary>
     private const int Worthwhile = 12;
 
     private const int UnrestMax = 3;
@@ -21,12 +21,12 @@ internal sealed class LeafRest
 
     public void EndPeriod(long batch) => _last[++_period % _last.Length] = batch;
 
-    /// <summary>For one period at least, and for twice as many with each time that reading it was for nothing.</summary>
+    /// <summary>Whether the leaf has had no write for long enough: one period, roughly doubled for each wasted hash in a row.</summary>
     public bool HasRested(Leaf leaf) => leaf.LastBatch <= _last[(_period + 1 + _last.Length - (2 << leaf.Unrest)) % _last.Length];
 
-    /// <summary>It was clean, and is written to.</summary>
+    /// <summary>Updates the backoff level when a clean leaf is written.</summary>
     public void End(Leaf leaf) => leaf.Unrest = _period - leaf.CleanSince < Worthwhile ? Math.Min(leaf.Unrest + 1, UnrestMax) : 0;
 
-    /// <summary>Takes the place of one that was read.</summary>
+    /// <summary>Initializes a leaf that replaces one just hashed. It inherits the backoff level.</summary>
     public void Begin(Leaf leaf, Leaf before) => (leaf.Unrest, leaf.CleanSince) = (before.Unrest, _period);
 }

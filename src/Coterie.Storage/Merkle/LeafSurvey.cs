@@ -5,25 +5,25 @@ using Coterie.Model.Threading;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// What is asked of a table's leaves beside the writer loop: sums, counts, where to cut, what may be swept. Walks them so many at a time, and the writer loop, which
-/// every write waits for, goes on in between.
+/// Queries a table's Merkle leaves from outside the writer loop: hash sums, counts, split points and sweep candidates. It takes the lock
+/// for a few leaves at a time, so that the writer loop can continue in between.
 /// </summary>
 /// <remarks>
-/// A walk is not a moment. Each leaf is as it was when it was passed; the next step begins where the last leaf ended, so that every key of the range belongs to one of
-/// those passed. A leaf that has been joined with the one before it meanwhile is met twice: the second time with a start that was passed already.
+/// A walk is not a snapshot: each leaf is seen as it was when visited. Each step starts where the last leaf ended, so every key is covered.
+/// A leaf merged with its predecessor meanwhile is seen twice, the second time with an earlier start.
 /// </remarks>
 public sealed class LeafSurvey
 {
-    /// <summary>Passed under one lock: some ten microseconds.</summary>
+    /// <summary>The number of leaves visited per lock acquisition, which takes some tens of microseconds.</summary>
     private const int LeavesPerStep = 256;
 
     private readonly TrackedLock _lock;
     private readonly SortedDictionary<uint, LeafIndex> _tables;
     private readonly Func<uint, LeafIndex> _indexOf;
 
-    /// <param name="owner">The lock of who owns the leaves.</param>
-    /// <param name="tables">Under that lock.</param>
-    /// <param name="indexOf">The same, and one is made of what is not there yet. Under that lock.</param>
+    /// <param name="owner">The lock that guards the leaves.</param>
+    /// <param name="tables">The leaf index of each table. Used under the lock.</param>
+    /// <param name="indexOf">Gets a table's leaf index, creating it if necessary. Called under the lock.</param>
     internal LeafSurvey(TrackedLock owner, SortedDictionary<uint, LeafIndex> tables, Func<uint, LeafIndex> indexOf)
     {
         _lock = owner;
@@ -40,9 +40,9 @@ public sealed class LeafSurvey
         }
     }
 
-    /// <summary>What the leaves of the table look like, all zero if it has none.</summary>
-    /// <param name="table">Its storage id.</param>
-    /// <param name="form">Leaves whose hash is of another form are counted; null: they are not.</param>
+    /// <summary>Statistics of a table's leaves; all zero if it has none.</summary>
+    /// <param name="table">The table's storage id.</param>
+    /// <param name="form">If not null, leaves with a hash of another form are counted too.</param>
     public TableLeaves Describe(uint table, DigestForm? form = null)
     {
         var described = default(TableLeaves);
@@ -62,8 +62,8 @@ public sealed class LeafSurvey
     }
 
     /// <summary>
-    /// Adds up the clean leaves that lie within the range as a whole, and lists what has to be read for the rest: dirty leaves, those whose hash is of another form, and
-    /// those at the ends. False if that is more than <paramref name="entriesMax"/> entries, as far as is known.
+    /// Sums the clean leaves that lie wholly within the range, and lists the rest for reading: dirty leaves, those with another hash form,
+    /// and those at the ends. Returns false if the rest has more than an estimated <paramref name="entriesMax"/> entries.
     /// </summary>
     public bool TrySummarize(DigestForm form, byte[] lower, byte[] upper, long entriesMax, out UInt128 hash, out long count, List<LeafView> unread)
     {
@@ -95,10 +95,10 @@ public sealed class LeafSurvey
         return true;
     }
 
-    /// <summary>The starts of leaves within the range, without its own lower bound, thinned out about evenly to at most <paramref name="max"/>.</summary>
+    /// <summary>Up to <paramref name="max"/> evenly spread split points: leaf starts within the range, excluding its lower bound.</summary>
     public List<byte[]> Cut(byte[] lower, byte[] upper, int max)
     {
-        // Every so many starts, so that there are always enough, and never many.
+        // Samples every n-th start, doubling n as needed, so that the list stays large enough but bounded.
         const int Finer = 32;
         var starts = new List<byte[]>();
         var every = 1;
@@ -129,14 +129,14 @@ public sealed class LeafSurvey
         return starts.Count <= max ? starts : [.. Enumerable.Range(1, max).Select(i => starts[(int)((long)i * starts.Count / (max + 1))])];
     }
 
-    /// <summary>Leaves of the range with something in them that the horizon (milliseconds) may allow to be swept, as far as is known; at most so many.</summary>
+    /// <summary>Up to max leaves of the range that may have purgeable data older than the horizon (milliseconds).</summary>
     public List<LeafView> Unswept(byte[] lower, byte[] upper, long horizon, int max) =>
         [.. Walk(_indexOf, lower, upper).Where(view => view.OldestPurgeable < horizon).Take(max)];
 
-    /// <summary>Clean leaves of the table from this key on, in order, until they have so many entries; at least one, if there is one.</summary>
+    /// <summary>The table's clean leaves from this key on, in order, up to the entry limit; at least one if any exists.</summary>
     public List<LeafView> CleanFrom(byte[] from, long entriesMax) => From(from, entriesMax, static view => view.IsClean);
 
-    /// <summary>The same of clean leaves whose hash is of another form.</summary>
+    /// <summary>Like CleanFrom, but only the clean leaves whose hash has another form.</summary>
     public List<LeafView> OfOtherForm(DigestForm form, byte[] from, long entriesMax) => From(from, entriesMax, view => view.IsClean && view.Form != form);
 
     private List<LeafView> From(byte[] from, long entriesMax, Func<LeafView, bool> isWanted)
@@ -161,7 +161,7 @@ public sealed class LeafSurvey
         return views;
     }
 
-    /// <summary>The leaves of the range as they are now, for a write that is to hold only while they stay so.</summary>
+    /// <summary>The current versions of the range's leaves, for an optimistic write that applies only if they stay unchanged.</summary>
     public LeafBasis BasisOf(byte[] lower, byte[] upper) =>
         new([.. Walk(_indexOf, lower, upper).Select(static view => (view.Leaf, view.LastBatch))]);
 
@@ -179,7 +179,7 @@ public sealed class LeafSurvey
         }
     }
 
-    /// <summary>Where to go on; null: at the end.</summary>
+    /// <summary>Copies one step's leaves under the lock. Returns the key to continue from; null at the end.</summary>
     private byte[]? Take(Func<uint, LeafIndex?> indexOf, byte[] from, byte[] upper, List<LeafView> step)
     {
         using (_lock.Enter())

@@ -1,8 +1,8 @@
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// Clean leaves that stay clean though the batch being written changes them, because who changes them knows their new hash. In effect once the batch is durable; until
-/// then they say what they held. Its owner holds a lock.
+/// Pending updates of leaves that stay clean although the current batch changes them, because the write supplies their new hash. They take
+/// effect once the batch is durable. The owner holds a lock.
 /// </summary>
 internal sealed class LeafUpdates
 {
@@ -14,7 +14,7 @@ internal sealed class LeafUpdates
         _updates.Add((leaf, after));
     }
 
-    /// <summary>When nothing else comes into the batch. A leaf that something else in it has marked, or replaced, is dirty: that stands.</summary>
+    /// <summary>Adds the leaves' new records to the filled batch, skipping leaves that another write dirtied or replaced.</summary>
     public void PutRecords(StorageBatch batch, Func<Leaf, bool> isCurrent)
     {
         foreach (var (leaf, after) in _updates)

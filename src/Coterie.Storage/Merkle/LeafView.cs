@@ -2,11 +2,11 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>Counts of a table's leaves; of entries, and of those that hold a tombstone or an expired cell, as of when each leaf was last read.</summary>
-/// <param name="OtherForm">Clean leaves whose hash is of another form than was asked about.</param>
+/// <summary>Statistics of a table's Merkle leaves. Entries and tombstones (or expired cells) are as of each leaf's last hash.</summary>
+/// <param name="OtherForm">The number of clean leaves whose hash has a form other than the requested one.</param>
 public readonly record struct TableLeaves(int Leaves, int Dirty, long Entries, long Tombstones = 0, int OtherForm = 0);
 
-/// <summary>A leaf as it was at one moment; its keys are those from <paramref name="Start"/> up to <paramref name="End"/>.</summary>
+/// <summary>A snapshot of a leaf, which covers the keys from <paramref name="Start"/> up to <paramref name="End"/>.</summary>
 public readonly record struct LeafView(
     Leaf Leaf, byte[] Start, byte[] End, bool IsClean, DigestForm Form, UInt128 Hash, long Count, long OldestPurgeable, long LastBatch, int WritesSince, long Tombstones)
 {

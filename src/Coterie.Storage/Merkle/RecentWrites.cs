@@ -3,13 +3,13 @@ using System.Numerics;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// Which keys were written a moment ago: for at least the given time, for at most twice as long. What replicas have not all got yet is in here,
-/// and what differs in it is looked at once more before it is sent. Its owner holds a lock.
+/// Remembers written keys for one to two time windows. Such writes may still be on their way to other replicas, so a difference in them is
+/// checked again before it is repaired. The owner holds a lock.
 /// </summary>
 /// <remarks>
-/// One bit a key, found by the key's hash: every write comes by here, and a bit is one access to memory where a set of keys is several, and copies of
-/// itself as it grows. A key may share its bit with another and then counts as recent though it is not, until the period has passed: at most one in
-/// eight does, since a period with more keys than it was made for counts every key as recent. Nothing is lost by it: it only waits a little longer.
+/// It keeps one bit per key hash, because every write passes through: a bit costs one memory access, whereas a set costs several and must
+/// grow. At most one key in eight is a false positive; an overfull period counts every key as recent. A false positive only delays the key
+/// until the period has passed.
 /// </remarks>
 internal sealed class RecentWrites
 {
@@ -22,7 +22,7 @@ internal sealed class RecentWrites
     private Period _previous;
     private long _turned;
 
-    /// <param name="max">Keys of one period.</param>
+    /// <param name="max">The number of keys that one period is sized for.</param>
     public RecentWrites(TimeProvider time, TimeSpan window, int max)
     {
         _time = time;
@@ -38,7 +38,7 @@ internal sealed class RecentWrites
 
     public bool Contains(ulong keyHash) => _current.Contains(keyHash, _max) || _previous.Contains(keyHash, _max);
 
-    /// <summary>Called now and then, at least once in a while before <see cref="Contains"/> is believed. True if a period has ended.</summary>
+    /// <summary>Starts a new period if one is due, and returns true if so. Call it regularly, or lookups are stale.</summary>
     public bool TryRotate()
     {
         var elapsed = _time.GetElapsedTime(_turned);
@@ -82,7 +82,7 @@ internal sealed class RecentWrites
             }
         }
 
-        // The lowest bits tell which keys start a leaf: others are taken.
+        // Uses higher bits of the hash, because the lowest bits decide which keys start a leaf.
         private int Word(ulong keyHash) => (int)((keyHash >> 32) & (ulong)(_bits.Length - 1));
 
         private static ulong Bit(ulong keyHash) => 1UL << (int)((keyHash >> 16) & 63);

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>Finds the tables that have rows, by one look-up for each.</summary>
+/// <summary>Finds the tables that have rows, with one seek per table.</summary>
 internal static class TablesOnDisk
 {
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public static IEnumerable<uint> Of(IStorageEngine engine)
     {
         for (var from = (byte[])[]; TableFrom(engine, from) is { } table; from = TreeLeaves.EndOfTable(table))

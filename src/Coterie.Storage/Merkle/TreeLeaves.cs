@@ -9,30 +9,30 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// The leaves of all tables, and the marks that every write leaves in them: part of the writer loop, so that data and mark are one atom.
-/// See docs/decisions/0004-trees.md.
+/// The Merkle tree leaves of all tables. It runs in the writer loop, so that each write and its leaf's dirty mark commit atomically. See
+/// docs/decisions/0004-trees.md.
 /// </summary>
 /// <remarks>
-/// Invariant: a leaf whose record on disk is clean holds, on disk, exactly the entries of its hash. A write to a clean leaf puts "dirty" into its own
-/// batch; "clean" is put only by a batch that, like every batch since the leaf was read, has not written to it, or only what its new hash takes account of. Where an
-/// optimistic write follows in the same batch, as a sweep that looks again does, what was put in the leaf's place a moment ago is made dirty again.
-/// A batch that finds no space takes back its marks: nothing of it was applied, and the next write must mark again.
+/// Invariant: a leaf that is clean on disk has a hash that matches its entries on disk. A write to a clean leaf marks it dirty in the same
+/// batch. A leaf is marked clean only if no batch, including that one, has written to it since it was hashed, except for writes that the
+/// new hash includes. If a later optimistic write in the same batch (such as a repeated sweep) changes it, its replacements are marked
+/// dirty again. A batch rejected for lack of space undoes its marks, so the next write marks again.
 /// </remarks>
 public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLeavesOptions options, ILogger<TreeLeaves> logger)
 {
     private const int TableBytes = sizeof(uint);
 
-    /// <summary>Leaves looked at to find some to be read: the writer loop waits meanwhile.</summary>
+    /// <summary>The maximum number of leaves examined per search for leaves to hash, because the writer loop waits meanwhile.</summary>
     private const int LookedAtMax = 4_096;
 
-    /// <summary>From so many writes on a leaf is cut although it is still being written to.</summary>
+    /// <summary>The number of writes after which a leaf is split even though it is still being written to.</summary>
     private const int OversizeWrites = 2_048;
 
     private readonly TrackedLock _lock = new();
     private readonly SortedDictionary<uint, LeafIndex> _tables = [];
     private readonly RecentWrites _recent = new(time, options.RecentWindow, options.RecentMax);
 
-    // Of the batch being filled; on the writer loop alone.
+    // The state of the batch being filled. Used only on the writer loop.
     private readonly List<OptimisticWrite> _deferred = [];
     private readonly List<Leaf> _marked = [];
     private readonly List<(LeafIndex Index, Leaf Old, IReadOnlyList<Leaf> New)> _replaced = [];
@@ -47,20 +47,20 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     private long _filledBefore;
     private long _settled;
 
-    /// <summary>The number of the last batch that is durable and visible. A leaf last written by a later one must not be read yet.</summary>
+    /// <summary>The last durable and visible batch. A leaf written by a later batch must not be hashed yet.</summary>
     public long CommittedBatch => Volatile.Read(ref _committed);
 
-    /// <summary>What was written by this batch or an earlier one was written more than a moment ago.</summary>
+    /// <summary>The number of the last batch whose writes are too old to count as recent.</summary>
     public long SettledBatch => Volatile.Read(ref _settled);
 
-    /// <summary>Records of leaves that could not be read at the start; what they stood for is read anew.</summary>
+    /// <summary>The number of leaf records that could not be decoded at startup. Their ranges are hashed again.</summary>
     public long DamagedRecords { get; private set; }
 
-    /// <summary>Asks of the leaves beside the writer loop.</summary>
+    /// <summary>Queries the leaves from outside the writer loop.</summary>
     public LeafSurvey Survey => field ??= new LeafSurvey(_lock, _tables, IndexOf);
 
-    /// <summary>Before the writer starts.</summary>
-    /// <exception cref="StorageCorruptException">The bytes on disk are not what was written.</exception>
+    /// <summary>Loads the leaves from disk. Call it before the writer starts.</summary>
+    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public void Load()
     {
         var loading = new LeafLoading(engine, logger);
@@ -72,7 +72,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         }
     }
 
-    /// <summary>Called about once a second: what was recent grows old.</summary>
+    /// <summary>Ages the record of recent writes. Called about once a second.</summary>
     public void Tick()
     {
         using (_lock.Enter())
@@ -86,7 +86,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         }
     }
 
-    /// <summary>Of each table that nobody has written to for a moment the last batch that did.</summary>
+    /// <summary>The number of the last batch that changed each table, for the tables without recent writes.</summary>
     public TableMarks Marks()
     {
         using (_lock.Enter())
@@ -95,7 +95,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         }
     }
 
-    /// <summary>For each key whether it was written a moment ago.</summary>
+    /// <summary>Reports for each key whether it was written recently.</summary>
     public void AreRecent(ReadOnlySpan<ulong> keyHashes, Span<bool> recent)
     {
         using (_lock.Enter())
@@ -108,11 +108,11 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     }
 
     /// <summary>
-    /// Some leaves that wait to be read: those that nobody has written to for a moment, or for longer (<see cref="LeafRest"/>), and those that have grown far beyond what a leaf should
-    /// hold. Each is given out once; who cannot read it gives it back.
+    /// Takes dirty leaves that are due for hashing: those that have been quiet long enough (<see cref="LeafRest"/>), and those that are far
+    /// too large. Each is handed out once; a caller that cannot hash it must give it back.
     /// </summary>
-    /// <param name="entriesMax">About so many entries.</param>
-    /// <param name="isCompared">Whether anybody asks for the hashes of a table's leaves. Where nobody does, only the overgrown are read, to be cut.</param>
+    /// <param name="entriesMax">The approximate limit on the total number of entries.</param>
+    /// <param name="isCompared">Whether a table's hashes are needed. If not, only oversized leaves are taken, to be split.</param>
     public List<LeafView> TakeDirty(long entriesMax, Func<uint, bool> isCompared)
     {
         var views = new List<LeafView>();
@@ -147,7 +147,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         return views;
     }
 
-    /// <summary>It is still to be read.</summary>
+    /// <summary>Requeues a dirty leaf that could not be hashed.</summary>
     public void GiveBack(Leaf leaf)
     {
         using (_lock.Enter())
@@ -156,9 +156,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         }
     }
 
-    /// <summary>
-    /// Begins to find out how old the oldest thing in the leaf is that could be swept. False: what was last written to it is not visible yet.
-    /// </summary>
+    /// <summary>Begins a scan for the leaf's oldest purgeable data. Returns false if the leaf's last write is not visible yet.</summary>
     public bool TryBeginDating(Leaf leaf)
     {
         using (_lock.Enter())
@@ -173,7 +171,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         }
     }
 
-    /// <summary>All of the leaf has been looked at since, and nothing that was there is older than this (milliseconds).</summary>
+    /// <summary>Ends the scan of the whole leaf, with the time (milliseconds) of the oldest purgeable data that it found.</summary>
     public void EndDating(Leaf leaf, long oldest)
     {
         using (_lock.Enter())
@@ -185,7 +183,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     /// <summary>The storage id that the key begins with.</summary>
     public static uint TableOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt32BigEndian(key);
 
-    /// <summary>The key behind all keys of a table.</summary>
+    /// <summary>The exclusive upper bound of a table's keys.</summary>
     public static byte[] EndOfTable(uint table)
     {
         var end = new byte[TableBytes];
@@ -193,7 +191,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         return end;
     }
 
-    /// <summary>Forgets a table that is no more, once its rows and leaves are removed from the disk. Nothing may be written to it any more.</summary>
+    /// <summary>Forgets a dropped table once its rows and leaves are deleted from disk. It must not be written to afterwards.</summary>
     public void Forget(uint table)
     {
         using (_lock.Enter())
@@ -205,11 +203,11 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
 
     internal void Defer(OptimisticWrite write) => _deferred.Add(write);
 
-    /// <summary>Whether the leaf is still one of its table's. For optimistic writes, on the writer loop.</summary>
+    /// <summary>Whether the leaf is in its index and not being replaced. For optimistic writes, on the writer loop.</summary>
     public bool IsCurrent(Leaf leaf) =>
         _tables.GetValueOrDefault(TableOf(leaf.Start)) is { } index && index.Contains(leaf) && !_replaced.Exists(replaced => ReferenceEquals(replaced.Old, leaf));
 
-    /// <summary>Puts leaves in the place of one, in effect once the batch being decided is durable. For optimistic writes, on the writer loop.</summary>
+    /// <summary>Replaces a leaf with others once the current batch is durable. For optimistic writes, on the writer loop.</summary>
     public void Replace(Leaf old, IReadOnlyList<Leaf> leaves)
     {
         if (_tables.GetValueOrDefault(TableOf(old.Start)) is { } index && index.Contains(old))
@@ -218,7 +216,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         }
     }
 
-    /// <summary>On the writer loop, when the batch holds everything else: marks what it writes, and lets the optimistic writes decide.</summary>
+    /// <summary>Marks a filled batch's leaves dirty, and decides its optimistic writes. Runs on the writer loop.</summary>
     internal void AppendMarks(StorageBatch batch)
     {
         using (_lock.Enter())
@@ -252,8 +250,8 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     }
 
     /// <summary>
-    /// On the writer loop, while the batch is on its way to the disk, where this costs no time: what it writes was written a moment ago. Nobody reads
-    /// its leaves before <see cref="OnBatchEnded"/>.
+    /// Records the batch's keys as recent writes. Runs on the writer loop during the commit, where it adds no latency. The batch's leaves
+    /// are not hashed before <see cref="OnBatchEnded"/>.
     /// </summary>
     internal void NoteRecent(StorageBatch batch)
     {
@@ -269,7 +267,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
         }
     }
 
-    /// <summary>On the writer loop, when the batch has become durable, or has not.</summary>
+    /// <summary>Applies the batch's leaf changes if it is durable, or else undoes its marks. Runs on the writer loop.</summary>
     internal void OnBatchEnded(bool durable)
     {
         using (_lock.Enter())
@@ -358,8 +356,8 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
     }
 
     /// <summary>
-    /// Marks the leaves that replace one which the same batch also writes to: they say "clean" of rows that have just changed. All of them are read again; this is
-    /// too rare to find out which of them was written to.
+    /// Marks replacement leaves dirty if the same batch also writes to the leaf that they replace, which makes their hashes stale. All are
+    /// hashed again, because this is too rare to be worth finding the affected one.
     /// </summary>
     private void MarkReplacements(StorageBatch batch)
     {
@@ -373,7 +371,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
 
             if (leaves.Count == 0 || !leaves[0].Start.AsSpan().SequenceEqual(old.Start))
             {
-                // The old leaf was empty, and its range was given to the leaf before it. That one is not marked, so a dirty leaf takes the old one's place.
+                // The old leaf was empty, and its range went to the preceding leaf, which is not marked. So a dirty leaf takes its place.
                 leaves = [Leaf.Dirty(old.Start, old.OldestPurgeable), .. leaves];
                 _replaced[i] = (index, old, leaves);
             }
@@ -388,7 +386,7 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
 
     private void MarkRange(byte[] lower, byte[] upper)
     {
-        // A whole table goes with its leaves: a mark would bring a record of it back.
+        // A whole table is deleted together with its leaves; a dirty mark would recreate one of its leaf records.
         var isTable = lower.Length == TableBytes && upper.AsSpan().SequenceEqual(EndOfTable(TableOf(lower)));
         if (!isTable && _tables.GetValueOrDefault(TableOf(lower)) is { } index)
         {
@@ -439,9 +437,9 @@ public sealed class TreeLeaves(IStorageEngine engine, TimeProvider time, TreeLea
 
 public sealed record TreeLeavesOptions
 {
-    /// <summary>How long a written key counts as written a moment ago: longer than a write may take to reach all its replicas.</summary>
+    /// <summary>How long a write counts as recent. It must exceed the time that a write may take to reach all its replicas.</summary>
     public TimeSpan RecentWindow { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Keys remembered of one such time.</summary>
+    /// <summary>The number of keys tracked per window.</summary>
     public int RecentMax { get; init; } = Limits.RecentKeysMax;
 }

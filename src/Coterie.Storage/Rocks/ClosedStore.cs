@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>The rows of a store that no node has open: a snapshot, or a part of a backup. It is read, and stays as it is.</summary>
+/// <summary>Read-only access to the rows of a store that no node has open: a snapshot, or a part of a backup.</summary>
 public sealed class ClosedStore : IAsyncDisposable
 {
     private const long CacheBytes = 8L * 1024 * 1024;
@@ -19,10 +19,10 @@ public sealed class ClosedStore : IAsyncDisposable
         _database = database;
     }
 
-    /// <summary>Blocks.</summary>
-    /// <exception cref="StorageTooNewException">It has a format level that this program does not read.</exception>
-    /// <exception cref="StorageCorruptException">It is damaged; the message names the file.</exception>
-    /// <exception cref="StorageFailedException">It cannot be read.</exception>
+    /// <summary>Opens the store. Blocks the calling thread.</summary>
+    /// <exception cref="StorageTooNewException">The store has a format level that this program cannot read.</exception>
+    /// <exception cref="StorageCorruptException">The store is damaged; the message names the file.</exception>
+    /// <exception cref="StorageFailedException">The store cannot be read.</exception>
     public static ClosedStore Open(string path, RowMergeFunction merge, ILogger logger)
     {
         if (FormatMark.Of(path) is [var mark, ..] && mark.Level > FormatLevel.Newest)
@@ -32,7 +32,7 @@ public sealed class ClosedStore : IAsyncDisposable
 
         var settings = new RocksSettings(new RocksOptions { Path = path, BlockCacheBytes = CacheBytes, OpenFilesMax = OpenFiles }, merge, logger, create: false);
 
-        // The rows are in the first family, and the only one that is needed.
+        // Only the first column family is needed: it holds the rows.
         if (ReadOnlyDatabase.Open(settings, path, LaterAreas.NamesAt(FormatLevel.Zero)[..1], out var status) is { } database)
         {
             return new ClosedStore(settings, database);
@@ -42,14 +42,14 @@ public sealed class ClosedStore : IAsyncDisposable
         throw RocksErrors.OfOpen(status!, path, "");
     }
 
-    /// <summary>All rows with <c>lower ≤ key &lt; upper</c>, in order of bytes.</summary>
+    /// <summary>Scans the rows with <c>lower ≤ key &lt; upper</c> in byte order.</summary>
     public IStorageCursor Scan(ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
         ObjectDisposedException.ThrowIf(!_gate.TryEnter(), this);
         return new RocksCursor(_gate, RocksErrors.OfRead, _database.Handle, _database.Families[(int)StorageArea.Data], lower, upper, reverse: false, isOnce: true);
     }
 
-    /// <summary>Waits for who reads.</summary>
+    /// <summary>Waits for active readers, then closes the store.</summary>
     public async ValueTask DisposeAsync()
     {
         await _gate.CloseAsync();

@@ -3,13 +3,11 @@ using Coterie.Model;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>
-/// The one thread that writes and waits for fsyncs. It takes one batch at a time; its caller awaits a value task that costs no allocation.
-/// </summary>
+/// <summary>The single thread that writes batches and waits for fsync, one at a time. Awaiting a commit does not allocate.</summary>
 /// <remarks>
-/// The awaiting loop is resumed on this thread itself: it tells the writes, fills the next batch and hands it over, and the thread goes
-/// straight on to the next fsync with no switch between. What the writes do when told must therefore be short, as their contract demands.
-/// It waits on an event, not on a slim semaphore: that one spins first, and gives its core away a hundred times before it sleeps.
+/// The writer loop resumes on this thread: it notifies the writes and submits the next batch, so the next fsync starts without a context
+/// switch. The writes' callbacks must therefore be short, as their contract requires. The thread waits on an event, because SemaphoreSlim
+/// spins and yields a hundred times before it sleeps.
 /// </remarks>
 internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
 {
@@ -23,9 +21,9 @@ internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
     private int _busy;
     private volatile bool _stopping;
 
-    /// <param name="commit">Makes a batch durable, or says why not. Called on the thread; must not throw.</param>
-    /// <param name="idle">Called on the thread, once after each run of commits, when none has followed for a while; must not throw.</param>
-    /// <param name="idleAfter">That while.</param>
+    /// <param name="commit">Makes a batch durable, or returns the error. Called on the commit thread; must not throw.</param>
+    /// <param name="idle">Called once on the commit thread when commits have paused; must not throw.</param>
+    /// <param name="idleAfter">The time without commits after which the idle callback runs.</param>
     public CommitThread(Func<StorageBatch, Exception?> commit, Action idle, TimeSpan idleAfter)
     {
         _commit = commit;
@@ -43,7 +41,7 @@ internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
         return new ValueTask(this, _done.Version);
     }
 
-    /// <summary>Completes after the commit under way, if any, has ended.</summary>
+    /// <summary>Completes after the commit in progress, if any, has ended.</summary>
     public async ValueTask DisposeAsync()
     {
         _stopping = true;
@@ -78,7 +76,7 @@ internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
                 Complete(_commit(batch));
             }
 
-            // One signal may stand for two: a batch, and the end.
+            // One signal may stand for both a batch and the stop request.
             if (_stopping && Volatile.Read(ref _batch) is null)
             {
                 break;
@@ -90,7 +88,7 @@ internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
 
     private void Complete(Exception? failure)
     {
-        // Free for the next commit before the caller is resumed: it may give the next batch from inside.
+        // Clears the flag before resuming the caller, whose continuation may submit the next batch inline.
         Volatile.Write(ref _busy, 0);
         if (failure is null)
         {

@@ -1,21 +1,22 @@
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Whether a log ends with a record that was being written when the power went, and not with one that has gone bad since. A write that was cut short leaves less than the record says,
-/// or zeros where it should go on. One flipped bit can look like either, so what one bit explains is damage.
+/// Tells a torn write at the end of a log from later corruption. A torn write leaves fewer bytes than the record's length, or ends in
+/// zeros. One flipped bit can look like either, so anything that one bit flip explains counts as corruption.
 /// </summary>
 /// <remarks>
-/// For manifests, whose last record may say where acknowledged writes are: to pass over it is safe only if it was never synced. Whatever is neither short nor zeros counts as damage.
+/// Used for manifests, whose last record may locate acknowledged writes: skipping it is safe only if it was never synced. A record that is
+/// neither short nor zero-filled counts as corruption.
 /// </remarks>
 internal static class CutRecord
 {
-    /// <summary>Records of manifests have some hundred bytes; trying each bit of this takes milliseconds.</summary>
+    /// <summary>The longest tail examined. Manifest records have a few hundred bytes; testing each bit takes milliseconds.</summary>
     private const int BytesMax = 16 * 1024;
 
-    /// <summary>A disk writes so many bytes or none.</summary>
+    /// <summary>The unit that a disk writes atomically.</summary>
     private const int SectorBytes = 512;
 
-    /// <param name="log">Can be read from anywhere.</param>
+    /// <param name="log">The log, as a seekable stream.</param>
     /// <param name="offset">The first byte that is not part of an intact record.</param>
     internal static bool IsAtEnd(Stream log, long offset)
     {

@@ -5,23 +5,21 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>
-/// Says on the disk which format level a store has, by the name of a column family that never holds anything. A store of the level 0 has none.
-/// </summary>
+/// <summary>Records a store's format level on disk, as the name of an empty column family. A store at level 0 has none.</summary>
 /// <remarks>
-/// A family, because RocksDB opens no store of which it is not told all families: a program from before there were levels looks at no mark, and would leave out of its
-/// merges what it cannot decode. It is refused, and RocksDB's message has the name, which is why that says the version, too.
+/// A column family is used because RocksDB opens a store only if all its families are listed. That stops programs that predate format
+/// levels, whose merges would drop data that they cannot decode. RocksDB's error shows the name, so the name includes the version.
 /// </remarks>
-/// <param name="Level">Of everything in the store.</param>
-/// <param name="FirstVersion">The first released version that reads it; null: not known to whoever made the mark.</param>
+/// <param name="Level">The format level of the store's contents.</param>
+/// <param name="FirstVersion">The first released version that reads this level; null if unknown when marked.</param>
 internal readonly record struct FormatMark(FormatLevel Level, string? FirstVersion)
 {
     private const string Prefix = "format-";
 
     public string Name => FirstVersion is null ? $"{Prefix}{Level}" : $"{Prefix}{Level} {FirstVersion}";
 
-    /// <summary>The marks of a closed store, the greatest level first: more than one if a crash came between the making of one and the removal of the one before.</summary>
-    /// <remarks>Changes nothing. What cannot be read has none here; the store's opening says what is wrong with it.</remarks>
+    /// <summary>A closed store's marks, highest level first. A crash while the level is raised can leave several.</summary>
+    /// <remarks>Changes nothing. An unreadable store gives no marks; opening it reports the error.</remarks>
     public static unsafe List<FormatMark> Of(string path)
     {
         if (!ManifestCut.IsSound(path))

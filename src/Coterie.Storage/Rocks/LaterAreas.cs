@@ -4,21 +4,21 @@ using static Coterie.Storage.Rocks.RocksNative;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// The areas that came with a format level. An earlier program opens no store with a column family that it does not know, so theirs are made when the store has their level, and are gone before it has a
-/// lesser one again.
+/// Manages the storage areas that a format level introduced. An older program cannot open a store with an unknown column family, so these
+/// families are created when the store reaches their level, and dropped before it is lowered.
 /// </summary>
 internal sealed class LaterAreas(nint db, nint[] options, nint[] families)
 {
-    /// <summary>By the areas' numbers. RocksDB insists on a family of the first name; it holds the data.</summary>
+    /// <summary>The column family names, indexed by area. RocksDB requires a family named "default"; it holds the rows.</summary>
     private static readonly string[] Names = ["default", "local", "hints", "trees", "raft", "indexes", "agreements"];
 
-    /// <summary>In the order of their levels, which is that of their numbers.</summary>
+    /// <summary>Sorted by format level, which is also the order of the area numbers.</summary>
     private static readonly (StorageArea Area, FormatLevel Since)[] Later = [(StorageArea.Indexes, StorageAreas.IndexesSince), (StorageArea.Agreements, StorageAreas.AgreementsSince)];
 
-    /// <summary>The families that a store of this level has.</summary>
+    /// <summary>The column families that a store of this level has.</summary>
     public static string[] NamesAt(FormatLevel level) => Names[..(Names.Length - Later.Count(later => later.Since > level))];
 
-    /// <summary>Makes what the level brings, and drops what it does not know. Nobody reads or writes there meanwhile.</summary>
+    /// <summary>Creates the column families of this level, and drops those of higher levels. They must not be in use meanwhile.</summary>
     /// <exception cref="StorageFailedException">The disk failed.</exception>
     public void Follow(FormatLevel level)
     {

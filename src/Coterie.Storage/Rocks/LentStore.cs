@@ -1,7 +1,7 @@
 namespace Coterie.Storage.Rocks;
 
-/// <summary>The store as it was at one moment, closed, for as long as somebody copies it. It goes when it is given back; a crash leaves it to the next opening of the store.</summary>
-/// <param name="path">Its directory.</param>
+/// <summary>A temporary snapshot of the store, for copying. It is deleted on Dispose or, after a crash, at the next open.</summary>
+/// <param name="path">The snapshot's directory.</param>
 public sealed class LentStore(string path) : IDisposable
 {
     public string Path => path;
@@ -14,7 +14,7 @@ public sealed class LentStore(string path) : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The next one that is lent, or the next opening of the store, removes it.
+            // The next temporary snapshot, or the next open of the store, removes it.
         }
     }
 }

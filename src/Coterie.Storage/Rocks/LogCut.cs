@@ -5,18 +5,18 @@ using Coterie.Storage.Files;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Makes the logs of a store end where they stop being readable, after the machine went down while commits were not synced. Of what had not been synced the
-/// disk may hold any part, in any order: whatever lies behind the first gap goes, so that what is left is what was written up to some moment.
+/// Truncates the write-ahead logs at the first unreadable byte, after a power loss with unsynced commits. The disk may hold any subset of
+/// the unsynced data, so everything after the first gap is dropped, leaving a prefix of the writes.
 /// </summary>
 /// <remarks>
-/// RocksDB's own point-in-time recovery stops there too, and is asked to, for gaps that no single log shows. But it opens for ever where what is torn goes on in the
-/// next block with something that is no record (<see cref="StoreCheck"/>), so it is given none of that.
-/// What was synced lies before the first gap, unless the same bytes went bad meanwhile: that cannot be told apart here.
+/// RocksDB's point-in-time recovery also stops there, and is enabled for gaps that no single log shows. But it hangs if a torn record
+/// continues in the next block with invalid data (<see cref="StoreCheck"/>), so such data is removed first. Synced data lies before the
+/// first gap, unless it was corrupted later, which cannot be detected here.
 /// </remarks>
 internal static class LogCut
 {
-    /// <summary>Says what was cut off; empty if nothing was. If it is interrupted it cuts the same the next time.</summary>
-    /// <exception cref="IOException">It could not be cut.</exception>
+    /// <summary>Truncates the logs, and describes what was dropped; empty if nothing was. Safe to repeat after an interruption.</summary>
+    /// <exception cref="IOException">A log could not be truncated.</exception>
     internal static string Apply(string path)
     {
         var logs = Directory.GetFiles(path, "*.log").OrderBy(NumberOf).ToList();
@@ -27,7 +27,7 @@ internal static class LogCut
                 continue;
             }
 
-            // The later ones first: without them the earlier one is damaged still, and the other way round a gap would be hidden.
+            // Empties the later logs first. In the other order, an interruption would hide the gap.
             var said = new StringBuilder();
             foreach (var later in logs.Skip(i + 1).Where(static log => new FileInfo(log).Length > 0).Reverse())
             {

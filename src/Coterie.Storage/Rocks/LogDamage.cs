@@ -1,16 +1,14 @@
 namespace Coterie.Storage.Rocks;
 
-/// <summary>
-/// Where a log stops being readable, and whether what cannot be read had been synced.
-/// </summary>
+/// <summary>The position at which a log becomes unreadable, and whether the unreadable bytes had been synced.</summary>
 /// <remarks>
-/// RocksDB takes a record whose length points behind the end of the file for one that was being written when the process died, and drops
-/// it with everything behind it. One flipped bit in a length of the last 32 KiB does the same, so acknowledged writes would be gone without a
-/// word (measured: 123 of 1,000). What tells the two apart is that this store has one writer that begins a batch only after the one before
-/// it has been synced: an intact beginning of a record behind the damage proves that the damaged bytes were on the disk once.
+/// RocksDB treats a record whose length points past the end of the file as a torn write, and drops it and everything after it. A flipped
+/// bit in a length in the last 32 KiB looks the same, and would silently lose acknowledged writes (measured: 123 of 1,000). The single
+/// writer starts a batch only after the previous one is synced, so an intact record start after the damage proves that the damaged bytes
+/// had been synced.
 /// </remarks>
 /// <param name="Offset">The first byte that is not part of an intact record.</param>
-/// <param name="WasSynced">True: an intact record begins behind it. False: it is the tail, which may never have been acknowledged.</param>
+/// <param name="WasSynced">True if an intact record follows. If not, it is the tail, which may be unacknowledged.</param>
 internal readonly record struct LogDamage(long Offset, bool WasSynced)
 {
     /// <summary>Reads a log from its beginning. Null if every byte belongs to an intact record.</summary>
@@ -44,7 +42,7 @@ internal readonly record struct LogDamage(long Offset, bool WasSynced)
     {
         var position = 0;
 
-        // Fewer bytes than a header at the end of a whole block are padding.
+        // At the end of a full block, a remainder shorter than a header is padding.
         while (position < block.Length && (block.Length < LogFormat.BlockBytes || position <= LogFormat.BlockBytes - LogFormat.HeaderBytes))
         {
             var length = LogFormat.RecordLength(block[position..]);

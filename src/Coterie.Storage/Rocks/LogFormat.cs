@@ -19,8 +19,8 @@ internal static class LogFormat
     private const byte Full = 1;
     private const byte First = 2;
 
-    /// <summary>The bytes of the intact record at the front, header included. 0 if there is none: damage, or the end of what was written.</summary>
-    /// <param name="rest">From the record to the end of its block, or of the file.</param>
+    /// <summary>The length of the intact record at the front, including its header; 0 if it is damaged or the log ends here.</summary>
+    /// <param name="rest">The bytes from the record to the end of its block, or of the file.</param>
     internal static int RecordLength(ReadOnlySpan<byte> rest)
     {
         if (rest.Length < HeaderBytes)
@@ -32,15 +32,15 @@ internal static class LogFormat
         return rest[6] != 0 && end <= rest.Length && BinaryPrimitives.ReadUInt32LittleEndian(rest) == Checksum(rest[6..end]) ? end : 0;
     }
 
-    /// <summary>What the record at the front says of itself, sound or not; 0 if not even its header is there.</summary>
+    /// <summary>The payload length in the header of the record at the front, unverified; 0 if the header is incomplete.</summary>
     internal static int PayloadLength(ReadOnlySpan<byte> rest) => rest.Length < HeaderBytes ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(rest[4..]);
 
     /// <summary>Whether an intact record that begins a new batch is at the front.</summary>
     internal static bool IsStart(ReadOnlySpan<byte> rest) => rest.Length >= HeaderBytes && rest[6] is Full or First && RecordLength(rest) != 0;
 
     /// <summary>
-    /// Whether what is at the front says of itself that it is a record of a log that was used again, sound or not. This store uses no log again
-    /// (<c>recycle_log_file_num</c> 0), so it is damage.
+    /// Whether the header at the front, unverified, has a record type of a recycled log. This store never recycles logs
+    /// (<c>recycle_log_file_num</c> 0), so that means damage.
     /// </summary>
     internal static bool IsOfRecycledLog(ReadOnlySpan<byte> rest) => rest.Length >= HeaderBytes && rest[6] is (>= 5 and <= 8) or 11 or 131;
 

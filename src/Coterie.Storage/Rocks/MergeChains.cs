@@ -3,30 +3,33 @@ using System.IO.Hashing;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Knows which rows are written so often that their merges pile up: every read of such a row must fold the pile. It forgets: one slot serves
-/// many keys, and a key that comes now and then loses its slot to others. Forgetting costs time, never data.
+/// Detects hot rows that build up long chains of merge operands, which every read must fold. It is lossy: keys share slots, and a rarely
+/// written key loses its slot. A lost count costs time, never data.
 /// </summary>
 /// <remarks>
-/// RocksDB's own <c>max_successive_merges</c> looks each merge's key up in the memtable to count its pile: 22 % of all that three nodes did under
-/// writes to a million rows, almost none of which had a pile.
+/// RocksDB's <c>max_successive_merges</c> counts operands with a memtable lookup per merge. That took 22 % of the work of three nodes under
+/// writes to a million rows, almost none of which had a chain.
 /// </remarks>
 internal sealed class MergeChains
 {
-    /// <summary>A pile this high is worth folding.</summary>
+    /// <summary>The chain length at which folding is worthwhile.</summary>
     public const int HeightMax = 8;
 
     private const int Slots = 1 << 16;
     private const int TagBits = 24;
     private const uint TagMask = (1u << TagBits) - 1;
 
-    // The key's tag, then the height.
+    // Each slot holds the key's tag in its high bits and the chain length in its low byte.
     private readonly uint[] _slots = new uint[Slots];
     private readonly uint[] _bytes = new uint[Slots];
 
-    // What must have come to a large row before it is looked at again: whoever looks folds all of it.
+    // The operand bytes that a large row must receive before it is checked again, because a check folds the whole row.
     private readonly uint[] _least = new uint[Slots];
 
-    /// <summary>Counts a merge. True: the pile of this key has become high, and <paramref name="bytes"/> is what has come to it since it was last folded.</summary>
+    /// <summary>
+    /// Counts a merge. Returns true if the key's chain is due for folding; <paramref name="bytes"/> is the operand size since the last
+    /// fold.
+    /// </summary>
     public bool Add(ReadOnlySpan<byte> key, int operandBytes, out uint bytes)
     {
         var hash = XxHash3.HashToUInt64(key);
@@ -50,8 +53,8 @@ internal sealed class MergeChains
         return bytes >= _least[index];
     }
 
-    /// <summary>The pile of this key is folded.</summary>
-    /// <param name="least">Bytes that must come to it before that is worth doing again.</param>
+    /// <summary>Records that the key's chain has been folded.</summary>
+    /// <param name="least">The operand bytes that must arrive before another fold is worthwhile.</param>
     public void Folded(ReadOnlySpan<byte> key, uint least)
     {
         var index = (int)(XxHash3.HashToUInt64(key) % Slots);
@@ -59,6 +62,6 @@ internal sealed class MergeChains
         _least[index] = least;
     }
 
-    /// <summary>It was looked at, and is too large for what has come to it.</summary>
+    /// <summary>Records that the row was checked, but is too large to be worth folding for the operands so far.</summary>
     public void Postponed(ReadOnlySpan<byte> key, uint least) => _least[(int)(XxHash3.HashToUInt64(key) % Slots)] = least;
 }

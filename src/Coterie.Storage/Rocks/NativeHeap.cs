@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>The system's allocator, from which RocksDB has its memory.</summary>
+/// <summary>The system allocator, from which RocksDB gets its memory.</summary>
 public static partial class NativeHeap
 {
-    /// <summary>Gives back what is free between pieces that are not: by itself the allocator keeps it.</summary>
+    /// <summary>Returns free memory between live allocations to the OS. The allocator does not do so by itself.</summary>
     public static void Trim()
     {
         if (!OperatingSystem.IsLinux())
@@ -19,7 +19,7 @@ public static partial class NativeHeap
         }
         catch (EntryPointNotFoundException)
         {
-            // Only the GNU C library has it.
+            // Only glibc has malloc_trim.
         }
     }
 

@@ -3,7 +3,7 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>A database that is opened to be read. Nothing in its directory changes.</summary>
+/// <summary>A RocksDB database opened read-only. Nothing in its directory changes.</summary>
 internal sealed unsafe class ReadOnlyDatabase : IDisposable
 {
     private readonly nint[] _families;
@@ -16,12 +16,12 @@ internal sealed unsafe class ReadOnlyDatabase : IDisposable
 
     public nint Handle { get; }
 
-    /// <summary>In the order in which they were named.</summary>
+    /// <summary>The column family handles, in the order of the names passed to Open.</summary>
     public IReadOnlyList<nint> Families => _families;
 
-    /// <param name="settings">Kept as long as the database is open.</param>
-    /// <param name="families">Their names; there may be others.</param>
-    /// <param name="status">RocksDB's, if it cannot be opened; else null.</param>
+    /// <param name="settings">Must stay alive as long as the database is open.</param>
+    /// <param name="families">The column families to open; the store may have others.</param>
+    /// <param name="status">RocksDB's error if the database cannot be opened; otherwise null.</param>
     public static ReadOnlyDatabase? Open(RocksSettings settings, string path, string[] families, out string? status)
     {
         var names = Array.ConvertAll(families, Marshal.StringToCoTaskMemUTF8);

@@ -1,7 +1,7 @@
 namespace Coterie.Storage.Rocks;
 
-/// <summary>A few threads that may wait for the disk, and a bounded queue in front of them, so that a cold read never holds a pool thread.</summary>
-/// <remarks>They wait on a monitor, not on a slim semaphore: that one spins first, and a thread that has run out of work gives its core away a hundred times before it sleeps.</remarks>
+/// <summary>A few threads for blocking disk reads, behind a bounded queue, so that a cold read never blocks a thread-pool thread.</summary>
+/// <remarks>Idle threads wait on a monitor, because SemaphoreSlim spins and yields a hundred times before it sleeps.</remarks>
 internal sealed class ReadPool : IAsyncDisposable
 {
     private readonly object _lock = new();
@@ -38,7 +38,7 @@ internal sealed class ReadPool : IAsyncDisposable
         return true;
     }
 
-    /// <summary>Runs what is queued, takes no more, and completes when the last thread has ended.</summary>
+    /// <summary>Rejects new work, runs the queued work, and completes when the last thread has ended.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_lock)

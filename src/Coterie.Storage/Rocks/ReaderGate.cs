@@ -1,12 +1,12 @@
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Keeps the native database open while anyone is inside it: freed memory would be read otherwise, which ends the process.
-/// Entering and leaving cost one interlocked operation each.
+/// Keeps the native database open while it is in use, because reading freed memory would crash the process. Entering and leaving cost one
+/// interlocked operation each.
 /// </summary>
 internal sealed class ReaderGate
 {
-    // Set once, when the gate closes; the bits above count who is inside.
+    // The lowest bit is set when the gate closes; the higher bits count the current users.
     private const int Closed = 1;
     private const int One = 2;
 
@@ -32,7 +32,7 @@ internal sealed class ReaderGate
         }
     }
 
-    /// <summary>Nobody enters any more; completes when nobody is inside.</summary>
+    /// <summary>Rejects new users, and completes when the last one has left.</summary>
     public Task CloseAsync()
     {
         if (Interlocked.Or(ref _state, Closed) is 0 or Closed)

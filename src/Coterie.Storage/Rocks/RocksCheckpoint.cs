@@ -3,15 +3,15 @@ using static Coterie.Storage.Rocks.RocksNative;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Another database with what the open one has now, in a directory of its own on the same file system: hard links to the table files, which never change, and
-/// copies of the small ones.
+/// Creates a RocksDB checkpoint: a copy of the open database in another directory of the same file system. It hard-links the immutable
+/// table files, and copies the small files.
 /// </summary>
 internal static class RocksCheckpoint
 {
-    /// <summary>What is in memory is written out first, so that nothing is in a log. Everything in the directory is durable; that it is there is not.</summary>
-    /// <param name="db">Open.</param>
+    /// <summary>Creates the checkpoint after a flush, so it needs no log. Its files are durable; its directory entry is not.</summary>
+    /// <param name="db">The open database.</param>
     /// <param name="directory">Must not exist; its parent must.</param>
-    /// <returns>RocksDB's status if it could not be made; null: it is there.</returns>
+    /// <returns>RocksDB's error status; null on success.</returns>
     internal static unsafe string? Make(nint db, string directory)
     {
         byte* error = null;

@@ -6,21 +6,27 @@ using static Coterie.Storage.Rocks.RocksNativeOptions;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>Keys of one table that a range deletion has removed.</summary>
+/// <summary>A key range of one table that a range deletion has removed.</summary>
 internal sealed record RemovedRange(nint Family, byte[] Lower, byte[] Upper);
 
-/// <summary>Steers compactions by space: it keeps them out of the reserve, and starts those that free what a range deletion has removed. See docs/decisions/0008-damage-and-space.md.</summary>
+/// <summary>
+/// Keeps compactions from using the disk reserve, and starts compactions that free the space of deleted ranges. See
+/// docs/decisions/0008-damage-and-space.md.
+/// </summary>
 internal sealed class RocksCompactions : IAsyncDisposable
 {
-    /// <summary>Less is left to ordinary compactions, unless space is short.</summary>
+    /// <summary>Deletions smaller than this are left to ordinary compactions, unless space is short.</summary>
     private const long ReclaimedBytesMin = 4 * 1024 * 1024;
 
-    /// <summary>Added to both sides of RocksDB's test for room. A flush that reached its limit would stop the store, so that limit lies far beyond the disk.</summary>
+    /// <summary>
+    /// Added to both sides of RocksDB's space check. It puts the limit far beyond the disk size, because a flush that hit it would stop the
+    /// store.
+    /// </summary>
     private const long Slack = 1L << 40;
 
     private const int RangesMax = 65_536;
 
-    /// <summary>The ranges that a node gives away are removed one by one, and share files.</summary>
+    /// <summary>How long to wait for more deleted ranges. Ranges that a node hands over are deleted one by one, but share files.</summary>
     private static readonly TimeSpan Gathering = TimeSpan.FromSeconds(1);
 
     private readonly nint _db;
@@ -33,15 +39,15 @@ internal sealed class RocksCompactions : IAsyncDisposable
     private volatile bool _isFreeingTable;
     private bool _areStallsOff;
 
-    /// <param name="files">RocksDB's manager of table files.</param>
-    /// <param name="flush">Writes all memory out, so that the logs are deleted.</param>
+    /// <param name="files">RocksDB's SST file manager.</param>
+    /// <param name="flush">Flushes all memtables, so that the logs are deleted.</param>
     public RocksCompactions(nint db, nint files, nint[] families, SpaceGuard space, long reserve, Action flush)
     {
         (_db, _files, _families, _space, _reserve) = (db, files, families, space, reserve);
         _reclaiming = Task.Factory.StartNew(() => Run(flush), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>A compaction starts only if twice the reserve remains beside its output. Called before each commit.</summary>
+    /// <summary>Lets a compaction start only if twice the reserve would remain free after its output. Called before each commit.</summary>
     public void LimitToSpace()
     {
         var free = _space.Free();
@@ -57,10 +63,10 @@ internal sealed class RocksCompactions : IAsyncDisposable
         }
     }
 
-    /// <param name="ranges">Their deletion has been committed.</param>
+    /// <param name="ranges">Ranges whose deletion has been committed.</param>
     public void Reclaim(List<RemovedRange> ranges) => ranges.ForEach(range => _removed.TryAdd(range));
 
-    /// <summary>Breaks off a compaction that is under way.</summary>
+    /// <summary>Aborts a manual compaction in progress.</summary>
     public async ValueTask DisposeAsync()
     {
         _removed.CompleteAdding();
@@ -97,7 +103,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
 
         flush();
 
-        // RocksDB expects the output to be as large as the input. If most of it is deleted, it needs no such room.
+        // RocksDB assumes that the output is as large as the input. If most of the input is deleted, that room is not needed.
         _isFreeingTable = 2 * removedBytes >= ApproximateSize(_db, family, lower, upper, out _);
         rocksdb_sst_file_manager_set_max_allowed_space_usage(_files, _isFreeingTable ? 0 : rocksdb_sst_file_manager_get_total_size(_files) + (ulong)(Math.Min(_space.Free(), Slack) + Slack));
         fixed (byte* start = lower, end = upper)
@@ -108,7 +114,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
         _isFreeingTable = false;
     }
 
-    /// <summary>If it fails, the old number stays.</summary>
+    /// <summary>Sets the level-0 file count at which writes stall. On failure, the old value stays.</summary>
     private unsafe void SetLevel0FilesMax(nint family, int count)
     {
         byte* error = null;

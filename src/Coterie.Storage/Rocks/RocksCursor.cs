@@ -3,7 +3,7 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>A native iterator between two bounds. Its view is of the moment when it was made; it keeps the database open until it is disposed.</summary>
+/// <summary>A RocksDB iterator over a snapshot, between two bounds. It keeps the database open until disposed.</summary>
 internal sealed unsafe class RocksCursor : IStorageCursor
 {
     private const int ReadAheadBytes = 64 * 1024;
@@ -14,24 +14,24 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     private readonly nint _options;
     private readonly nint _iterator;
 
-    // The native iterator reads the bounds as long as it lives.
+    // A native copy of the bounds, which the iterator reads throughout its life.
     private byte* _bounds;
     private bool _positioned;
 
-    // Of the entry it is at, once asked for: a call into the library costs more than the look.
+    // The current key and value, cached after first use, because each native call is comparatively expensive.
     private byte* _key;
     private byte* _value;
     private int _keyLength;
     private int _valueLength;
 
-    /// <summary>What the last move has found.</summary>
+    /// <summary>Whether the last move found an entry.</summary>
     private bool _isAtEntry;
 
-    /// <summary>It is at the entry that the next call moves to.</summary>
+    /// <summary>True after a seek: the iterator is already at the entry that the next MoveNext returns.</summary>
     private bool _isAhead;
 
-    /// <summary>The caller has entered the gate; the cursor leaves it.</summary>
-    /// <param name="isOnce">What is read from the disk is read ahead, and not kept in the cache.</param>
+    /// <summary>The caller must have entered the gate; the cursor leaves it when disposed.</summary>
+    /// <param name="isOnce">If true, disk reads use read-ahead and do not fill the block cache.</param>
     public RocksCursor(
         ReaderGate gate, Func<string, Exception> failure, nint db, nint family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse, bool isOnce = false)
     {
@@ -48,7 +48,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         {
             rocksdb_readoptions_set_fill_cache(_options, 0);
 
-            // Found out by looking every block up in the cache once more.
+            // Automatic read-ahead sizing would look up every block in the cache a second time.
             rocksdb_readoptions_set_auto_readahead_size(_options, 0);
             rocksdb_readoptions_set_readahead_size(_options, ReadAheadBytes);
         }
@@ -56,7 +56,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         _iterator = rocksdb_create_iterator_cf(db, _options, family);
     }
 
-    // Only for a cursor that was never disposed: without this its gate would stay occupied and the store could not close.
+    // Releases a cursor that was never disposed. Otherwise it would hold the gate, and the store could not close.
     ~RocksCursor() => Release();
 
     public ReadOnlySpan<byte> Key
@@ -160,7 +160,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         }
     }
 
-    // An iterator that has met damage looks like one at its end: only its status tells them apart.
+    // An iterator that hit corruption looks exhausted; only its status shows the difference.
     private bool EndOrError()
     {
         byte* error = null;

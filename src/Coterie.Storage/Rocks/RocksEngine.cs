@@ -7,12 +7,10 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>
-/// One RocksDB database: a column family an area, the model's join as its merge operator.
-/// </summary>
+/// <summary>The RocksDB storage engine: one column family per storage area, with the row merge function as the merge operator.</summary>
 /// <remarks>
-/// Invariants: a commit that is to be synced returns after its fsync or throws; the native database outlives every read and cursor inside it.
-/// Opening, reading and closing are here; <see cref="RocksWriter"/> is the writing half.
+/// Invariants: a synced commit returns after its fsync or throws; the native database outlives all reads and cursors. This class opens,
+/// reads and closes; <see cref="RocksWriter"/> writes.
 /// </remarks>
 public sealed partial class RocksEngine : IStorageEngine
 {
@@ -60,10 +58,10 @@ public sealed partial class RocksEngine : IStorageEngine
         _commits = new CommitThread(_writer.Commit, _writer.Seal, options.SealAfter);
     }
 
-    /// <summary>Operands that could not be decoded and were left out of merges. Anything but 0 is a reason to look.</summary>
+    /// <summary>The number of merge operands dropped because they could not be decoded. Any value but 0 needs investigation.</summary>
     public long UndecodableOperands => _settings.MergeOperator.UndecodableOperands;
 
-    /// <summary>Completes, with the first that was met, when a read meets damage. The engine stays open: what is intact can be read.</summary>
+    /// <summary>Completes with the first corruption that a read finds. The engine stays open, and intact data remains readable.</summary>
     public Task<StorageCorruptException> Damaged => _damaged.Task;
 
     public FormatLevel Format => _format.Level;
@@ -86,18 +84,18 @@ public sealed partial class RocksEngine : IStorageEngine
         }
     }
 
-    /// <summary>What the writing half has done.</summary>
+    /// <summary>The engine's write path.</summary>
     internal RocksWriter Writer => _writer;
 
-    /// <summary>Opens the database in <see cref="RocksOptions.Path"/>, or makes it. Blocks: replays the log.</summary>
-    /// <exception cref="StorageCorruptException">What is on the disk is damaged; the message names the file. Nothing was changed.</exception>
-    /// <exception cref="StorageFailedException">It cannot be opened: locked by another process, unreadable.</exception>
-    /// <exception cref="StorageTooNewException">It has a format level that this program does not read. Nothing was changed.</exception>
+    /// <summary>Opens or creates the database in <see cref="RocksOptions.Path"/>. Blocks while the log is replayed.</summary>
+    /// <exception cref="StorageCorruptException">The store is damaged; the message names the file. Nothing was changed.</exception>
+    /// <exception cref="StorageFailedException">The store is locked by another process, or is unreadable.</exception>
+    /// <exception cref="StorageTooNewException">This program cannot read the store's format level. Nothing was changed.</exception>
     public static unsafe RocksEngine Open(RocksOptions options, RowMergeFunction merge, ILogger<RocksEngine> logger)
     {
         Directory.CreateDirectory(options.Path);
 
-        // Before anything else: what a newer program has written is not this one's to judge, to cut off or to clear away.
+        // Checks the format level first: files that a newer program wrote must not be validated, truncated or deleted.
         var marks = FormatMark.Of(options.Path);
         if (LevelOf(marks) > options.NewestFormat)
         {
@@ -193,12 +191,15 @@ public sealed partial class RocksEngine : IStorageEngine
     public ValueTask RaiseFormatAsync(FormatLevel level) => RaiseAsync(level, from: null, before: null);
 
     /// <summary>
-    /// As <see cref="RaiseFormatAsync"/>, and keeps the store as it is before as a snapshot, with which the program before can go on. An attempt that did not come to
-    /// the end has left one, and so has a level that was given up again: the new one takes the place of it.
+    /// Like <see cref="RaiseFormatAsync"/>, but first takes a snapshot that the previous program version can run on. It replaces any
+    /// snapshot left by an interrupted or abandoned upgrade to this level.
     /// </summary>
-    /// <param name="level">The new one.</param>
-    /// <param name="from">Nothing above it is stored but what came to nothing: a store that has the new level already is kept once more, as one of this level. Null: then nothing happens.</param>
-    /// <exception cref="StorageFullException">No space. The level is what it was.</exception>
+    /// <param name="level">The new format level.</param>
+    /// <param name="from">
+    /// The level of all data that matters; anything above it is from an abandoned upgrade. A store already at the new level is snapshotted
+    /// again, marked with this level. If null, such a store is left alone.
+    /// </param>
+    /// <exception cref="StorageFullException">The disk is full. The level is unchanged.</exception>
     /// <exception cref="StorageFailedException">The snapshot could not be made, or the disk failed.</exception>
     public ValueTask RaiseFormatAfterSnapshotAsync(FormatLevel level, FormatLevel? from = null) => RaiseAsync(level, from, () =>
     {
@@ -208,23 +209,23 @@ public sealed partial class RocksEngine : IStorageEngine
     });
 
     /// <summary>
-    /// Keeps what has been committed as a snapshot: a store of its own beside this one, by hard links to the same files, so that it takes space only for what the store
-    /// has no use for any more. Completes when it is durable; writes and reads go on.
+    /// Takes a named snapshot of the committed data, and completes when it is durable. Reads and writes continue. It uses hard links, so it
+    /// takes space only for files that the store has since dropped.
     /// </summary>
-    /// <exception cref="StorageFullException">No space.</exception>
-    /// <exception cref="StorageFailedException">It could not be made.</exception>
+    /// <exception cref="StorageFullException">The disk is full.</exception>
+    /// <exception cref="StorageFailedException">The snapshot could not be created.</exception>
     public Task<SnapshotResult> SnapshotAsync(string name) => RunAsync(() => _snapshots.Make(name));
 
-    /// <summary>The same without a name, for who copies it to somewhere else and gives it back.</summary>
-    /// <exception cref="StorageFullException">No space.</exception>
-    /// <exception cref="StorageFailedException">It could not be made.</exception>
+    /// <summary>Takes a temporary, unnamed snapshot, which the caller copies and then disposes.</summary>
+    /// <exception cref="StorageFullException">The disk is full.</exception>
+    /// <exception cref="StorageFailedException">The snapshot could not be created.</exception>
     public Task<LentStore> LendAsync() => RunAsync(_snapshots.Lend);
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>Lists the snapshots, oldest first.</summary>
     public Task<List<StoreSnapshot>> ListSnapshotsAsync() => RunAsync(_snapshots.List);
 
-    /// <returns>Whether there was one of that name.</returns>
-    /// <exception cref="StorageFailedException">It could not be removed.</exception>
+    /// <returns>Whether a snapshot of that name existed.</returns>
+    /// <exception cref="StorageFailedException">The snapshot could not be removed.</exception>
     public Task<bool> ClearSnapshotAsync(string name) => RunAsync(() => _snapshots.Clear(name));
 
     public long ApproximateBytes()
@@ -254,12 +255,12 @@ public sealed partial class RocksEngine : IStorageEngine
     }
 
     /// <summary>
-    /// Reads every block of the table files again, from the disk, and blocks its thread for as long as that takes. What is found damaged is told by
-    /// <see cref="Damaged"/> too. Returns how many bytes of keys and values there were.
+    /// Verifies every block of the table files by reading it from disk, and blocks until done. Corruption is also reported through
+    /// <see cref="Damaged"/>. Returns the number of key and value bytes read.
     /// </summary>
-    /// <exception cref="StorageCorruptException">A block is not what was written; the message names the file.</exception>
-    /// <exception cref="StorageFailedException">It could not be done.</exception>
-    /// <exception cref="OperationCanceledException">It was cancelled.</exception>
+    /// <exception cref="StorageCorruptException">A block is corrupt; the message names the file.</exception>
+    /// <exception cref="StorageFailedException">The scrub could not be run.</exception>
+    /// <exception cref="OperationCanceledException">The scrub was cancelled.</exception>
     public long Scrub(long bytesPerSecond, CancellationToken cancellationToken)
     {
         Enter();
@@ -294,7 +295,7 @@ public sealed partial class RocksEngine : IStorageEngine
 
     private static FormatLevel LevelOf(List<FormatMark> marks) => marks.Count == 0 ? FormatLevel.Zero : marks[0].Level;
 
-    /// <param name="families">The areas', then the marks'.</param>
+    /// <param name="families">The column family handles: first those of the areas, then those of the format marks.</param>
     private static unsafe nint OpenDatabase(string path, RocksSettings settings, List<FormatMark> marks, string tail, out nint[] families)
     {
         var areas = LaterAreas.NamesAt(LevelOf(marks));
@@ -359,7 +360,7 @@ public sealed partial class RocksEngine : IStorageEngine
         }));
     }
 
-    /// <summary>Runs what blocks for longer than a read on a thread of its own, inside the open database.</summary>
+    /// <summary>Runs long blocking work on a dedicated thread, and keeps the database open meanwhile.</summary>
     private async Task<T> RunAsync<T>(Func<T> work)
     {
         Enter();
@@ -375,7 +376,7 @@ public sealed partial class RocksEngine : IStorageEngine
 
     private void Enter() => ObjectDisposedException.ThrowIf(!_gate.TryEnter(), this);
 
-    /// <summary>Some areas come with a format level.</summary>
+    /// <summary>The open column families. Some areas exist only from a certain format level.</summary>
     private nint[] Opened => Array.FindAll(_families, static family => family != 0);
 
     private nint Family(StorageArea area) => _families[(int)area];
@@ -386,7 +387,7 @@ public sealed partial class RocksEngine : IStorageEngine
 
     private void Close()
     {
-        // A clean stop leaves nothing to replay, and nothing that only the tail of a log holds. If it fails the log still has everything.
+        // After a clean stop there is no log to replay, and no data only in a log's tail. If the flush fails, the log has everything.
         if (Flush() is { } status)
         {
             LogNotFlushed(_options.Path, status);
@@ -402,7 +403,7 @@ public sealed partial class RocksEngine : IStorageEngine
         _settings.Dispose();
     }
 
-    /// <summary>Returns why it failed, or null.</summary>
+    /// <summary>Flushes all memtables. Returns the error, or null on success.</summary>
     private unsafe string? Flush()
     {
         if (_writer.HasFailed)
@@ -432,7 +433,10 @@ public sealed partial class RocksEngine : IStorageEngine
     [LoggerMessage(Level = LogLevel.Warning, Message = "The machine went down while writes were not synced, and the log has a gap: {Cut}")]
     private static partial void LogCutOff(ILogger logger, string cut);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The store goes from format level {Old} to {New}; its previous state is saved as the snapshot {Name}. Keep that for as long as you may want to go back")]
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "The store goes from format level {Old} to {New}; its previous state is saved as the snapshot {Name}. "
+            + "Keep that for as long as you may want to go back")]
     private partial void LogKept(FormatLevel old, FormatLevel @new, string name);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The store in {Path} was closed without writing out its memory; the next start replays the log. {Status}")]

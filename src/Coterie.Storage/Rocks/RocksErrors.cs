@@ -1,8 +1,8 @@
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// RocksDB's C interface reports a status as text, <c>Status::ToString</c>: a fixed prefix for the code, one for the sub-code, then what it
-/// was doing and to which file. This is the one place that reads it.
+/// The one place that parses RocksDB's errors. The C API reports them as text (<c>Status::ToString</c>): a fixed prefix for the code, one
+/// for the sub-code, then the operation and the file.
 /// </summary>
 internal static class RocksErrors
 {
@@ -14,10 +14,8 @@ internal static class RocksErrors
     private static readonly string[] FailedMerges = ["Merge operator failed", "Could not perform merge"];
     private static readonly string[] Syncs = [": While fsync", ": While fdatasync", ": While sync_file_range"];
 
-    /// <summary>What a commit that failed with this status means. Anything that is not plainly "full" is final.</summary>
-    /// <remarks>
-    /// "No space" from a sync is final too: after a failed fsync it is unknown what the disk holds.
-    /// </remarks>
+    /// <summary>The exception for a failed commit. Any error that does not clearly mean "full" is fatal.</summary>
+    /// <remarks>"No space" from a sync is fatal too: after a failed fsync, the disk's contents are unknown.</remarks>
     internal static Exception OfCommit(string status) => IsStall(status) || IsFull(status)
         ? new StorageFullException(status)
         : new StorageFailedException(status, IsDamage(status) ? new StorageCorruptException(status) : null);
@@ -26,20 +24,23 @@ internal static class RocksErrors
         ? new StorageCorruptException(status)
         : new StorageFailedException(status);
 
-    /// <param name="status">RocksDB's; about a damaged log it does not say which.</param>
+    /// <param name="status">RocksDB's error, which does not name the file if a log is damaged.</param>
     /// <param name="path">The store's directory.</param>
-    /// <param name="tail">What <see cref="StoreCheck"/> found at the ends of logs.</param>
+    /// <param name="tail">The damage that <see cref="StoreCheck"/> found at the ends of the logs.</param>
     internal static Exception OfOpen(string status, string path, string tail) => IsDamage(status)
         ? new StorageCorruptException($"The store in {path} is damaged and stays closed: {status}. {tail}")
         : IsFull(status) ? new StorageFullException($"The store in {path} cannot be opened: {status}")
         : new StorageFailedException($"The store in {path} cannot be opened: {status}");
 
-    /// <summary>The write was not made because memory has to be written out first.</summary>
+    /// <summary>Whether the error is a write stall: the write was not applied, because memtables must be flushed first.</summary>
     internal static bool IsStall(string status) => status.StartsWith(Stall, StringComparison.Ordinal);
 
     internal static bool IsNotCached(ReadOnlySpan<byte> status) => status.StartsWith("Result incomplete: "u8);
 
-    /// <summary>RocksDB also reports a failed merge as corruption. Ours never fails because of stored bytes, only for lack of memory or by a bug, and the store is intact.</summary>
+    /// <summary>
+    /// Whether the error means corruption. RocksDB also reports a failed merge as such, but ours fails only for lack of memory or by a bug,
+    /// and the store is then intact.
+    /// </summary>
     private static bool IsDamage(string status) => status.StartsWith(Corruption, StringComparison.Ordinal) && !FailedMerges.Any(merge => status.Contains(merge, StringComparison.Ordinal));
 
     private static bool IsFull(string status) =>

@@ -4,10 +4,10 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>The format level of the open database, and how it is raised.</summary>
+/// <summary>Tracks and raises the format level of the open database.</summary>
 /// <remarks>
-/// Invariant: at every moment the disk has a mark of at least <see cref="Level"/>. So the new one is made first, durably, and only then the lesser one is dropped;
-/// of two the greater counts.
+/// Invariant: the disk always has a mark of at least <see cref="Level"/>. The new mark is made durable before the lower one is dropped; if
+/// there are two, the higher counts.
 /// </remarks>
 internal sealed class RocksFormat : IDisposable
 {
@@ -17,16 +17,16 @@ internal sealed class RocksFormat : IDisposable
     private readonly SpaceGuard _space;
     private readonly LaterAreas _areas;
 
-    // The greatest first.
+    // The marks' column families, highest level first.
     private readonly List<nint> _marks;
     private int _level;
 
-    /// <param name="db">Open.</param>
-    /// <param name="options">Of a column family that holds nothing.</param>
-    /// <param name="level">Of the first of the marks; 0 without any.</param>
-    /// <param name="marks">The families of all marks that were found, the greatest first. Owned.</param>
-    /// <param name="space">Asked before anything is written.</param>
-    /// <param name="areas">Follow the level.</param>
+    /// <param name="db">The open database.</param>
+    /// <param name="options">The options for an empty column family.</param>
+    /// <param name="level">The level of the highest mark; 0 if there is none.</param>
+    /// <param name="marks">The column families of all marks found, highest level first. This object takes ownership.</param>
+    /// <param name="space">Checks for free space before anything is written.</param>
+    /// <param name="areas">Creates and drops column families as the level changes.</param>
     public RocksFormat(nint db, nint options, FormatLevel level, IEnumerable<nint> marks, SpaceGuard space, LaterAreas areas)
     {
         _areas = areas;
@@ -40,12 +40,12 @@ internal sealed class RocksFormat : IDisposable
 
     public FormatLevel Level => new((ushort)Volatile.Read(ref _level));
 
-    /// <summary>Blocks until it is durable. Nothing happens if the level is not above the one that there is.</summary>
-    /// <param name="level">The new one.</param>
-    /// <param name="from">Where the store is above it, it is as if it had this level: nothing of a greater one is stored that anybody will read.</param>
-    /// <param name="before">Done first, if there is something to raise; what it throws leaves the level as it is.</param>
-    /// <exception cref="StorageFullException">No space; the level is what it was.</exception>
-    /// <exception cref="StorageFailedException">The disk failed; the level is the old one or the new one when the store is opened again.</exception>
+    /// <summary>Raises the level, and blocks until that is durable. Does nothing if the store is already at or above it.</summary>
+    /// <param name="level">The new format level.</param>
+    /// <param name="from">A store above this level is first lowered to it. No data of a higher level may still be needed.</param>
+    /// <param name="before">Runs just before the level is raised. If it throws, the level is not raised.</param>
+    /// <exception cref="StorageFullException">The disk is full; the level is unchanged.</exception>
+    /// <exception cref="StorageFailedException">The disk failed; after reopening, the store has the old or the new level.</exception>
     public void Raise(FormatLevel level, FormatLevel? from, Action? before)
     {
         using (_raising.Enter())
@@ -84,7 +84,7 @@ internal sealed class RocksFormat : IDisposable
 
     private void Lower(FormatLevel level)
     {
-        // One that was left behind may be the very one that is made now.
+        // A leftover lower mark may have the same name as the one about to be created.
         DropLesser();
         _areas.Follow(level);
         if (level > FormatLevel.Zero)
@@ -99,7 +99,7 @@ internal sealed class RocksFormat : IDisposable
         }
     }
 
-    // What cannot be dropped now is dropped the next time. If it is for an error of the disk, the next commit meets that and says so.
+    // A mark that cannot be dropped is retried next time. If a disk error is the cause, the next commit reports it.
     private void DropLesser()
     {
         while (_marks.Count > 1 && _space.Problem() is null && Drop(_marks.Count - 1) is null)
@@ -107,7 +107,7 @@ internal sealed class RocksFormat : IDisposable
         }
     }
 
-    /// <returns>What RocksDB objects to; null: the mark is gone.</returns>
+    /// <returns>RocksDB's error; null if the mark was dropped.</returns>
     private unsafe string? Drop(int mark)
     {
         byte* error = null;

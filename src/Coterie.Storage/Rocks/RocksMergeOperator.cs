@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Hands the model's join to RocksDB as a merge operator, by function pointers. RocksDB calls it on its own threads: in reads, flushes and compactions.
+/// Exposes the row merge function to RocksDB as a merge operator. RocksDB calls it on its own threads, during reads, flushes and
+/// compactions.
 /// </summary>
 /// <remarks>
-/// Nothing may be thrown into native code (it would end the process), and a full merge that fails stops every later flush and compaction. So
-/// bytes that the join cannot decode, which validation before every write makes impossible short of damaged memory, are left out of the
-/// join, counted and logged: nobody could have read them, and a row that cannot be folded must not take the store with it, on every
-/// replica that holds it.
-/// Lives until RocksDB calls the destructor; the state pointer is its <see cref="GCHandle"/>.
+/// An exception in native code would end the process, and a failed full merge stops all later flushes and compactions. So undecodable
+/// operands are skipped, counted and logged: they were unreadable anyway, and one bad row must not stop the store on all its replicas.
+/// Writes are validated, so only memory corruption can cause them. The object lives until RocksDB calls the destructor; the state pointer
+/// is its <see cref="GCHandle"/>.
 /// </remarks>
 internal sealed unsafe partial class RocksMergeOperator : IDisposable
 {
@@ -33,13 +33,13 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         _merge = merge;
         _logger = logger;
 
-        // Stored with each table file; a database is only opened by an operator of the same name.
+        // The name is stored in each table file; a database can be opened only with an operator of the same name.
         var name = "coterie.row.1\0"u8;
         _name = (byte*)NativeMemory.Alloc((nuint)name.Length);
         name.CopyTo(new Span<byte>(_name, name.Length));
     }
 
-    /// <summary>Operands left out because the join could not decode them.</summary>
+    /// <summary>The number of operands skipped because they could not be decoded.</summary>
     internal long UndecodableOperands => Volatile.Read(ref _undecodable);
 
     public void Dispose()
@@ -94,7 +94,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
                 Report(undecodable);
                 if (!isFull)
                 {
-                    // Declining a partial merge is always allowed: the operands stay as they are, for the full merge to deal with.
+                    // A partial merge may always be declined: the operands stay as they are, for the full merge to handle.
                     return null;
                 }
             }
@@ -108,13 +108,13 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         }
         catch (OutOfMemoryException) when (attempt < AttemptsMax)
         {
-            // Requests that end give memory back. A failed flush or compaction would stop the store.
+            // Waits for finishing requests to release memory, because a failed flush or compaction would stop the store.
             Thread.Sleep(MemoryPause);
             return Fold(existing, existingLength, operands, success, length, isFull, attempt + 1);
         }
         catch (Exception exception)
         {
-            // A broken join, or still no memory: a read fails, or the store stops. It is not taken for damage.
+            // A bug in the merge, or still no memory: the read fails, or the store stops. This is not treated as corruption.
             LogBroken(exception);
             return null;
         }
@@ -142,11 +142,11 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
     }
 
     /// <summary>
-    /// Folds pairs, then pairs of those: what much was merged to is large, and must not be written anew for each small thing that came to it.
+    /// Per-thread merge buffers. Operands are merged pairwise as a tree, so that a large row is not rewritten for each small operand.
     /// </summary>
     private sealed class Scratch
     {
-        // Two for each depth, as one half has to stay while the other is folded.
+        // Two buffers per depth, because one half must be kept while the other is merged.
         private readonly List<(PooledBuffer Left, PooledBuffer Right)> _halves = [];
 
         public ReadOnlySpan<byte> Fold(RowMergeFunction merge, ReadOnlySpan<byte> first, in Operands operands, int start, bool goOn, out int undecodable)
@@ -168,7 +168,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             }
         }
 
-        /// <summary>What one huge row has needed is not kept by each thread.</summary>
+        /// <summary>Releases the buffers, so that each thread does not keep the memory that one huge row needed.</summary>
         public void Trim()
         {
             foreach (var (left, right) in _halves)
@@ -208,7 +208,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             return Join(merge, left, right, BufferOf(depth, isLeft));
         }
 
-        /// <summary>One after the other, without those that do not join.</summary>
+        /// <summary>Merges the operands one by one, skipping those that cannot be decoded.</summary>
         private ReadOnlySpan<byte> FoldDecodable(RowMergeFunction merge, ReadOnlySpan<byte> first, in Operands operands, int start, bool goOn, out int undecodable)
         {
             undecodable = 0;
@@ -218,7 +218,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             {
                 try
                 {
-                    // Not where the result so far is.
+                    // Writes to the buffer that does not hold the current result.
                     folded = Join(merge, folded, operands[i], BufferOf(depth: 0, !isLeft));
                     isLeft = !isLeft;
                 }
@@ -237,7 +237,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             return folded;
         }
 
-        // Of two values that do not join, the one that joins with itself.
+        // Of two values that fail to merge, returns the decodable one, found by merging the left with itself.
         private ReadOnlySpan<byte> Decodable(RowMergeFunction merge, ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
         {
             try

@@ -4,11 +4,11 @@ using System.Text;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// The functions of RocksDB's C interface (<c>rocksdb/c.h</c>) that the engine calls, bound to the library that the RocksDB package brings.
+/// Bindings for the functions of RocksDB's C API (<c>rocksdb/c.h</c>) that the engine calls, in the RocksDB package's library.
 /// </summary>
 /// <remarks>
-/// Bound here rather than taken from the package's <c>RocksDbSharp.Native</c>: that builds delegates for all 2,600 functions at start
-/// (180 ms of a node's 5 s), and these marshal nothing. Lengths are <c>nuint</c>, booleans bytes, errors a <c>char*</c> to be freed.
+/// The package's <c>RocksDbSharp.Native</c> is not used: it builds delegates for all 2,600 functions at startup (180 ms of a node's 5 s),
+/// and these bindings need no marshalling. Lengths are <c>nuint</c>, booleans are bytes, and errors are a <c>char*</c> to be freed.
 /// </remarks>
 internal static unsafe partial class RocksNative
 {
@@ -17,7 +17,7 @@ internal static unsafe partial class RocksNative
     [LibraryImport(Library)]
     internal static partial void rocksdb_free(void* pointer);
 
-    /// <summary>Takes the text of an error over and frees it. Null if there is none.</summary>
+    /// <summary>Converts a native error message to a string, and frees it. Null if there is no error.</summary>
     internal static string? TakeError(byte* error)
     {
         if (error is null)
@@ -86,8 +86,8 @@ internal static unsafe partial class RocksNative
     private static partial void rocksdb_approximate_sizes_cf_with_flags(
         nint db, nint family, int count, byte** lower, nuint* lowerLengths, byte** upper, nuint* upperLengths, byte flags, ulong* sizes, byte** error);
 
-    /// <summary>Of what lies between two keys, in files and in memory.</summary>
-    /// <param name="error">Null: there was none.</param>
+    /// <summary>The approximate size of a key range, in files and memtables.</summary>
+    /// <param name="error">RocksDB's error; null on success.</param>
     internal static long ApproximateSize(nint db, nint family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, out string? error)
     {
         const byte MemoryAndFiles = 3;

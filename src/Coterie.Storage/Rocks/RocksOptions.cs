@@ -3,45 +3,45 @@ using Coterie.Model.Formats;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>Sizes of the RocksDB engine. The defaults are modest: three nodes share one machine in <c>coterie dev</c>.</summary>
+/// <summary>Settings of the RocksDB engine. The defaults are modest, because three nodes share one machine in <c>coterie dev</c>.</summary>
 public sealed record RocksOptions
 {
-    /// <summary>Where the database lives. Made if it does not exist; nothing else may be in it.</summary>
+    /// <summary>The database directory. It is created if missing, and must contain nothing else.</summary>
     public required string Path { get; init; }
 
     /// <summary>
-    /// The machine went down while commits were not synced, so that the end of the log may be torn, or have gaps: what lies behind the first is dropped. Otherwise
-    /// what is damaged and not the very end is refused.
+    /// True if the machine went down with unsynced commits, so that the log may be torn or have gaps. Everything after the first gap is
+    /// then dropped. If false, damage anywhere but at the very end prevents opening.
     /// </summary>
     public bool MayHaveLostTail { get; init; }
 
-    /// <summary>The greatest format level that this program reads. Another than its own is for tests of programs of different versions.</summary>
+    /// <summary>The highest format level to accept. Tests override it to simulate other program versions.</summary>
     public FormatLevel NewestFormat { get; init; } = FormatLevel.Newest;
 
-    /// <summary>Uncompressed blocks of table files kept in memory.</summary>
+    /// <summary>The size of the block cache, which holds uncompressed blocks of table files.</summary>
     public long BlockCacheBytes { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>Rows in memory before they are written to a table file; two such buffers may exist.</summary>
+    /// <summary>The size of a memtable before it is flushed to a table file. Two memtables may exist at once.</summary>
     public long WriteBufferBytes { get; init; } = 32L * 1024 * 1024;
 
-    /// <summary>Bytes of the log before memory is written out, and so the most that a start has to replay.</summary>
+    /// <summary>The log size that forces a flush, and so the most that a restart has to replay.</summary>
     public long LogBytesMax { get; init; } = 128L * 1024 * 1024;
 
-    /// <summary>Free bytes of the file system below which writes are refused: enough for the memory of both areas to be written out.</summary>
+    /// <summary>The free disk space below which writes are rejected: enough to flush the memtables of both areas.</summary>
     public long FreeBytesMin { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>Threads that may wait for the disk on behalf of cold reads.</summary>
+    /// <summary>The number of threads for cold reads, which may block on the disk.</summary>
     public int ReadThreads { get; init; } = 4;
 
-    /// <summary>Cold reads that may wait for such a thread.</summary>
+    /// <summary>The maximum number of cold reads waiting for a thread.</summary>
     public int QueuedReadsMax { get; init; } = Limits.StorageWorkQueuedMax;
 
-    /// <summary>Table files held open.</summary>
+    /// <summary>The maximum number of open table files.</summary>
     public int OpenFilesMax { get; init; } = 4_096;
 
-    /// <summary>How long no commit follows before the last one is sealed: see <see cref="RocksEngine"/>.</summary>
+    /// <summary>The idle time after which the last commit is sealed: a record is appended to the log to prove that it was synced.</summary>
     public TimeSpan SealAfter { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>How long a commit waits for memory to be written out before it is refused as full.</summary>
+    /// <summary>How long a commit waits in a write stall before it is rejected as full.</summary>
     public TimeSpan StallMax { get; init; } = TimeSpan.FromSeconds(10);
 }

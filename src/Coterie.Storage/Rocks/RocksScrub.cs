@@ -3,18 +3,15 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>
-/// Reads every block of the table files of an open store from the disk, slowly, and so meets what has rotted before a client does.
-/// </summary>
+/// <summary>Scrubs an open store: slowly reads every block of its table files from disk, to find bit rot before a client does.</summary>
 /// <remarks>
-/// The store's own cache would answer for blocks that are bad on the disk, so they are read through a second, read-only database, on a checkpoint: hard links to
-/// the same files, which stay while they are read whatever is compacted meanwhile. RocksDB's own check of all files can be neither paced nor stopped, so this
-/// walks through all entries, which reads each block with its checksum, also those that a deletion of a range covers.
-/// Blocks of an index and of filters are checked as far as the walk needs them.
+/// The block cache would hide bad blocks, so the scrub reads a checkpoint through a second, read-only database. Its hard links keep the
+/// files during compactions. RocksDB's own file check cannot be throttled or cancelled, so the scrub iterates over all entries, even
+/// range-deleted ones, which verifies each block's checksum. Index and filter blocks are checked only as far as the iteration needs them.
 /// </remarks>
 internal sealed unsafe class RocksScrub : IDisposable
 {
-    /// <summary>Between two looks at how fast it has been.</summary>
+    /// <summary>The number of bytes read between two throttling pauses.</summary>
     private const long StepBytes = 256 * 1024;
 
     private const long CacheBytes = 1024 * 1024;
@@ -31,10 +28,10 @@ internal sealed unsafe class RocksScrub : IDisposable
         _settings = new RocksSettings(options with { BlockCacheBytes = CacheBytes, OpenFilesMax = OpenFiles }, merge, logger, create: false);
     }
 
-    /// <summary>Removes what a scrub that a crash cut short has left: it would hold the space of files that are no more.</summary>
+    /// <summary>Removes the checkpoint of a scrub interrupted by a crash, which would pin the space of deleted files.</summary>
     public static void Clear(string store)
     {
-        // RocksDB makes a checkpoint under the second name, and gives it the first when it is whole.
+        // RocksDB builds a checkpoint under the ".tmp" name, and renames it when it is complete.
         foreach (var directory in (string[])[DirectoryOf(store), DirectoryOf(store) + ".tmp"])
         {
             if (Directory.Exists(directory))
@@ -44,10 +41,10 @@ internal sealed unsafe class RocksScrub : IDisposable
         }
     }
 
-    /// <summary>Blocks for as long as it takes. Returns how many bytes of keys and values there were.</summary>
-    /// <exception cref="StorageCorruptException">A block is not what was written; the message names the file.</exception>
-    /// <exception cref="StorageFailedException">It could not be done.</exception>
-    /// <exception cref="OperationCanceledException">It was cancelled.</exception>
+    /// <summary>Runs the scrub, and blocks until done. Returns the number of key and value bytes read.</summary>
+    /// <exception cref="StorageCorruptException">A block is corrupt; the message names the file.</exception>
+    /// <exception cref="StorageFailedException">The scrub could not be run.</exception>
+    /// <exception cref="OperationCanceledException">The scrub was cancelled.</exception>
     public static long Run(nint db, RocksOptions options, string[] families, RowMergeFunction merge, ILogger logger, long bytesPerSecond, CancellationToken cancellationToken)
     {
         Clear(options.Path);
@@ -115,7 +112,7 @@ internal sealed unsafe class RocksScrub : IDisposable
         }
     }
 
-    // Only what a table file says condemns the store: the rest of a checkpoint is a copy.
+    // Only an error in a table file means that the store is corrupt: the checkpoint's other files are copies.
     private void ThrowIf(string? status)
     {
         if (status is not null)
@@ -127,10 +124,10 @@ internal sealed unsafe class RocksScrub : IDisposable
     }
 }
 
-/// <summary>Holds the thread that reads back so that it reads no more than so many bytes in a second.</summary>
+/// <summary>Throttles the scrub to a number of bytes per second by blocking its thread.</summary>
 internal sealed class ScrubPace(long bytesPerSecond, CancellationToken cancellationToken)
 {
-    /// <exception cref="OperationCanceledException">It was cancelled.</exception>
+    /// <exception cref="OperationCanceledException">The scrub was cancelled.</exception>
     public void Take(long bytes)
     {
         cancellationToken.WaitHandle.WaitOne(TimeSpan.FromSeconds((double)bytes / bytesPerSecond));

@@ -4,8 +4,8 @@ using static Coterie.Storage.Rocks.RocksNativeOptions;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Every setting of RocksDB that differs from its default, with the reason. Some defaults lose acknowledged data; those are marked.
-/// Owns the native option objects; the database keeps what it needs of them.
+/// Every RocksDB setting that differs from its default, with the reason. Defaults that lose acknowledged data are marked. Owns the native
+/// option objects; the database keeps what it needs from them.
 /// </summary>
 internal sealed class RocksSettings : IDisposable
 {
@@ -49,13 +49,13 @@ internal sealed class RocksSettings : IDisposable
 
     public nint Database { get; }
 
-    /// <summary>RocksDB's manager of table files.</summary>
+    /// <summary>RocksDB's SST file manager.</summary>
     public nint TableFiles { get; }
 
-    /// <summary>The options of each area's column family, by its number.</summary>
+    /// <summary>The options of each area's column family, indexed by area.</summary>
     public nint[] Families { get; }
 
-    /// <summary>The options of a family that says something by its name, and holds nothing.</summary>
+    /// <summary>The options of the empty column families that record the format level in their names.</summary>
     public nint Mark { get; }
 
     public RocksMergeOperator MergeOperator { get; }
@@ -80,32 +80,32 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_options_set_create_if_missing(database, create ? (byte)1 : (byte)0);
         rocksdb_options_set_create_missing_column_families(database, 1);
 
-        // The default, point-in-time recovery, stops at the first damaged record and opens without what was acknowledged after it: wanted only where that was
-        // never promised to be there.
+        // The default, point-in-time recovery, silently drops acknowledged writes after the first damaged record. It is used only if the
+        // log's tail was never promised to be durable.
         rocksdb_options_set_wal_recovery_mode(database, options.MayHaveLostTail ? PointInTime : TolerateCorruptedTailRecords);
 
-        // The default retries for ever after a failed write or sync. A failed sync is never retried.
+        // The default retries forever after a failed write or sync. A failed sync must never be retried.
         rocksdb_options_set_max_bgerror_resume_count(database, 0);
 
-        // Off by default: a log that is missing, or shorter than what was synced, would not be noticed.
+        // Off by default, in which case a log that is missing, or shorter than its synced length, goes unnoticed.
         rocksdb_options_set_track_and_verify_wals_in_manifest(database, 1);
         rocksdb_options_set_track_and_verify_wals(database, 1);
 
-        // Old records behind the end of a recycled log look like a damaged tail, which is tolerated.
+        // In a recycled log, old records past the end would look like a damaged tail, which is tolerated.
         rocksdb_options_set_recycle_log_file_num(database, 0);
         rocksdb_options_set_paranoid_checks(database, 1);
         rocksdb_options_set_verify_sst_unique_id_in_manifest(database, 1);
 
-        // Without it "no space" is final until the database is opened again; with it RocksDB goes on by itself within seconds of there being space.
+        // With this manager, RocksDB resumes within seconds once space is free. Without it, "no space" lasts until a reopen.
         rocksdb_options_set_sst_file_manager(database, TableFiles);
 
-        // There is one writer, and successive merges are not folded under concurrent ones.
+        // There is only one writer, and concurrent memtable writes would prevent the folding of successive merges.
         rocksdb_options_set_allow_concurrent_memtable_write(database, 0);
         rocksdb_options_set_max_background_jobs(database, 2);
         rocksdb_options_set_max_open_files(database, options.OpenFilesMax);
         rocksdb_options_set_max_total_wal_size(database, (ulong)options.LogBytesMax);
 
-        // Large files reach the disk in steps, so that the sync of one does not hold up a commit's.
+        // Syncs large files incrementally, so that syncing one does not delay a commit's fsync.
         rocksdb_options_set_bytes_per_sync(database, 1024 * 1024);
         rocksdb_options_set_skip_stats_update_on_db_open(database, 1);
         rocksdb_options_set_info_log_level(database, Warn);
@@ -114,7 +114,7 @@ internal sealed class RocksSettings : IDisposable
         return database;
     }
 
-    /// <param name="cached">Which new files' blocks go into the block cache when they are written, and not only when they are read.</param>
+    /// <param name="cached">Which new files have their blocks cached when written, rather than on first read.</param>
     private nint FamilyOptions(long writeBufferBytes, int cached = NothingWritten)
     {
         var family = rocksdb_options_create();
@@ -122,20 +122,20 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_options_set_max_write_buffer_number(family, 2);
         rocksdb_options_set_compression(family, Lz4);
 
-        // Writes are stopped, never slowed: the engine waits for the end of a stop itself, since RocksDB would wait through a full disk too.
+        // Writes are stopped, never slowed. The engine waits out a stall itself, because RocksDB would also wait on a full disk.
         rocksdb_options_set_level0_slowdown_writes_trigger(family, Level0FilesMax);
         rocksdb_options_set_level0_stop_writes_trigger(family, Level0FilesMax);
         rocksdb_options_set_soft_pending_compaction_bytes_limit(family, 0);
 
-        // A point read asks for a header that almost never exists: the filters say so in memory and in files.
+        // A point read looks up a partition header that almost never exists; Bloom filters on memtables and files answer that.
         rocksdb_options_set_memtable_prefix_bloom_size_ratio(family, 0.02);
         rocksdb_options_set_memtable_whole_key_filtering(family, 1);
         var table = rocksdb_block_based_options_create();
         rocksdb_block_based_options_set_block_cache(table, _cache);
         rocksdb_block_based_options_set_filter_policy(table, rocksdb_filterpolicy_create_bloom_full(BloomBitsPerKey));
 
-        // A flush or a compaction replaces files whose blocks are cached by files whose blocks are not: after writes, most rows would be read from the disk once more.
-        // What nobody reads leaves the cache first; blocks that were read twice have half of it to themselves.
+        // Flushes and compactions replace cached files with uncached ones, so most rows would otherwise be read from disk again. Blocks
+        // that are never read are evicted first; half of the cache is reserved for blocks that were read twice.
         rocksdb_block_based_options_set_prepopulate_block_cache(table, cached);
         rocksdb_options_set_block_based_table_factory(family, table);
         rocksdb_block_based_options_destroy(table);

@@ -4,12 +4,10 @@ using Coterie.Storage.Files;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>
-/// The snapshots of a store: each a whole store, closed, in a directory of its own beside this one, that can be put in the place of it.
-/// </summary>
+/// <summary>Manages a store's snapshots. Each is a complete, closed store in a directory beside this one, and can replace it.</summary>
 /// <remarks>
-/// Invariant: what stands under its name is whole, whatever crash came when. It is made, and taken apart, under a hidden name, and what is hidden is removed when the
-/// store is opened. Everything here blocks.
+/// Invariant: a snapshot under its own name is complete after any crash. Snapshots are built and deleted under hidden names, which are
+/// removed when the store is opened. All methods block.
 /// </remarks>
 internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
 {
@@ -20,7 +18,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     private readonly TrackedLock _lock = new();
     private readonly string _root = RootOf(store);
 
-    /// <summary>Removes what a crash has left half made or half removed.</summary>
+    /// <summary>Removes snapshots that a crash left half created or half deleted.</summary>
     public static void ClearHidden(string store)
     {
         if (RootOf(store) is var root && Directory.Exists(root))
@@ -32,8 +30,8 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
         }
     }
 
-    /// <exception cref="StorageFullException">No space.</exception>
-    /// <exception cref="StorageFailedException">It could not be made.</exception>
+    /// <exception cref="StorageFullException">The disk is full.</exception>
+    /// <exception cref="StorageFailedException">The snapshot could not be created.</exception>
     public SnapshotResult Make(string name)
     {
         if (!SnapshotName.IsValid(name))
@@ -58,7 +56,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
         }
     }
 
-    /// <summary>As <see cref="Make"/>, in the place of one that has the name.</summary>
+    /// <summary>Like <see cref="Make"/>, but replaces an existing snapshot of that name.</summary>
     public void Replace(string name)
     {
         using (_lock.Enter())
@@ -68,9 +66,9 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
         }
     }
 
-    /// <summary>One without a name, for who copies it elsewhere. There is one at a time: the next takes the place of one that was not given back.</summary>
-    /// <exception cref="StorageFullException">No space.</exception>
-    /// <exception cref="StorageFailedException">It could not be made.</exception>
+    /// <summary>Takes a temporary, unnamed snapshot for copying. There is one at a time: it replaces any that was not disposed.</summary>
+    /// <exception cref="StorageFullException">The disk is full.</exception>
+    /// <exception cref="StorageFailedException">The snapshot could not be created.</exception>
     public LentStore Lend()
     {
         using (_lock.Enter())
@@ -81,8 +79,8 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
         }
     }
 
-    /// <returns>Whether there was one of that name.</returns>
-    /// <exception cref="StorageFailedException">It could not be removed.</exception>
+    /// <returns>Whether a snapshot of that name existed.</returns>
+    /// <exception cref="StorageFailedException">The snapshot could not be removed.</exception>
     public bool Clear(string name)
     {
         using (_lock.Enter())
@@ -91,7 +89,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
         }
     }
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>Lists the snapshots, oldest first.</summary>
     public List<StoreSnapshot> List()
     {
         using (_lock.Enter())
@@ -107,7 +105,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     private IEnumerable<string> Names() =>
         Directory.Exists(_root) ? Directory.EnumerateDirectories(_root).Select(static path => Path.GetFileName(path)).Where(SnapshotName.IsValid) : [];
 
-    /// <summary>What an earlier attempt has left, and RocksDB of it.</summary>
+    /// <summary>Deletes a hidden directory left by an earlier attempt, and RocksDB's ".tmp" directory for it.</summary>
     private void ClearHalf(string hidden)
     {
         foreach (var path in (string[])[PathOf(hidden), PathOf(hidden) + ".tmp"])
@@ -176,7 +174,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
         var (bytes, held) = (0L, 0L);
         foreach (var file in directory.EnumerateFiles())
         {
-            // RocksDB gives no number twice, unless the store has been put back to a snapshot: the same name is the same file.
+            // The same name means the same file: RocksDB never reuses a file number, unless the store was restored from a snapshot.
             bytes += file.Length;
             held += file.Extension == ".sst" && File.Exists(Path.Combine(store, file.Name)) ? 0 : file.Length;
         }

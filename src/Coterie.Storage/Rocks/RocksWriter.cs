@@ -3,19 +3,20 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>The writing half of the database: everything here runs on the commit thread, one call at a time, and only it writes.</summary>
+/// <summary>The database's only write path. It runs on the commit thread, one call at a time.</summary>
 /// <remarks>
-/// Invariants: a commit that is to be synced returns after its fsync, which covers all before it; once one has failed for anything but space, none is tried again.
-/// The seal: damage to the last record of the log looks like a write that was cut off, and would be dropped in silence though it had been
-/// acknowledged. So when no commit follows a synced one for a moment, an empty record is written and synced behind it, which proves it: <see cref="LogDamage"/>.
-/// Folding: a row to which much was merged is now and then written whole, or every read of it would have to fold all of that: <see cref="MergeChains"/>.
+/// Invariants: a synced commit returns after its fsync, which covers all earlier commits. After any failure other than a full disk, no
+/// commit is attempted again.
+/// Sealing: damage to the log's last record looks like a torn write, and would silently drop an acknowledged commit. So after a short idle
+/// time, an empty record is appended and synced to prove that the last one was synced (<see cref="LogDamage"/>).
+/// Folding: a row with many merge operands is occasionally rewritten whole, so that reads need not merge them (<see cref="MergeChains"/>).
 /// </remarks>
 internal sealed class RocksWriter : IDisposable
 {
-    /// <summary>Piles remembered from one batch to the next; more is more than one batch should make.</summary>
+    /// <summary>The maximum number of rows queued for folding with the next batch. One batch should not produce more.</summary>
     private const int HighMax = 256;
 
-    /// <summary>A larger row is only folded when what was merged to it is worth writing all of it again.</summary>
+    /// <summary>A row larger than this is folded only if its merge operands are large enough to justify rewriting it.</summary>
     private const int FoldedBytesMin = 1024;
     private const int RewriteFactorMax = 8;
 
@@ -54,16 +55,16 @@ internal sealed class RocksWriter : IDisposable
         _unsyncedWrite = WriteOptions(sync: false);
     }
 
-    /// <summary>Nothing is written any more.</summary>
+    /// <summary>True after a fatal error; nothing more is written.</summary>
     public bool HasFailed => _failure is not null;
 
-    /// <summary>Seals written. From any thread.</summary>
+    /// <summary>The number of seal records written. Readable from any thread.</summary>
     public long Seals => Volatile.Read(ref _seals);
 
-    /// <summary>Rows written whole because much had been merged to them. From any thread.</summary>
+    /// <summary>The number of rows rewritten whole to fold their merge operands. Readable from any thread.</summary>
     public long Folds => Volatile.Read(ref _folds);
 
-    /// <summary>Makes a batch as durable as it wants to be, or says why not.</summary>
+    /// <summary>Writes a batch, and syncs it if it asks for that. Returns the error, or null on success.</summary>
     public Exception? Commit(StorageBatch batch)
     {
         if (_failure is not null)
@@ -96,7 +97,7 @@ internal sealed class RocksWriter : IDisposable
         return Outcome(status);
     }
 
-    /// <summary>See the remarks. For when there is nothing else to do.</summary>
+    /// <summary>Appends a synced empty record to the log, to prove that the last commit was synced. Called when idle.</summary>
     public unsafe void Seal()
     {
         if (_failure is null && _isSealDue && _space.IsThereSome)
@@ -120,7 +121,7 @@ internal sealed class RocksWriter : IDisposable
         return options;
     }
 
-    // Without a record: there need be no space for one. What it has synced is sealed when there is nothing else to do.
+    // Syncs the log without writing a record, so it needs no space. The synced data is sealed at the next idle time.
     private unsafe Exception? Sync()
     {
         byte* error = null;
@@ -146,8 +147,8 @@ internal sealed class RocksWriter : IDisposable
         return failure;
     }
 
-    // RocksDB stops writes while memory waits to be written out, and would hold the caller for as long as a full disk stays full. So it is told not to
-    // wait, and the waiting is done here: it ends at once when something in the background has failed since the last commit.
+    // RocksDB stalls writes until memtables are flushed, and would block as long as the disk is full. So its waiting is disabled, and this
+    // loop polls instead; it gives up as soon as a background error has occurred since the last commit.
     private string? WriteThroughStalls(nint options)
     {
         var waited = TimeSpan.Zero;
@@ -171,8 +172,8 @@ internal sealed class RocksWriter : IDisposable
         return TakeError(error);
     }
 
-    // Runs between two batches: nobody else writes, so what is read here is the whole row. The next batch begins with the folded row, and what that
-    // batch merges to it comes on top.
+    // Runs between batches, with no other writer, so it reads the complete row. The next batch starts with the folded row, and its own
+    // merges apply on top.
     private unsafe void FoldHighPiles()
     {
         foreach (var (row, operandBytes) in _high)

@@ -6,16 +6,17 @@ using Microsoft.Win32.SafeHandles;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Refuses writes while there is still some space, so that RocksDB never runs out of it. Where it does while it begins a new log it takes no
-/// write ever again before it is opened anew, and what it writes in the background needs space too.
+/// Rejects writes while some disk space remains, so that RocksDB never runs out. If it does while starting a new log, it accepts no writes
+/// until reopened; its background work needs space too.
 /// </summary>
 /// <remarks>
-/// A quota does not show in what a file system says is free. So the reserve is taken and given back now and then: whenever that much has been written that a part of it may be gone.
+/// Quotas do not show in a file system's free space. So the reserve is test-allocated and released whenever enough has been written that
+/// part of it may be gone.
 /// </remarks>
-/// <param name="unflushedBytes">What is in memory and must still fit on the disk.</param>
+/// <param name="unflushedBytes">The size of the memtables, which must still fit on the disk.</param>
 internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<long> unflushedBytes)
 {
-    /// <summary>A file that takes the reserve, and is gone at once.</summary>
+    /// <summary>The temporary file that tests whether the reserve can be allocated.</summary>
     public const string ReserveFile = "coterie.reserve";
 
     private const long SomeBytes = 1024 * 1024;
@@ -28,25 +29,26 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     private readonly string _reserve = Path.Combine(path, ReserveFile);
     private readonly TrackedLock _proving = new();
 
-    /// <summary>What was free when the reserve was there; null if it was not.</summary>
+    /// <summary>The free space at the last successful test of the reserve; null if the test failed.</summary>
     private long? _provenAt;
 
-    /// <summary>Null if there is enough space. One system call, and seldom a few: it may be asked before every commit, which waits for a disk anyway.</summary>
+    /// <summary>The error if space is short, else null. Usually one system call, so it can run before every commit.</summary>
     public StorageFullException? Problem()
     {
         var free = Free();
-        return free < freeBytesMin || (free < RunningOutFactor * freeBytesMin && free < freeBytesMin + unflushedBytes()) ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
+        return free < freeBytesMin || (free < RunningOutFactor * freeBytesMin && free < freeBytesMin + unflushedBytes())
+            ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
             : !HasReserve(free) ? Full($"A quota leaves too little space for {path}")
             : null;
     }
 
-    /// <summary>Writes are not refused yet, and will be soon.</summary>
+    /// <summary>True if free space is low enough that writes will soon be rejected.</summary>
     public bool IsRunningOut => Free() < RunningOutFactor * freeBytesMin;
 
-    /// <summary>Enough for a record without content.</summary>
+    /// <summary>True if there is enough space for an empty log record.</summary>
     public bool IsThereSome => Free() >= SomeBytes;
 
-    /// <summary>For a small write that is needed to free space.</summary>
+    /// <summary>Whether the reserve has room for a small write that is needed to free space.</summary>
     public bool HasRoomInReserve()
     {
         using (_proving.Enter())
@@ -82,12 +84,12 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
         {
             using var file = File.OpenHandle(_reserve, FileMode.Create, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
 
-            // Not every file system can: then what writes there will say why.
+            // Other errors are ignored: not every file system supports fallocate, and a later write reports a real problem.
             return Allocate(file, mode: 0, 0, bytes) == 0 || Marshal.GetLastPInvokeError() is not (NoSpaceLeft or QuotaExceeded);
         }
         catch (IOException)
         {
-            // Not even an empty file.
+            // Not even an empty file could be created.
             return false;
         }
     }
@@ -100,7 +102,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
         }
         catch (IOException)
         {
-            // It cannot be asked; what writes there will say why.
+            // The free space is unknown; a later write reports the problem.
             return long.MaxValue;
         }
     }

@@ -3,28 +3,28 @@ using System.Text;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Looks at a closed store before RocksDB does, for the damage that RocksDB would pass over in silence, and to be able to name file and place.
-/// Changes nothing.
+/// Checks a closed store before RocksDB opens it, to find damage that RocksDB would silently skip, and to name the file and offset. Changes
+/// nothing.
 /// </summary>
 internal static class StoreCheck
 {
-    /// <summary>Names the manifest, which lists the store's files.</summary>
+    /// <summary>The file that names the manifest, which lists the store's files.</summary>
     internal const string Current = "CURRENT";
 
     private const string Manifest = "MANIFEST-";
 
     /// <summary>
-    /// True if there is a store in the directory, false if one may be made. <paramref name="tail"/> describes unreadable tails of logs: left by a
-    /// crash in the middle of a write, or damage to the last record, which nothing can tell apart. Empty if there are none.
+    /// Returns true if the directory has a store, false if one may be created. <paramref name="tail"/> describes unreadable log tails, or
+    /// is empty. Such a tail is a torn write or a damaged last record; the two are indistinguishable.
     /// </summary>
-    /// <exception cref="StorageCorruptException">Bytes that had been synced are damaged or files are missing.</exception>
+    /// <exception cref="StorageCorruptException">Synced data is damaged, or files are missing.</exception>
     internal static bool Exists(string path, out string tail)
     {
         tail = "";
         var current = Path.Combine(path, Current);
         if (!File.Exists(current))
         {
-            // RocksDB would make a new, empty store over the files of the old one.
+            // RocksDB would create a new, empty store over the files of the old one.
             return Written(path) is { } orphan
                 ? throw new StorageCorruptException($"{current} is missing, but there is {orphan}: the store is damaged and stays closed.")
                 : false;
@@ -41,7 +41,7 @@ internal static class StoreCheck
         return true;
     }
 
-    /// <summary>A file that holds something that was written to the store; null if there is none.</summary>
+    /// <summary>Any table file or non-empty log, as evidence that the store has data; null if there is none.</summary>
     internal static string? Written(string path) => Directory.EnumerateFiles(path, "*.sst")
         .Concat(Directory.EnumerateFiles(path, "*.log").Where(static log => new FileInfo(log).Length > 0))
         .Order(StringComparer.Ordinal)
@@ -64,7 +64,7 @@ internal static class StoreCheck
             return;
         }
 
-        // RocksDB passes over the end of a manifest that it cannot read, and with it over families of the log and what was written to them.
+        // RocksDB skips an unreadable manifest tail, which would lose column families and the logged writes to them.
         if (Path.GetFileName(file).StartsWith(Manifest, StringComparison.Ordinal))
         {
             throw new StorageCorruptException($"{file} is not readable from byte {damage.Offset}. The store stays closed.");
@@ -76,14 +76,14 @@ internal static class StoreCheck
                 $"{file} is damaged at byte {damage.Offset}: intact records follow, so synced data is lost there. The store stays closed.");
         }
 
-        // Where a write was cut short its block is the last. RocksDB's reader may find no end if there is more: it would open for ever.
+        // A torn write lies in the log's last block. If more blocks follow, RocksDB's reader may hang on open.
         if (damage.Offset / LogFormat.BlockBytes < (stream.Length - 1) / LogFormat.BlockBytes)
         {
             throw new StorageCorruptException(
                 $"{file} is not readable from byte {damage.Offset} to its end at {stream.Length}, which is more than a write that was cut short leaves. The store stays closed.");
         }
 
-        // Nor does the reader pass over the beginning of a record of a recycled log in a log that is none: one flipped bit of a type makes one.
+        // The reader also cannot get past a recycled-log record in an ordinary log. One flipped bit in a record's type creates one.
         if (LogFormat.IsOfRecycledLog(HeaderAt(stream, damage.Offset)))
         {
             throw new StorageCorruptException(

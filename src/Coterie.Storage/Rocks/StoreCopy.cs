@@ -4,16 +4,16 @@ using Coterie.Storage.Files;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Puts the files of a closed store into another directory. Table files never change: they are hard-linked where that is possible, also to those of an earlier copy, so that
-/// only what is new takes time and space. The others are small, and copied, since a store changes them in place.
+/// Copies a closed store to another directory. Table files are immutable, so they are hard-linked where possible, to the source or to an
+/// earlier copy; only new ones cost time and space. Other files are small and change in place, so they are copied.
 /// </summary>
-/// <param name="earlier">An earlier copy beside the new one; null: there is none.</param>
-/// <param name="freeBytesMin">So much stays free: a store on the same disk has a use for it.</param>
+/// <param name="earlier">An earlier copy beside the new one; null if there is none.</param>
+/// <param name="freeBytesMin">The space to leave free, because a store on the same disk may need it.</param>
 public sealed class StoreCopy(string? earlier, long freeBytesMin)
 {
     private const string TableFiles = ".sst";
 
-    /// <summary>The end of a table file says in which session of which store it was written, and under which number: no other file of the same length ends alike.</summary>
+    /// <summary>The length of the tail that identifies a table file: it names the store, session and file number.</summary>
     private const int EndBytes = 16 * 1024;
 
     private bool _isElsewhere;
@@ -22,13 +22,13 @@ public sealed class StoreCopy(string? earlier, long freeBytesMin)
 
     public long BytesCopied { get; private set; }
 
-    /// <summary>Blocks. When it returns the files are durable; that the directory is there is not.</summary>
+    /// <summary>Copies the store, blocking until the files are durable. The destination's own directory entry is not synced.</summary>
     /// <param name="source">A closed store.</param>
     /// <param name="destination">Must not exist; its parent must.</param>
-    /// <param name="cancellationToken">Looked at between two files.</param>
-    /// <exception cref="StorageFullException">There is no space for it.</exception>
-    /// <exception cref="IOException">It cannot be written.</exception>
-    /// <exception cref="UnauthorizedAccessException">The same.</exception>
+    /// <param name="cancellationToken">Checked between files.</param>
+    /// <exception cref="StorageFullException">There is not enough space for the copy.</exception>
+    /// <exception cref="IOException">The copy cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to write the copy is denied.</exception>
     public void Make(string source, string destination, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(destination);

@@ -1,24 +1,24 @@
 namespace Coterie.Storage.Rocks;
 
-/// <summary>A copy of the store by hard links.</summary>
-/// <param name="Name">Its directory, beside the store.</param>
-/// <param name="Made">When.</param>
-/// <param name="Bytes">All that is in it.</param>
-/// <param name="HeldBytes">What would be free without it and the other snapshots: the store has no use for it any more.</param>
+/// <summary>A snapshot of the store, made with hard links.</summary>
+/// <param name="Name">The name of its directory, beside the store.</param>
+/// <param name="Made">The creation time.</param>
+/// <param name="Bytes">The total size of its files.</param>
+/// <param name="HeldBytes">The size of files not shared with the store, which deleting all snapshots would free.</param>
 public sealed record StoreSnapshot(string Name, DateTimeOffset Made, long Bytes, long HeldBytes);
 
-/// <summary>What became of a snapshot that was asked for.</summary>
+/// <summary>The outcome of a snapshot request.</summary>
 public enum SnapshotResult : byte
 {
-    /// <summary>It is there, durably.</summary>
+    /// <summary>The snapshot was created, and is durable.</summary>
     Made = 0,
 
-    /// <summary>Nothing can be called that: see <see cref="SnapshotName.Rule"/>.</summary>
+    /// <summary>The name is invalid: see <see cref="SnapshotName.Rule"/>.</summary>
     BadName = 1,
 
-    /// <summary>There is one of that name.</summary>
+    /// <summary>A snapshot of that name already exists.</summary>
     Exists = 2,
 
-    /// <summary>There are as many as there may be (<see cref="Model.Limits.SnapshotsMax"/>).</summary>
+    /// <summary>The maximum number of snapshots has been reached (<see cref="Model.Limits.SnapshotsMax"/>).</summary>
     TooMany = 3,
 }

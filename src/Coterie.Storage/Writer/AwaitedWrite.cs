@@ -1,6 +1,6 @@
 namespace Coterie.Storage.Writer;
 
-/// <summary>A write that its sender waits for. For what is not done for every request: it costs a task.</summary>
+/// <summary>A write that its caller can await. It allocates a task, so it is not for the per-request path.</summary>
 public abstract class AwaitedWrite : IPendingWrite
 {
     // Continuations must not run on the writer loop, which every other write waits for.

@@ -1,10 +1,10 @@
 namespace Coterie.Storage.Writer;
 
-/// <summary>Adds to a batch what follows from the writes in it, so that all is written as one. Called by the writer loop, when the batch holds everything else.</summary>
+/// <summary>Adds derived operations to a filled batch, so that they commit atomically with its writes. Called by the writer loop.</summary>
 public interface IBatchFollower
 {
     void Follow(StorageBatch batch);
 
-    /// <summary>What it already knows that it will add to the batch that is being filled: a full one takes no more writes.</summary>
+    /// <summary>The bytes that it already expects to add to the current batch. They count towards the batch's size limit.</summary>
     int Bytes => 0;
 }

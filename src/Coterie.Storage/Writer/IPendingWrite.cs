@@ -1,30 +1,28 @@
 namespace Coterie.Storage.Writer;
 
-/// <summary>How a write that was handed to the writer loop ended.</summary>
+/// <summary>The outcome of a write submitted to the writer loop.</summary>
 public enum WriteResult : byte
 {
-    /// <summary>Durable, as the writer's <see cref="SyncMode"/> has it: with <see cref="SyncMode.Group"/> the fsync has returned.</summary>
+    /// <summary>Durable as the sync mode defines it: with <see cref="SyncMode.Group"/>, the fsync has returned.</summary>
     Durable = 0,
 
-    /// <summary>No space; not applied.</summary>
+    /// <summary>The disk is full; the write was not applied.</summary>
     Full = 1,
 
-    /// <summary>The store has failed or stopped; unknown whether it was applied. Must not be acknowledged.</summary>
+    /// <summary>The store has failed or stopped. The write may or may not have been applied, and must not be acknowledged.</summary>
     Failed = 2,
 }
 
-/// <summary>
-/// One write on its way to the disk. Implementations are pooled by their owner, so that a write costs no task and no closure.
-/// </summary>
+/// <summary>A write queued for the writer loop. Implementations are pooled, so that a write allocates no task or closure.</summary>
 public interface IPendingWrite
 {
-    /// <summary>Bytes that it will add, by which the writer bounds its batches.</summary>
+    /// <summary>The number of bytes that the write adds, which the writer uses to limit its batches.</summary>
     int Bytes { get; }
 
-    /// <summary>It is small, and needed to free space: a removal, or the node's own state. A disk that is full for rows still takes it.</summary>
+    /// <summary>True for a small write needed to free space (a deletion, or node-local state), which may use the disk reserve.</summary>
     bool MayUseReserve => false;
 
-    /// <summary>Adds its operations to the batch. Called once, on the writer loop.</summary>
+    /// <summary>Adds the write's operations to the batch. Called once, on the writer loop.</summary>
     void AppendTo(StorageBatch batch);
 
     /// <summary>Called once, on the writer loop, after the batch is durable or has failed. Must not throw and must not block.</summary>

@@ -1,8 +1,11 @@
 namespace Coterie.Storage.Writer;
 
-/// <summary>The one way to write: data, metadata promises and identity go through one queue, one batch, one log append, one fsync.</summary>
+/// <summary>The node's only write path: data, Paxos promises and identity share one queue, batch, log append and fsync.</summary>
 public interface IStorageWriter
 {
-    /// <summary>False: the queue is full or the writer has stopped; nothing was taken and <see cref="IPendingWrite.Completed"/> will not be called.</summary>
+    /// <summary>
+    /// Queues a write. Returns false if the queue is full or the writer has stopped; <see cref="IPendingWrite.Completed"/> is then not
+    /// called.
+    /// </summary>
     bool TryEnqueue(IPendingWrite write);
 }

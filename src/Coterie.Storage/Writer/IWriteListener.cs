@@ -1,12 +1,12 @@
 namespace Coterie.Storage.Writer;
 
-/// <summary>Keeps something in memory of what the engine holds, and must hear of every write to it. Called by the writer loop, one batch at a time.</summary>
+/// <summary>Keeps in-memory state consistent with the engine. The writer loop notifies it of every batch, one at a time.</summary>
 public interface IWriteListener
 {
-    /// <summary>Before the engine is given a batch.</summary>
+    /// <summary>Called before a batch is passed to the engine.</summary>
     void BeginWrite(StorageBatch batch);
 
-    /// <summary>When the engine has ended the batch, and before anybody is told of it. Not if it has failed: then what the engine holds is unknown.</summary>
-    /// <param name="isApplied">False: nothing of it was.</param>
+    /// <summary>Called after the commit, before its writes complete; not after an engine failure, when the state is unknown.</summary>
+    /// <param name="isApplied">False if nothing of the batch was applied.</param>
     void EndWrite(StorageBatch batch, bool isApplied);
 }

@@ -2,7 +2,7 @@ using Coterie.Model;
 
 namespace Coterie.Storage.Writer;
 
-/// <summary>Has the writer sync what it has taken, each interval. For <see cref="SyncMode.Periodic"/>; a sync of nothing costs nothing.</summary>
+/// <summary>Asks the writer to sync at each interval, for <see cref="SyncMode.Periodic"/>. It is free if nothing is unsynced.</summary>
 public sealed class PeriodicSync(StorageWriter writer, TimeSpan interval, TimeProvider time) : BackgroundLoop
 {
     protected override async Task RunAsync()

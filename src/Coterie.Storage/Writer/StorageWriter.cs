@@ -8,15 +8,14 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Storage.Writer;
 
 /// <summary>
-/// Group commit: one loop drains whatever waits into one batch, commits it with one fsync, and only then tells each write. While a commit
-/// is under way the next batch gathers in the queue, so the grouping follows the load by itself and nothing is delayed to fill a batch.
+/// Group commit: one loop drains the queue into a batch, commits it with one fsync, and only then completes each write. The next batch
+/// accumulates during the commit, so batch size follows the load and no write is delayed to fill a batch.
 /// </summary>
 /// <remarks>
-/// Invariants: writes complete in the order in which they were taken; each exactly once; none as durable before the engine's commit has
-/// returned; after the engine has failed none as durable ever again. A batch is synced unless the mode says otherwise and nothing in it requires it; after
-/// <see cref="StopAsync"/> everything is, in every mode.
-/// The loop is an async method on its caller's scheduler, without a thread or a task of its own beyond the one of the loop, and a write costs no
-/// allocation: it waits in the queue as itself.
+/// Invariants: each write completes exactly once, in queue order. None completes as durable before the engine's commit returns, or after
+/// the engine has failed. A batch is synced unless the mode allows otherwise and nothing in it requires a sync; <see cref="StopAsync"/>
+/// syncs everything in every mode. The loop is one async method on its caller's scheduler, with no thread of its own, and queuing a write
+/// does not allocate.
 /// </remarks>
 public sealed partial class StorageWriter : IStorageWriter
 {
@@ -33,11 +32,11 @@ public sealed partial class StorageWriter : IStorageWriter
     private bool _failed;
     private bool _full;
 
-    // There is something that the engine has taken and not synced; and that it is to be, with the next batch. Asked from elsewhere, decided on the loop.
+    // Whether the engine has unsynced batches, and whether the next batch must sync. Other threads request a sync; the loop performs it.
     private bool _hasUnsynced;
     private bool _isSyncDue;
 
-    // What Counts reports. Queued bytes change on any thread, the others on the loop alone.
+    // The counters behind Counts. Queued bytes and rejected writes change on any thread, the others only on the loop.
     private long _queuedBytes;
     private long _refusedWrites;
     private long _durableWrites;
@@ -46,11 +45,11 @@ public sealed partial class StorageWriter : IStorageWriter
     private long _fullWrites;
     private long _failedWrites;
 
-    /// <param name="engine">Written by this loop alone.</param>
-    /// <param name="options">Limits.</param>
-    /// <param name="logger">Told what an operator should know.</param>
-    /// <param name="leaves">Marked with whatever is written to rows; null: nobody compares this store with another.</param>
-    /// <param name="listeners">Told of every batch; null: nobody.</param>
+    /// <param name="engine">The storage engine. Only this loop may write to it.</param>
+    /// <param name="options">The queue and batch limits, and the sync mode.</param>
+    /// <param name="logger">Receives events that an operator should know about.</param>
+    /// <param name="leaves">The Merkle leaves to mark for each row write; null if this store is not compared with other replicas.</param>
+    /// <param name="listeners">Notified of every batch; null if there are none.</param>
     public StorageWriter(IStorageEngine engine, StorageWriterOptions options, ILogger<StorageWriter> logger, TreeLeaves? leaves = null, IReadOnlyList<IWriteListener>? listeners = null)
     {
         Check.That(options.QueuedWritesMax > 0 && options.QueuedBytesMax > 0 && options.BatchBytesMax > 0);
@@ -67,12 +66,12 @@ public sealed partial class StorageWriter : IStorageWriter
     }
 
     /// <summary>
-    /// Called once, on the loop, when the engine has failed for good: the node must stop. From then on every write completes as
-    /// <see cref="WriteResult.Failed"/> and none is taken.
+    /// Called once, on the loop, when the engine has failed permanently and the node must stop. Queued writes then complete as
+    /// <see cref="WriteResult.Failed"/>, and new ones are rejected.
     /// </summary>
     public Action<StorageFailedException>? EngineFailed { get; set; }
 
-    /// <summary>Set before anything is written.</summary>
+    /// <summary>Components that add derived operations to each batch. Set them before the first write.</summary>
     public IReadOnlyList<IBatchFollower> Followers { get; set; } = [];
 
     public ProgressMark Progress { get; } = new("the storage writer");
@@ -96,7 +95,7 @@ public sealed partial class StorageWriter : IStorageWriter
 
     public bool TryEnqueue(IPendingWrite write)
     {
-        // A write larger than the whole queue is taken when the queue is empty: it is within its own limit, and refusing it would be for ever.
+        // An empty queue accepts a write larger than its byte limit: the write is within its own limit, and could never succeed otherwise.
         var bytes = write.Bytes;
         var queued = Interlocked.Add(ref _queuedBytes, bytes);
         if ((queued <= _options.QueuedBytesMax || queued == bytes) && _queue.Writer.TryWrite(write))
@@ -109,19 +108,19 @@ public sealed partial class StorageWriter : IStorageWriter
         return false;
     }
 
-    /// <summary>What has been taken and not been synced will be soon: with the next batch, and at once if there is none. Nothing to do: returns.</summary>
+    /// <summary>Requests a sync of unsynced writes, with the next batch or at once if idle. Does nothing if all are synced.</summary>
     public void RequestSync()
     {
         if (Volatile.Read(ref _hasUnsynced))
         {
             Volatile.Write(ref _isSyncDue, true);
 
-            // If there is no room for it, there are others to come.
+            // If the queue is full, the next batch of those writes performs the sync.
             _queue.Writer.TryWrite(Nudge.Instance);
         }
     }
 
-    /// <summary>Takes no more writes, commits those that were taken, syncs, and completes when the last of them has been told.</summary>
+    /// <summary>Rejects new writes, commits and syncs the queued ones, and completes after the last of them has completed.</summary>
     public Task StopAsync()
     {
         _queue.Writer.TryComplete();
@@ -151,7 +150,7 @@ public sealed partial class StorageWriter : IStorageWriter
         }
     }
 
-    /// <summary>False if nothing waits.</summary>
+    /// <summary>Moves queued writes into the batch. Returns false if the queue is empty.</summary>
     private bool FillBatch()
     {
         _batch.Clear();
@@ -193,7 +192,7 @@ public sealed partial class StorageWriter : IStorageWriter
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            // One write that cannot be put into bytes must not take its neighbours with it.
+            // A write that fails to serialize must not fail the rest of the batch.
             _batch.Rewind(count, bytes);
             LogBrokenWrite(exception);
             _failedWrites++;
@@ -212,7 +211,7 @@ public sealed partial class StorageWriter : IStorageWriter
         var result = _failed ? WriteResult.Failed : await CommitToEngineAsync();
         if (result == WriteResult.Full && Volatile.Read(ref _isSyncDue) && Volatile.Read(ref _hasUnsynced))
         {
-            // What was acknowledged before must not wait until there is space: on a full disk the next batch fares no better.
+            // Syncs earlier acknowledged writes separately, because on a full disk the next batch would fail too.
             await SyncAsync();
         }
 
@@ -305,7 +304,7 @@ public sealed partial class StorageWriter : IStorageWriter
         }
     }
 
-    // Logs the change, not every refused batch.
+    // Logs only changes between full and not full, not every rejected batch.
     private void NoteSpace(StorageFullException? full)
     {
         if (full is not null && !_full)
@@ -320,7 +319,7 @@ public sealed partial class StorageWriter : IStorageWriter
         _full = full is not null;
     }
 
-    // Whatever an engine throws that is not "full" leaves it unknown what the disk holds: there is no going on from that.
+    // Any engine error other than "full" leaves the disk's contents unknown, so the writer cannot continue.
     private void Fail(Exception exception)
     {
         _failed = true;
@@ -329,7 +328,7 @@ public sealed partial class StorageWriter : IStorageWriter
         EngineFailed?.Invoke(exception as StorageFailedException ?? new StorageFailedException(exception.Message, exception));
     }
 
-    /// <summary>A write of nothing, so that there is a batch.</summary>
+    /// <summary>An empty write that triggers a batch, so that a requested sync happens.</summary>
     private sealed class Nudge : IPendingWrite
     {
         public static Nudge Instance { get; } = new();
@@ -358,15 +357,15 @@ public sealed partial class StorageWriter : IStorageWriter
     private partial void LogFailed(Exception exception);
 }
 
-/// <summary>What the writer has done since it was made, for metrics. Read at any time; the numbers need not be of one moment.</summary>
-/// <param name="QueuedWrites">Waiting now.</param>
-/// <param name="QueuedBytes">Waiting now.</param>
-/// <param name="DurableWrites">Completed as durable. Divided by <paramref name="Syncs"/>: how well commits are grouped.</param>
-/// <param name="Syncs">Commits that waited for the disk.</param>
+/// <summary>The writer's cumulative counters, for metrics. They can be read at any time, but are not a consistent snapshot.</summary>
+/// <param name="QueuedWrites">The number of writes in the queue.</param>
+/// <param name="QueuedBytes">The number of bytes in the queue.</param>
+/// <param name="DurableWrites">Writes completed as durable. Divided by Syncs, it gives the group commit size.</param>
+/// <param name="Syncs">The number of commits that waited for an fsync.</param>
 /// <param name="SyncedBytes">Bytes of all committed batches.</param>
-/// <param name="RefusedWrites">Not taken, because the queue was full.</param>
-/// <param name="FullWrites">Completed as <see cref="WriteResult.Full"/>.</param>
-/// <param name="FailedWrites">Completed as <see cref="WriteResult.Failed"/>.</param>
+/// <param name="RefusedWrites">Writes rejected because the queue was full.</param>
+/// <param name="FullWrites">Writes completed as <see cref="WriteResult.Full"/>.</param>
+/// <param name="FailedWrites">Writes completed as <see cref="WriteResult.Failed"/>.</param>
 public readonly record struct StorageWriterCounts(
     int QueuedWrites,
     long QueuedBytes,

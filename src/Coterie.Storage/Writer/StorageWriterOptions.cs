@@ -4,10 +4,10 @@ namespace Coterie.Storage.Writer;
 
 public sealed record StorageWriterOptions
 {
-    /// <summary>Writes that may wait; one more is refused.</summary>
+    /// <summary>The maximum number of queued writes; further writes are rejected.</summary>
     public int QueuedWritesMax { get; init; } = Limits.WriterQueuedWritesMax;
 
-    /// <summary>Bytes that may wait; what goes beyond is refused.</summary>
+    /// <summary>The maximum number of queued bytes; writes beyond it are rejected.</summary>
     public long QueuedBytesMax { get; init; } = Limits.WriterQueuedBytesMax;
 
     /// <summary>A batch takes no further write once it has this many bytes.</summary>
@@ -16,8 +16,8 @@ public sealed record StorageWriterOptions
     public SyncMode Sync { get; init; } = SyncMode.Group;
 
     /// <summary>
-    /// Of <see cref="SyncMode.Periodic"/>. A busy node syncs the ceiling of its clock about once a second in any case, so a longer one would save next to nothing,
-    /// and a much shorter one would cost what the mode is chosen to save.
+    /// The fsync interval of <see cref="SyncMode.Periodic"/>. A busy node syncs its clock ceiling about once a second anyway, so a longer
+    /// interval would save little, and a much shorter one would defeat the mode's purpose.
     /// </summary>
     public TimeSpan SyncInterval { get; init; } = TimeSpan.FromSeconds(1);
 }

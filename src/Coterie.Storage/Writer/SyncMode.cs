@@ -1,17 +1,17 @@
 namespace Coterie.Storage.Writer;
 
 /// <summary>
-/// When a write counts as durable. The node's own state (<see cref="StorageArea.Local"/>), and whatever requires it
-/// (<see cref="StorageBatch.RequireSync"/>), is synced before anybody is told of it in every mode.
+/// When a write counts as durable. In every mode, node-local state (<see cref="StorageArea.Local"/>) and writes that call
+/// <see cref="StorageBatch.RequireSync"/> are synced before they are acknowledged.
 /// </summary>
 public enum SyncMode : byte
 {
-    /// <summary>After an fsync, which all writes that wait share.</summary>
+    /// <summary>Durable after an fsync, which all waiting writes share.</summary>
     Group = 0,
 
-    /// <summary>When the system has it; there is an fsync each <see cref="StorageWriterOptions.SyncInterval"/>.</summary>
+    /// <summary>Durable once the OS has the write. An fsync follows every <see cref="StorageWriterOptions.SyncInterval"/>.</summary>
     Periodic = 1,
 
-    /// <summary>When the system has it; what syncs it is what must be synced anyway.</summary>
+    /// <summary>Durable once the OS has the write. It is synced only along with later writes that require a sync.</summary>
     None = 2,
 }
