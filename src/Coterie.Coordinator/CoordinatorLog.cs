@@ -30,12 +30,9 @@ internal static partial class CoordinatorLog
     [LoggerMessage(3016, LogLevel.Warning, "Logged batch {Batch} of {Mutations} partitions is given up: all replicas refuse some of it, and it is old")]
     public static partial void BatchGivenUp(ILogger logger, Guid batch, int mutations);
 
-    [LoggerMessage(3014, LogLevel.Error, "Looking for logged batches that were left unfinished failed; trying again")]
-    public static partial void BatchesFailed(ILogger logger, Exception exception);
+    [LoggerMessage(3013, LogLevel.Information, "Finished logged batch {Batch} of {Mutations} partitions, which was left unfinished")]
+    public static partial void BatchReplayed(ILogger logger, Guid batch, int mutations);
 
     [LoggerMessage(3018, LogLevel.Error, "Consensus maintenance for conditional writes failed; trying again")]
     public static partial void AgreementsFailed(ILogger logger, Exception exception);
-
-    [LoggerMessage(3013, LogLevel.Information, "Finished logged batch {Batch} of {Mutations} partitions, which was left unfinished")]
-    public static partial void BatchReplayed(ILogger logger, Guid batch, int mutations);
 }

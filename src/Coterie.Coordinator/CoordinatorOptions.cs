@@ -31,7 +31,7 @@ public sealed record CoordinatorOptions
     public TimeSpan CounterIdsKept { get; init; } = TimeSpan.FromMinutes(20);
 
     /// <summary>Whether conditional writes that have rivals wait for their turn. False: they race, as below format level 8. The simulator uses that to try the agreement harder.</summary>
-    public bool RivalsWaitInLine { get; init; } = true;
+    internal bool RivalsWaitInLine { get; init; } = true;
 
     /// <summary>
     /// Whether whoever awaits an answer goes on elsewhere than on the thread that brought the last reply, which is a connection's reader or

@@ -1,3 +1,5 @@
+using Coterie.Model.Threading;
+
 namespace Coterie.Model;
 
 /// <summary>Something that is done again and again beside everything else, from <see cref="Start"/> until it is disposed of.</summary>
@@ -11,6 +13,7 @@ public abstract class BackgroundLoop : IAsyncDisposable
 
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
+    private WakeUp? _wakeUp;
 
     protected BackgroundLoop() => Stopping = _stopping.Token;
 
@@ -19,19 +22,31 @@ public abstract class BackgroundLoop : IAsyncDisposable
 
     /// <summary>On the caller's scheduler.</summary>
     /// <param name="failed">Called each time that the loop throws.</param>
-    public void Start(TimeProvider time, Action<Exception> failed) => _running = SuperviseAsync(time, failed);
+    public void Start(TimeProvider time, Action<Exception> failed)
+    {
+        _wakeUp = new WakeUp(time);
+        _running = SuperviseAsync(time, failed);
+    }
+
+    /// <summary>Ends the loop's current or next <see cref="WaitAsync"/>.</summary>
+    public void Signal() => _wakeUp?.Signal();
 
     /// <summary>Completes when it has ended.</summary>
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         _stopping.Cancel();
+        Signal();
         await _running;
+        _wakeUp?.Dispose();
         _stopping.Dispose();
         GC.SuppressFinalize(this);
     }
 
     /// <summary>All of it: ends by itself, or when <see cref="Stopping"/> throws.</summary>
     protected abstract Task RunAsync();
+
+    /// <summary>Waits for <see cref="Signal"/>, the end of the loop, or the timeout if there is one.</summary>
+    protected Task WaitAsync(TimeSpan? timeout) => _wakeUp!.WaitAsync(timeout);
 
     private async Task SuperviseAsync(TimeProvider time, Action<Exception> failed)
     {

@@ -104,7 +104,7 @@ public sealed class CoterieNode : IAsyncDisposable
     public Doubts? Doubts => _replica?.Doubts;
 
     /// <summary>Of all keyspaces, for who writes what no client has sent. Known once the node is a member.</summary>
-    public IWriteCoordinator? Writes => _coordinator?.Writes;
+    public IWriteCoordinator? Writes => _coordinator?.Router;
 
     /// <summary>Known once the node is a member.</summary>
     public RepairService? Repair => _replica?.AntiEntropy.Repair;

@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Transport;
+using Coterie.Coordinator;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Server.Access;
@@ -57,8 +58,8 @@ public sealed record NodeParts
     /// <summary>Null: only clients want to know what happened in their requests.</summary>
     public ITraceListener? Traces { get; init; }
 
-    /// <summary>Given the node's coordinators, gives those that DynamoDB's API uses.</summary>
-    public Func<ItemCoordinators, ItemCoordinators> ItemCoordinators { get; init; } = static own => own;
+    /// <summary>Lets the simulator wrap the coordinators that DynamoDB's API uses.</summary>
+    internal Func<Coordinators, Coordinators> ItemCoordinators { get; init; } = static own => own;
 
     public required NodeOptions Options { get; init; }
 }

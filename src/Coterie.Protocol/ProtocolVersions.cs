@@ -18,19 +18,14 @@ public static class ProtocolVersions
 
     public const byte Maximum = V5;
 
-    /// <summary>
-    /// The highest that is offered. A driver that has agreed on a version with one node expects it of all: as long as some of them may be of a release before v5, there is none.
-    /// </summary>
-    public static byte MaximumAt(FormatLevel level) => level.Number >= 4 ? V5 : V4;
-
-    public static bool IsSpoken(byte version, byte maximum) => version >= V4 && version <= maximum;
+    public static bool IsSpoken(byte version) => version is >= V4 and <= Maximum;
 
     /// <summary>As SUPPORTED lists them.</summary>
-    public static string[] Names(byte maximum) => maximum == V4 ? ["4/v4"] : ["4/v4", "5/v5"];
+    public static string[] Names() => ["4/v4", "5/v5"];
 
-    public static string Refusal(byte version, byte maximum) => string.Create(
+    public static string Refusal(byte version) => string.Create(
         CultureInfo.InvariantCulture,
-        $"Invalid or unsupported protocol version ({version & ~ResponseBit}); supported versions are ({string.Join(", ", Names(maximum))})");
+        $"Invalid or unsupported protocol version ({version & ~ResponseBit}); supported versions are ({string.Join(", ", Names())})");
 
     /// <summary>The version of a connection is chosen once.</summary>
     public static string Change(byte version, byte chosen) => string.Create(

@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -10,17 +11,7 @@ namespace Coterie.Repair;
 /// <summary>The dependencies of the anti-entropy service.</summary>
 public sealed record RepairParts
 {
-    public required NodeId Self { get; init; }
-
-    public required IMessenger Messenger { get; init; }
-
-    public required IMetadataView Metadata { get; init; }
-
-    public required ReplicaMaps Maps { get; init; }
-
-    public required ILiveness Liveness { get; init; }
-
-    public required TimeProvider Time { get; init; }
+    public required ClusterContext Cluster { get; init; }
 
     /// <summary>Generates digest salts.</summary>
     public required Random Random { get; init; }

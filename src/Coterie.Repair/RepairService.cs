@@ -16,7 +16,7 @@ namespace Coterie.Repair;
 /// Anti-entropy: compares this node's data with each other replica and repairs both sides, continuously and on request. Background
 /// comparisons run one at a time to limit their load. Idle tables are skipped: one request per peer confirms that they are all unchanged.
 /// </summary>
-public sealed class RepairService : IAsyncDisposable
+public sealed class RepairService : BackgroundLoop
 {
     private const int AttemptsMax = 30;
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
@@ -28,35 +28,25 @@ public sealed class RepairService : IAsyncDisposable
 
     private readonly RepairParts _parts;
     private readonly RepairSchedule _schedule;
-    private readonly CancellationTokenSource _stopping = new();
     private readonly long _started;
     private readonly TrackedLock _lock = new();
     private readonly List<Task> _runs = [];
+    private bool _isDisposed;
 
     // Used only by the background loop.
     private readonly RestingPairs _resting = new();
     private ClusterMetadata? _followed;
     private List<RepairTarget> _targets = [];
-    private Task _loop = Task.CompletedTask;
 
     public RepairService(RepairParts parts)
     {
         _parts = parts;
-        _schedule = new RepairSchedule(parts.Self, parts.Options);
-        _started = parts.Time.GetTimestamp();
+        _schedule = new RepairSchedule(parts.Cluster.Self, parts.Options);
+        parts.Cluster.Liveness.Changed += LivenessChanged;
+        _started = parts.Cluster.Time.GetTimestamp();
     }
 
-    private TimeSpan Now => _parts.Time.GetElapsedTime(_started);
-
-    /// <summary>Starts the background loop on the caller's scheduler.</summary>
-    public void Start()
-    {
-        _parts.Liveness.Changed += LivenessChanged;
-        if (_parts.Options.Enabled)
-        {
-            _loop = RunAsync();
-        }
-    }
+    private TimeSpan Now => _parts.Cluster.Time.GetElapsedTime(_started);
 
     /// <summary>Starts the run's comparisons that this node drives, at once and unthrottled. The run reports progress.</summary>
     /// <returns>False if the node is stopping and nothing was started.</returns>
@@ -64,7 +54,7 @@ public sealed class RepairService : IAsyncDisposable
     {
         using (_lock.Enter())
         {
-            if (_stopping.IsCancellationRequested)
+            if (_isDisposed)
             {
                 return false;
             }
@@ -90,42 +80,28 @@ public sealed class RepairService : IAsyncDisposable
                pair.FirstOrDefault(static state => state.Failure is not null).Failure),
     ];
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
-        _parts.Liveness.Changed -= LivenessChanged;
+        _parts.Cluster.Liveness.Changed -= LivenessChanged;
         Task[] runs;
         using (_lock.Enter())
         {
-            _stopping.Cancel();
+            _isDisposed = true;
             runs = [.. _runs];
         }
 
-        await _loop;
-
+        await base.DisposeAsync();
         await Task.WhenAll(runs);
-        _stopping.Dispose();
     }
 
-    private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Self, _parts.Metadata.Current, _parts.Maps);
+    private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps);
 
-    private async Task RunAsync()
+    protected override async Task RunAsync()
     {
-        try
+        while (_parts.Options.Enabled)
         {
-            while (true)
-            {
-                await Task.Delay(_parts.Time.UntilNext(Tick), _parts.Time, _stopping.Token);
-                await CompareDueAsync();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // Stopped.
-        }
-        catch (Exception exception)
-        {
-            _parts.Logger.Stopped(exception);
-            _parts.Broken(exception);
+            await Task.Delay(_parts.Cluster.Time.UntilNext(Tick), _parts.Cluster.Time, Stopping);
+            await CompareDueAsync();
         }
     }
 
@@ -137,7 +113,7 @@ public sealed class RepairService : IAsyncDisposable
         {
             if (asked is not { } at || Now - at > MarksAgeMax)
             {
-                var began = _parts.Time.GetUtcNow();
+                var began = _parts.Cluster.Time.GetUtcNow();
                 marks = await AskMarksAsync();
                 asked = Now;
                 LetRest(marks, began);
@@ -185,20 +161,20 @@ public sealed class RepairService : IAsyncDisposable
     }
 
     private PairMarks? MarksOf(RepairTarget target, Dictionary<NodeId, TableMarks> marks) =>
-        PairMarks.Of(target.Table.StorageId.Value, marks.GetValueOrDefault(_parts.Self), marks.GetValueOrDefault(target.Peer));
+        PairMarks.Of(target.Table.StorageId.Value, marks.GetValueOrDefault(_parts.Cluster.Self), marks.GetValueOrDefault(target.Peer));
 
     /// <summary>Fetches the live nodes' change marks. Nodes without a valid reply, and all at format level 0, get compared.</summary>
     private async Task<Dictionary<NodeId, TableMarks>> AskMarksAsync()
     {
         var marks = new Dictionary<NodeId, TableMarks>();
-        if (_parts.Metadata.Current.FormatLevel == FormatLevel.Zero)
+        if (_parts.Cluster.Metadata.Current.FormatLevel == FormatLevel.Zero)
         {
             return marks;
         }
 
-        foreach (var node in _targets.Select(static target => target.Peer).Append(_parts.Self).Distinct().Order().Where(_parts.Liveness.IsAlive))
+        foreach (var node in _targets.Select(static target => target.Peer).Append(_parts.Cluster.Self).Distinct().Order().Where(_parts.Cluster.Liveness.IsAlive))
         {
-            var reply = await _parts.Messenger.AskAsync(node, Verb.TreeMarks, [], MarksTimeout, _stopping.Token);
+            var reply = await _parts.Cluster.Messenger.AskAsync(node, Verb.TreeMarks, [], MarksTimeout, Stopping);
             try
             {
                 if (reply.Status == ReplyStatus.Ok)
@@ -232,14 +208,14 @@ public sealed class RepairService : IAsyncDisposable
     /// <summary>The next target under the current metadata, and whether a range move is waiting for it.</summary>
     private (RepairTarget Target, bool IsAwaited)? Next()
     {
-        Follow(_parts.Metadata.Current);
+        Follow(_parts.Cluster.Metadata.Current);
         using (_lock.Enter())
         {
-            return _schedule.Next(Now, _parts.Liveness.IsAlive) is { } next ? (next, _schedule.IsAwaited(next)) : null;
+            return _schedule.Next(Now, _parts.Cluster.Liveness.IsAlive) is { } next ? (next, _schedule.IsAwaited(next)) : null;
         }
     }
 
-    private bool IsCurrent(RepairTarget target) => _parts.Maps.For(target.Table.Keyspace)?.Groups.Any(group => group.Name == target.Group.Name) ?? false;
+    private bool IsCurrent(RepairTarget target) => _parts.Cluster.Maps.For(target.Table.Keyspace)?.Groups.Any(group => group.Name == target.Group.Name) ?? false;
 
     private async Task RunAsync(RepairRun run)
     {
@@ -274,37 +250,37 @@ public sealed class RepairService : IAsyncDisposable
     private async Task CompareAsync(RepairRun run, RepairTarget target)
     {
         var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures());
-        var started = _parts.Time.GetTimestamp();
+        var started = _parts.Cluster.Time.GetTimestamp();
         run.Add(part);
         for (var attempt = 1; ; attempt++)
         {
             await CompareAsync(target, part, run.DryRun, rowsPerSecond: null);
-            if (part.Failure is null || attempt == AttemptsMax || !_parts.Liveness.IsAlive(target.Peer))
+            if (part.Failure is null || attempt == AttemptsMax || !_parts.Cluster.Liveness.IsAlive(target.Peer))
             {
                 break;
             }
 
-            await Task.Delay(Tick, _parts.Time, _stopping.Token);
+            await Task.Delay(Tick, _parts.Cluster.Time, Stopping);
         }
 
-        part.Elapsed = _parts.Time.GetElapsedTime(started);
+        part.Elapsed = _parts.Cluster.Time.GetElapsedTime(started);
         part.IsDone = true;
     }
 
     private async Task CompareAsync(RepairTarget target, RepairPart part, bool dryRun, int? rowsPerSecond)
     {
-        var began = _parts.Time.GetUtcNow();
+        var began = _parts.Cluster.Time.GetUtcNow();
         var figures = part.Figures;
         var before = new ExchangeFigures();
         before.Add(figures);
         try
         {
-            var replicas = new ReplicaRequests(_parts.Messenger, _parts.Self, _parts.Options.RequestTimeout, figures, _stopping.Token);
+            var replicas = new ReplicaRequests(_parts.Cluster.Messenger, _parts.Cluster.Self, _parts.Options.RequestTimeout, figures, Stopping);
             var rules = new DeletionRules(target.Table.Options.GcGrace, _parts.ClockSkewMax);
-            var clock = ExchangeClock.Of(_parts.Time, _stopping.Token);
-            var session = new ExchangeSession(target.Table.StorageId, rules, target.Group, _parts.Self, target.Peer, replicas, _parts.Metadata.Current.DigestForm, clock);
-            var ring = _parts.Metadata.Current.Ring;
-            var pace = new Pace(_parts.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Metadata.Current.Ring) || IsCurrent(target), _stopping.Token);
+            var clock = ExchangeClock.Of(_parts.Cluster.Time, Stopping);
+            var session = new ExchangeSession(target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, _parts.Cluster.Metadata.Current.DigestForm, clock);
+            var ring = _parts.Cluster.Metadata.Current.Ring;
+            var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);
             var begun = new FormationTime(began.ToUnixTimeMilliseconds());
             var salt = (ulong)_parts.Random.NextInt64();
             if (dryRun)

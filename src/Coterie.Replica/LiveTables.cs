@@ -19,7 +19,7 @@ public sealed class LiveTables(IMetadataView metadata)
     /// <summary>The form of row digests that the cluster's nodes currently use.</summary>
     public DigestForm DigestForm => metadata.Current.DigestForm;
 
-    /// <summary>Requests routed by an earlier epoch are refused (<see cref="Model.Ring.RingState.LeastPlaced"/>).</summary>
+    /// <summary>Requests routed by an earlier epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     public Epoch LeastPlaced => metadata.Current.Ring.LeastPlaced;
 
     /// <summary>Whether clients may read and write the table.</summary>

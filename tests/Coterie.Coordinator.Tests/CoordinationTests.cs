@@ -371,14 +371,9 @@ public sealed class CoordinationTests
     [Fact]
     public async Task A_write_that_a_clock_has_stamped_is_told_of_a_newer_stamp_and_others_are_not()
     {
-        var cluster = new TestCluster { Level = new(2) };
+        var cluster = new TestCluster();
         Assert.Null((await cluster.WriteStampedAsync("a", Value(100, "x"))).NewerStamp);
         Assert.Equal(100, (await cluster.WriteStampedAsync("a", Value(90, "y"))).NewerStamp?.Microseconds);
         Assert.Null((await cluster.WriteAsync(ConsistencyLevel.Quorum, "a", (RowKey(1), Value(80, "z")))).NewerStamp);
-
-        var older = new TestCluster { Level = new(1) };
-        await older.WriteStampedAsync("a", Value(100, "x"));
-        Assert.Null((await older.WriteStampedAsync("a", Value(90, "y"))).NewerStamp);
-        Assert.DoesNotContain(older.Sent, static sent => sent.Verb == Verb.MutateStamped);
     }
 }

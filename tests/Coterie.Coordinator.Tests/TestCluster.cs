@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Net;
 using System.Text;
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -56,9 +57,20 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         };
         options ??= CoordinatorOptions.Default;
         Maps = new ReplicaMaps(this, "a");
+        Context = new ClusterContext
+        {
+            Self = TestReplicas.Node(0),
+            Messenger = this,
+            Metadata = this,
+            CatchUpAsync = static () => ValueTask.CompletedTask,
+            Maps = Maps,
+            Liveness = this,
+            Time = Time,
+            Ids = new TestIds(),
+        };
         Hints = new HintKeeper(this, this, Time, TestReplicas.Node(0), hints ?? HintOptions.Default, HintCounters);
-        Writes = new WriteCoordinator(this, Maps, this, Hints, Time, TestReplicas.Node(0), Counters, options);
-        Reads = new ReadCoordinator(this, this, Maps, this, Time, TestReplicas.Node(0), Counters, options, NullLogger<ReadCoordinator>.Instance);
+        Writes = new WriteCoordinator(Context, Hints, Counters, options);
+        Reads = new ReadCoordinator(Context, Counters, options, NullLogger<ReadCoordinator>.Instance);
     }
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
@@ -92,15 +104,11 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
 
     public ClusterMetadata Current { get; private set; }
 
-    /// <summary>What the members send one another.</summary>
-    public FormatLevel Level
-    {
-        init => Current = Current with { FormatLevel = value };
-    }
-
     public KeyspaceSchema Keyspace { get; }
 
     public TableSchema Table { get; }
+
+    public ClusterContext Context { get; }
 
     public ReplicaMaps Maps { get; }
 
@@ -163,15 +171,15 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         };
     }
 
-    public HintReplayer CreateReplayer() => new(this, this, Maps, this, Hints, Time, TestReplicas.Node(0), NullLogger<HintReplayer>.Instance);
+    public HintReplayer CreateReplayer() => new(Context, Hints, NullLogger<HintReplayer>.Instance);
 
     /// <summary>Another keeper over the same store: the node after a restart.</summary>
     public HintKeeper KeeperAfterRestart(HintOptions options, HintCounters counters) => new(this, this, Time, TestReplicas.Node(0), options, counters);
 
-    public BatchCoordinator CreateBatches(IdSource ids) => new(this, this, Maps, this, Writes, Hints, TestReplicas.Node(0), ids);
+    public BatchCoordinator CreateBatches(IdSource ids) => new(Context with { Ids = ids }, Writes, Hints);
 
     public BatchReplayer CreateBatchReplayer(int node) =>
-        new(this, this, Maps, this, Hints, Time, TestReplicas.Node(node), Timeout, NullLogger<BatchReplayer>.Instance);
+        new(Context with { Self = TestReplicas.Node(node) }, Hints, Timeout, NullLogger<BatchReplayer>.Instance);
 
     public WriteRequest Request(ConsistencyLevel level, string key, params (byte[] Key, byte[] Row)[] entries) =>
         new(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantVote: false);

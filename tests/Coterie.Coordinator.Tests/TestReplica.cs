@@ -6,8 +6,12 @@ using Coterie.Model.Rows;
 using Coterie.Replica;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Hints;
+using Coterie.Replica.Indexes;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
+using Coterie.Replica.Outliers;
+using Coterie.Replica.Paxos;
+using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Reads;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
@@ -37,8 +41,14 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
             self, Engine, this, new Late(metadata), new ReplicaMaps(new Late(metadata), "a"), TimeProviderOfTests, new HorizonsOptions());
         var stamps = new ClockStamps(new LocalState(Engine, this));
         stamps.Learn(default);
-        _mutations = new MutationHandler(this, tables, horizons.Index, stamps, TimeProviderOfTests, counters, NullLogger<MutationHandler>.Instance);
-        _reads = new ReadHandler(Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new PartitionNotes(), tables, horizons.Index, TimeProviderOfTests, counters, NullLogger<ReadHandler>.Instance);
+        var outliers = new PartitionOutliers(new OutlierOptions(), tables, TimeProviderOfTests, NullLogger<PartitionOutliers>.Instance);
+        Context = new ReplicaContext(tables, horizons.Index, outliers, counters, TimeProviderOfTests);
+        Guards = new ReadGuards(
+            new ClosedGroups(new GroupTables(new Late(metadata), new ReplicaMaps(new Late(metadata), "a"))),
+            new IndexKeeper(Engine, this, tables, new IndexWrites(Engine, tables), TimeProviderOfTests, new IndexOptions(), NullLogger<IndexKeeper>.Instance),
+            new Doubts(TimeProviderOfTests));
+        _mutations = new MutationHandler(Context, this, stamps, NullLogger<MutationHandler>.Instance);
+        _reads = new ReadHandler(Context, Guards, Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new PartitionNotes(), NullLogger<ReadHandler>.Instance);
         _horizons = new HorizonHandler(horizons.Exchanges);
         _hints = new HintHandler(Engine, this, self, counters, NullLogger<HintHandler>.Instance);
         _batches = new BatchHandler(Engine, this, self, time, counters, NullLogger<BatchHandler>.Instance);
@@ -47,6 +57,10 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
     private static TimeProvider TimeProviderOfTests { get; } = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
 
     public MemoryEngine Engine { get; }
+
+    public ReplicaContext Context { get; }
+
+    public ReadGuards Guards { get; }
 
     /// <summary>What the writer says of what comes next.</summary>
     public WriteResult WritesEnd { get; set; }

@@ -54,12 +54,17 @@ public sealed class RepairServiceTests
         var view = new RepairTargetTests.View(RepairTargetTests.Cluster(2, 2));
         return new RepairService(new RepairParts
         {
-            Self = view.Current.Nodes.Keys.Min(),
-            Messenger = messenger,
-            Metadata = view,
-            Maps = new ReplicaMaps(view, "dc1"),
-            Liveness = new NobodyAlive(),
-            Time = new FakeTimeProvider(),
+            Cluster = new()
+            {
+                Self = view.Current.Nodes.Keys.Min(),
+                Messenger = messenger,
+                Metadata = view,
+                Maps = new ReplicaMaps(view, "dc1"),
+                Liveness = new NobodyAlive(),
+                Time = new FakeTimeProvider(),
+                Ids = null!,
+                CatchUpAsync = static () => ValueTask.CompletedTask,
+            },
             Random = new Random(1),
             Counters = new RepairCounters(),
             Logger = NullLogger.Instance,

@@ -17,8 +17,12 @@ using Coterie.Model.Time;
 using Coterie.Model.Types;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Indexes;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
+using Coterie.Replica.Outliers;
+using Coterie.Replica.Paxos;
+using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Reads;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
@@ -59,12 +63,18 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         Horizons = new Horizons(Self, Engine, this, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
         Stamps = new ClockStamps(new LocalState(Engine, this));
         Stamps.Learn(default);
-        _mutations = new MutationHandler(this, tables, Horizons.Index, Stamps, Time, Counters, NullLogger<MutationHandler>.Instance);
+        var outliers = new PartitionOutliers(new OutlierOptions(), tables, Time, NullLogger<PartitionOutliers>.Instance);
+        Context = new ReplicaContext(tables, Horizons.Index, outliers, Counters, Time);
+        Guards = new ReadGuards(
+            new ClosedGroups(new GroupTables(this, new ReplicaMaps(this, "dc1"))),
+            new IndexKeeper(Engine, this, tables, new IndexWrites(Engine, tables), Time, new IndexOptions(), NullLogger<IndexKeeper>.Instance),
+            new Doubts(Time));
+        _mutations = new MutationHandler(Context, this, Stamps, NullLogger<MutationHandler>.Instance);
         Rows = new RowCache(Engine, RowMerge.Merge, rowCacheBytes);
         _listeners = [Rows, Notes];
-        _reads = new ReadHandler(Engine, Rows, Notes, tables, Horizons.Index, Time, Counters, NullLogger<ReadHandler>.Instance);
+        _reads = new ReadHandler(Context, Guards, Engine, Rows, Notes, NullLogger<ReadHandler>.Instance);
         _newReads = () => new ReadHandler(
-            Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new PartitionNotes(), tables, Horizons.Index, Time, new ReplicaCounters(), NullLogger<ReadHandler>.Instance);
+            Context with { Counters = new ReplicaCounters() }, Guards, Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new PartitionNotes(), NullLogger<ReadHandler>.Instance);
     }
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
@@ -78,6 +88,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     public MemoryDisk Disk { get; } = new();
 
     public MemoryEngine Engine { get; }
+
+    public ReplicaContext Context { get; }
+
+    public ReadGuards Guards { get; }
 
     public Horizons Horizons { get; }
 

@@ -15,14 +15,14 @@ namespace Coterie.Cluster.Drops;
 /// </summary>
 /// <param name="isRunningFull">Whether this node's disk has little room left.</param>
 public sealed partial class DropKeeper(
-    NodeId self, IMetadataView metadata, IMetadataChanger changer, ILiveness liveness, Func<bool> isRunningFull, DropOptions options, TimeProvider time, ILogger<DropKeeper> logger) : BackgroundLoop
+    ClusterContext cluster, IMetadataChanger changer, Func<bool> isRunningFull, DropOptions options, ILogger<DropKeeper> logger) : BackgroundLoop
 {
     protected override async Task RunAsync()
     {
         while (true)
         {
-            await Task.Delay(time.UntilNext(options.LookInterval), time, Stopping);
-            var dropped = DroppedThing.AllOf(metadata.Current);
+            await Task.Delay(cluster.Time.UntilNext(options.LookInterval), cluster.Time, Stopping);
+            var dropped = DroppedThing.AllOf(cluster.Metadata.Current);
             if (dropped.Count == 0)
             {
                 continue;
@@ -33,9 +33,9 @@ public sealed partial class DropKeeper(
                 LogRunningFull();
                 await TryForgetAsync(dropped);
             }
-            else if (ActingMember.Is(self, metadata.Current, liveness))
+            else if (ActingMember.Is(cluster.Self, cluster.Metadata.Current, cluster.Liveness))
             {
-                var until = time.GetUtcNow() - options.KeepFor;
+                var until = cluster.Time.GetUtcNow() - options.KeepFor;
                 await TryForgetAsync([.. dropped.TakeWhile(thing => thing.DroppedAt <= until)]);
             }
         }

@@ -15,7 +15,7 @@ public interface IEpochGate
     /// <summary>This node's epoch, which only rises. Reading it never blocks or allocates.</summary>
     Epoch Current { get; }
 
-    /// <summary>Replica requests from before this epoch are refused (<see cref="Model.Ring.RingState.LeastPlaced"/>).</summary>
+    /// <summary>Replica requests from before this epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     Epoch LeastPlaced => Epoch.Zero;
 
     /// <summary>

@@ -15,16 +15,7 @@ namespace Coterie.Cluster.Ring;
 /// docs/decisions/0022-moving-ranges.md.
 /// </summary>
 /// <param name="rack">The rack that this node was started with.</param>
-public sealed class RingKeeper(
-    NodeId self,
-    string rack,
-    IMetadataView metadata,
-    RingProposals proposals,
-    ReplicaMaps maps,
-    IMessenger messenger,
-    ILiveness liveness,
-    RingOptions options,
-    TimeProvider time) : BackgroundLoop
+public sealed class RingKeeper(ClusterContext cluster, string rack, RingProposals proposals, RingOptions options) : BackgroundLoop
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
@@ -34,7 +25,7 @@ public sealed class RingKeeper(
     /// <summary>The ring epoch of the latest step, and when this node first saw it.</summary>
     private (Epoch Ring, long Since) _step;
 
-    private readonly Absences _absences = new(time, options.AbsenceMax);
+    private readonly Absences _absences = new(cluster.Time, options.AbsenceMax);
 
     /// <summary>The metadata and the set of absent nodes for which no move was possible.</summary>
     private (ClusterMetadata? Metadata, ImmutableSortedSet<NodeId> Absent) _stuck = (null, []);
@@ -43,9 +34,9 @@ public sealed class RingKeeper(
     {
         while (true)
         {
-            await Task.Delay(time.UntilNext(options.LookInterval), time, Stopping);
-            var current = metadata.Current;
-            _absences.Look(current.Nodes.Keys, node => node == self || liveness.IsAlive(node));
+            await Task.Delay(cluster.Time.UntilNext(options.LookInterval), cluster.Time, Stopping);
+            var current = cluster.Metadata.Current;
+            _absences.Look(current.Nodes.Keys, node => node == cluster.Self || cluster.Liveness.IsAlive(node));
             if (current.IsFormed && current.FormatLevel >= MembershipChange.Since && (OwnRack(current) ?? (proposals.IsFirst(current) ? await NextAsync(current) : null)) is { } change)
             {
                 await proposals.TryAsync(change, Stopping);
@@ -55,7 +46,7 @@ public sealed class RingKeeper(
 
     /// <summary>The change that records this node's configured rack; null if it is already recorded or pending.</summary>
     private ChangeRack? OwnRack(ClusterMetadata current) =>
-        current.Nodes.TryGetValue(self, out var known) && current.Ring.Racks.GetValueOrDefault(self, known.Rack) != rack ? new ChangeRack(self, rack) : null;
+        current.Nodes.TryGetValue(cluster.Self, out var known) && current.Ring.Racks.GetValueOrDefault(cluster.Self, known.Rack) != rack ? new ChangeRack(cluster.Self, rack) : null;
 
     private async Task<MembershipChange?> NextAsync(ClusterMetadata current)
     {
@@ -71,7 +62,7 @@ public sealed class RingKeeper(
             return new StepRingChange(ring.Epoch, RingMove.Cancel);
         }
 
-        var moving = maps.MovingGroups();
+        var moving = cluster.Maps.MovingGroups();
         var silent = _absences.For(TimeSpan.Zero);
         if (Need(silent))
         {
@@ -82,12 +73,12 @@ public sealed class RingKeeper(
 
         if (_step.Ring != ring.Epoch)
         {
-            _step = (ring.Epoch, time.GetTimestamp());
+            _step = (ring.Epoch, cluster.Time.GetTimestamp());
         }
 
         // Leaving nodes are asked too, because they may still hold hints.
         var asked = moving.SelectMany(static group => group.Receiving).Concat(ring.Leaving.Except(ring.Gone)).Except(silent);
-        return time.GetElapsedTime(_step.Since) >= options.StepMin && await AreReadyAsync([.. asked], ring.Epoch)
+        return cluster.Time.GetElapsedTime(_step.Since) >= options.StepMin && await AreReadyAsync([.. asked], ring.Epoch)
             ? new StepRingChange(ring.Epoch, change.Step == RingStep.Filling ? RingMove.Join : RingMove.Finish)
             : null;
 
@@ -97,18 +88,18 @@ public sealed class RingKeeper(
     private BeginRingChange? Begin(ClusterMetadata current)
     {
         var ring = current.Ring;
-        var members = current.Nodes.Values.Where(node => !node.Tokens.IsEmpty || node.Id == self || liveness.IsAlive(node.Id)).ToList();
+        var members = current.Nodes.Values.Where(node => !node.Tokens.IsEmpty || node.Id == cluster.Self || cluster.Liveness.IsAlive(node.Id)).ToList();
         var changing = string.Join(' ', members.Where(node => node.Tokens.IsEmpty != ring.Leaving.Contains(node.Id)).Select(static node => $"{node.Id}")
             .Concat(current.Stored.Values.Where(static keyspace => keyspace is { IsLeaderBased: false, ToCome: not null }).Select(static keyspace => keyspace.Name))
             .Concat(ring.Racks.Select(static pair => $"{pair}"))
             .Concat(ring.IsHoldingBack ? ["what was held back"] : []));
         if (changing != _gathered.Changes)
         {
-            _gathered = (changing, time.GetTimestamp());
+            _gathered = (changing, cluster.Time.GetTimestamp());
         }
 
         var absent = _absences.For(TimeSpan.Zero);
-        if (changing.Length == 0 || time.GetElapsedTime(_gathered.Since) < options.GatherFor
+        if (changing.Length == 0 || cluster.Time.GetElapsedTime(_gathered.Since) < options.GatherFor
             || IsSomebodyMissed(current, members)
             || (ReferenceEquals(_stuck.Metadata, current) && _stuck.Absent.SetEquals(absent)))
         {
@@ -150,7 +141,7 @@ public sealed class RingKeeper(
     {
         foreach (var node in nodes)
         {
-            var reply = await messenger.AskAsync(node, Verb.RingProgress, [], AnswerTimeout, Stopping);
+            var reply = await cluster.Messenger.AskAsync(node, Verb.RingProgress, [], AnswerTimeout, Stopping);
             try
             {
                 if (reply.Status != ReplyStatus.Ok || RingProgress.Read(reply.Body) is not { Unready: 0 } progress || progress.Ring != ring)

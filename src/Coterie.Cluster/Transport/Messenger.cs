@@ -38,7 +38,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         _held = new HeldRequests(_context, _dispatcher);
         _local = new LocalLink(_context, _dispatcher);
         _links = new LinkTable(_context, _held, OnLost);
-        _refusals = new RefusalMemory(parts.Logger);
+        _refusals = new RefusalMemory(parts.Logger, parts.Time);
         _sweep = parts.Time.CreateTimer(static state => ((Messenger)state!).Sweep(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 

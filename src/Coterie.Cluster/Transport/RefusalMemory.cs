@@ -1,23 +1,17 @@
 using System.Net;
-using Coterie.Model.Threading;
+using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>
-/// Logs each refusal reason once per address, so that a client that retries cannot flood the log. When full, it is cleared and logs each
-/// once more.
-/// </summary>
-internal sealed class RefusalMemory(ILogger logger)
+/// <summary>Logs refused peer connections, once a day for each address and reason, so that retries do not fill the log.</summary>
+internal sealed class RefusalMemory(ILogger logger, TimeProvider time)
 {
-    private const int CountMax = 1_024;
-
-    private readonly TrackedLock _lock = new();
-    private readonly HashSet<(IPAddress Address, HandshakeRefusal Refusal)> _said = [];
+    private readonly OncePerPeriod<(IPAddress, HandshakeRefusal)> _logged = new(TimeSpan.FromDays(1), kindsMax: 1_024, time);
 
     public void Refused(IPEndPoint from, HandshakeRefusal refusal, in Handshake ours, in Handshake theirs)
     {
-        if (IsNew(from, refusal))
+        if (_logged.IsFirst((from.Address, refusal)))
         {
             TransportLog.Refused(logger, from, refusal, "this node", ours, theirs);
         }
@@ -25,22 +19,9 @@ internal sealed class RefusalMemory(ILogger logger)
 
     public void Malformed(IPEndPoint from, string reason)
     {
-        if (IsNew(from, HandshakeRefusal.Malformed))
+        if (_logged.IsFirst((from.Address, HandshakeRefusal.Malformed)))
         {
             TransportLog.IncomingMalformed(logger, from, reason);
-        }
-    }
-
-    private bool IsNew(IPEndPoint from, HandshakeRefusal refusal)
-    {
-        using (_lock.Enter())
-        {
-            if (_said.Count >= CountMax)
-            {
-                _said.Clear();
-            }
-
-            return _said.Add((from.Address, refusal));
         }
     }
 }

@@ -127,8 +127,9 @@ public enum Verb : byte
     /// <summary>Carries Raft messages. Acknowledged at once; Raft's own responses are sent as separate messages of this verb.</summary>
     Raft = 60,
 
-    /// <summary>To a Raft leader: a write to a leader-based table, and a barrier that makes a read see all committed writes.</summary>
-    LeaderWrite = 61,
+    // 61 and 65 were writes without an id, below format level 2. They must not be used again.
+
+    /// <summary>Asks a Raft leader for a barrier, after which a read sees all committed writes.</summary>
     LeaderBarrier = 62,
 
     /// <summary>Fetches the rows of a Raft group's ranges, for a member whose log ends before the leader's begins.</summary>
@@ -138,15 +139,12 @@ public enum Verb : byte
     /// <summary>Asks a Raft member for its term and, if it leads, its commit index. Sent by a member that has lost its disk.</summary>
     GroupTerm = 64,
 
-    /// <summary>Asks a Raft leader to write if the rows are as expected, or else return them (<c>Coterie.Model.Messages</c>).</summary>
-    LeaderCompareAndSet = 65,
-
     /// <summary>Asks for a Raft member's progress, for the replica report of a read.</summary>
     GroupProgress = 66,
 
     /// <summary>
-    /// Idempotent <see cref="LeaderWrite"/> and <see cref="LeaderCompareAndSet"/>, which can be retried on the next leader if the reply is
-    /// lost (<c>Coterie.Model.Messages.AskedWrite</c>). Since format level 2.
+    /// A write and a compare-and-set for a Raft leader. Each has an id, so it can be retried on the next leader if the reply is lost
+    /// (<c>Coterie.Model.Messages.AskedWrite</c>).
     /// </summary>
     LeaderWriteOnce = 67,
     LeaderCompareAndSetOnce = 68,

@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -21,8 +22,7 @@ namespace Coterie.Coordinator.Batches;
 /// repaired as after any write. After anything else the record stays, and <see cref="BatchReplayer"/> is who decides.
 /// A client that is told Unavailable may rely on nothing having been applied: so that is found out before the record is stored, and not said after.
 /// </remarks>
-public sealed class BatchCoordinator(
-    IMessenger messenger, IMetadataView metadata, ReplicaMaps maps, ILiveness liveness, IWriteCoordinator writes, HintKeeper hints, NodeId self, IdSource ids)
+public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator writes, HintKeeper hints)
     : IBatchCoordinator
 {
     /// <summary>How many nodes are asked, one after the other, to keep the batch too.</summary>
@@ -35,7 +35,7 @@ public sealed class BatchCoordinator(
             return new BatchOutcome(null, [unavailable]);
         }
 
-        var id = ids.NextGuid();
+        var id = cluster.Ids.NextGuid();
         var holders = new List<NodeId>();
         if (!await StoreAsync(id, requests, holders, timeout))
         {
@@ -56,22 +56,22 @@ public sealed class BatchCoordinator(
 
     private WriteOutcome? FirstUnavailable(IReadOnlyList<WriteRequest> requests)
     {
-        var placed = metadata.Current.Epoch;
+        var placed = cluster.Metadata.Current.Epoch;
         var tally = new ResponseTally();
         foreach (var request in requests)
         {
-            var replicas = maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
+            var replicas = cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
             var alive = new bool[replicas.Count];
             for (var slot = 0; slot < alive.Length; slot++)
             {
-                alive[slot] = liveness.IsAlive(replicas.Nodes[slot]);
+                alive[slot] = cluster.Liveness.IsAlive(replicas.Nodes[slot]);
             }
 
             tally.Begin(replicas, request.Requirement, alive);
             var hintsDo = request.Requirement.HintSuffices && hints.Options.Window > TimeSpan.Zero;
             if (tally.IsUnavailable(out var required, out var aliveCount) && !hintsDo)
             {
-                return MovedRanges.Since(placed, metadata.Current)
+                return cluster.Metadata.Current.HasMovedSince(placed)
                     ? FirstUnavailable(requests)
                     : new WriteOutcome(new RequestOutcome(RequestResult.Unavailable, required, aliveCount, 0, DataPresent: false), null);
             }
@@ -95,20 +95,20 @@ public sealed class BatchCoordinator(
             throw new OverLimitException($"A logged batch of {size} bytes is too large: {Limits.BatchRecordBytesMax} are allowed");
         }
 
-        var candidates = BatchHolders.Candidates(metadata.Current, self, liveness.IsAlive, id.GetHashCode());
-        var own = messenger.AskAsync(self, Verb.BatchStore, Encoded(candidates.Count == 0 ? null : candidates[0]), timeout, CancellationToken.None);
-        holders.Add(self);
+        var candidates = BatchHolders.Candidates(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, id.GetHashCode());
+        var own = cluster.Messenger.AskAsync(cluster.Self, Verb.BatchStore, Encoded(candidates.Count == 0 ? null : candidates[0]), timeout, CancellationToken.None);
+        holders.Add(cluster.Self);
         var kept = candidates.Count == 0;
         for (var i = 0; i < Math.Min(candidates.Count, AttemptsMax) && !kept; i++)
         {
             holders.Add(candidates[i]);
-            var (_, status, _) = await messenger.AskAsync(candidates[i], Verb.BatchStore, Encoded(candidates[i]), timeout / AttemptsMax, CancellationToken.None);
+            var (_, status, _) = await cluster.Messenger.AskAsync(candidates[i], Verb.BatchStore, Encoded(candidates[i]), timeout / AttemptsMax, CancellationToken.None);
             kept = status == ReplyStatus.Ok;
         }
 
         return (await own).Status == ReplyStatus.Ok && kept;
 
-        byte[] Encoded(NodeId? other) => new BatchRecord(id, other is { } node ? [self, node] : [self], mutations).ToBytes();
+        byte[] Encoded(NodeId? other) => new BatchRecord(id, other is { } node ? [cluster.Self, node] : [cluster.Self], mutations).ToBytes();
     }
 
     private void Forget(Guid id, List<NodeId> holders, TimeSpan timeout)
@@ -118,7 +118,7 @@ public sealed class BatchCoordinator(
         foreach (var holder in holders)
         {
             // Whoever does not hear of it finishes the batch once more, which changes nothing.
-            messenger.Send(holder, Verb.BatchForget, body, timeout, NoReply.Instance, 0);
+            cluster.Messenger.Send(holder, Verb.BatchForget, body, timeout, NoReply.Instance, 0);
         }
     }
 }

@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -7,6 +8,7 @@ using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -20,7 +22,7 @@ namespace Coterie.Coordinator.Batches;
 /// Two nodes may finish the same batch at the same time, or one that has been finished: a mutation that arrives twice changes nothing. A node that leaves the cluster gives another member
 /// the batches that it cannot finish, and in the end all that it still keeps.
 /// </remarks>
-public sealed class BatchReplayer : IAsyncDisposable
+public sealed class BatchReplayer : BackgroundLoop
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
@@ -35,45 +37,27 @@ public sealed class BatchReplayer : IAsyncDisposable
     // Mutations of one batch that are on their way at a time.
     private const int MutationsAtATime = 16;
 
-    private readonly IMessenger _messenger;
-    private readonly IMetadataView _metadata;
-    private readonly ReplicaMaps _maps;
-    private readonly ILiveness _liveness;
+    private readonly ClusterContext _cluster;
     private readonly HintKeeper _hints;
-    private readonly TimeProvider _time;
-    private readonly NodeId _self;
     private readonly TimeSpan _age;
     private readonly ILogger _logger;
     private readonly TableIndex _tables;
-    private readonly RepeatedWork _work;
 
     /// <param name="writeTimeout">A batch that has been kept for twice as long was interrupted.</param>
-    public BatchReplayer(
-        IMessenger messenger, IMetadataView metadata, ReplicaMaps maps, ILiveness liveness, HintKeeper hints, TimeProvider time, NodeId self, TimeSpan writeTimeout, ILogger<BatchReplayer> logger)
+    public BatchReplayer(ClusterContext cluster, HintKeeper hints, TimeSpan writeTimeout, ILogger<BatchReplayer> logger)
     {
-        _messenger = messenger;
-        _metadata = metadata;
-        _maps = maps;
-        _liveness = liveness;
+        _cluster = cluster;
         _hints = hints;
-        _time = time;
-        _self = self;
         _age = writeTimeout * 2;
         _logger = logger;
-        _tables = new TableIndex(metadata, alsoDropped: true);
-        _work = new RepeatedWork(time, LookInterval, FinishDueAsync, exception => CoordinatorLog.BatchesFailed(logger, exception));
+        _tables = new TableIndex(cluster.Metadata, alsoDropped: true);
     }
-
-    /// <summary>Starts the loop on the caller's scheduler.</summary>
-    public void Start() => _work.Start();
-
-    public ValueTask DisposeAsync() => _work.DisposeAsync();
 
     /// <summary>This node is no member any more. Completes when others keep its batches, or after some seconds in which nobody took them.</summary>
     public async Task HandOverAsync()
     {
-        var progressed = _time.GetTimestamp();
-        while (_time.GetElapsedTime(progressed) < ReplyTimeout && await ReadAsync(TimeSpan.Zero) is var kept and not { Count: 0 })
+        var progressed = _cluster.Time.GetTimestamp();
+        while (_cluster.Time.GetElapsedTime(progressed) < ReplyTimeout && await ReadAsync(TimeSpan.Zero) is var kept and not { Count: 0 })
         {
             var given = 0;
             foreach (var batch in kept ?? [])
@@ -84,13 +68,22 @@ public sealed class BatchReplayer : IAsyncDisposable
                 }
 
                 given++;
-                progressed = _time.GetTimestamp();
+                progressed = _cluster.Time.GetTimestamp();
             }
 
             if (given != kept?.Count)
             {
-                await Task.Delay(HandOverPause, _time);
+                await Task.Delay(HandOverPause, _cluster.Time);
             }
+        }
+    }
+
+    protected override async Task RunAsync()
+    {
+        while (!Stopping.IsCancellationRequested)
+        {
+            await FinishDueAsync();
+            await WaitAsync(_cluster.Time.UntilNext(LookInterval));
         }
     }
 
@@ -98,7 +91,7 @@ public sealed class BatchReplayer : IAsyncDisposable
     {
         foreach (var batch in await ReadAsync(_age) ?? [])
         {
-            if (!_work.IsStopping)
+            if (!Stopping.IsCancellationRequested)
             {
                 await FinishAsync(batch);
             }
@@ -110,7 +103,7 @@ public sealed class BatchReplayer : IAsyncDisposable
     {
         var age = new byte[4];
         System.Buffers.Binary.BinaryPrimitives.WriteUInt32BigEndian(age, (uint)Math.Min(uint.MaxValue, keptFor.TotalMilliseconds));
-        var (_, status, body) = await _messenger.AskAsync(_self, Verb.BatchRead, age, ReplyTimeout, CancellationToken.None);
+        var (_, status, body) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.BatchRead, age, ReplyTimeout, CancellationToken.None);
         return status == ReplyStatus.Ok ? [.. HintChunk.Read(body).Hints.Select(stored => ReadOrDrop(stored.Record)).OfType<BatchRecord>()] : null;
     }
 
@@ -126,7 +119,7 @@ public sealed class BatchReplayer : IAsyncDisposable
             _hints.Counters.BatchesDropped.Increment();
             if (stored.Length >= 17)
             {
-                Forget(BatchRecord.IdOf(stored.Span), [_self]);
+                Forget(BatchRecord.IdOf(stored.Span), [_cluster.Self]);
             }
 
             return null;
@@ -139,9 +132,9 @@ public sealed class BatchReplayer : IAsyncDisposable
         if (end.IsOver)
         {
             Count(batch, end);
-            Forget(batch.Id, batch.Holders.Contains(_self) ? batch.Holders : [.. batch.Holders, _self]);
+            Forget(batch.Id, batch.Holders.Contains(_cluster.Self) ? batch.Holders : [.. batch.Holders, _cluster.Self]);
         }
-        else if (_metadata.Current.Ring.Leaving.Contains(_self))
+        else if (_cluster.Metadata.Current.Ring.Leaving.Contains(_cluster.Self))
         {
             await TryGiveAsync(batch);
         }
@@ -150,12 +143,12 @@ public sealed class BatchReplayer : IAsyncDisposable
     /// <summary>Has a member keep the batch in this node's place: one that does not have it yet, if there is one. False: this node keeps it still.</summary>
     private async Task<bool> TryGiveAsync(BatchRecord batch)
     {
-        foreach (var heir in BatchHolders.Heirs(_metadata.Current, _self, _liveness.IsAlive).OrderBy(batch.Holders.Contains))
+        foreach (var heir in BatchHolders.Heirs(_cluster.Metadata.Current, _cluster.Self, _cluster.Liveness.IsAlive).OrderBy(batch.Holders.Contains))
         {
-            var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != _self && holder != heir).Take(1), heir] };
-            if ((await _messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
+            var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != _cluster.Self && holder != heir).Take(1), heir] };
+            if ((await _cluster.Messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
             {
-                return (await _messenger.AskAsync(_self, Verb.BatchForget, batch.Id.ToByteArray(bigEndian: true), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok;
+                return (await _cluster.Messenger.AskAsync(_cluster.Self, Verb.BatchForget, batch.Id.ToByteArray(bigEndian: true), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok;
             }
         }
 
@@ -209,7 +202,7 @@ public sealed class BatchReplayer : IAsyncDisposable
             return BatchEnd.OfNothing;
         }
 
-        var replicas = _maps.For(keyspace)?.LookupForWrite(token) ?? ReplicaSet.Empty;
+        var replicas = _cluster.Maps.For(keyspace)?.LookupForWrite(token) ?? ReplicaSet.Empty;
         var under = new Task<ReplayedTo>[replicas.Count];
         for (var slot = 0; slot < under.Length; slot++)
         {
@@ -222,7 +215,7 @@ public sealed class BatchReplayer : IAsyncDisposable
             ends[slot] = await under[slot];
         }
 
-        return BatchReplayCore.EndOf(ends, _time.GetUtcNow().ToUnixTimeMilliseconds() - formed > (long)HopelessAge.TotalMilliseconds);
+        return BatchReplayCore.EndOf(ends, _cluster.Time.GetUtcNow().ToUnixTimeMilliseconds() - formed > (long)HopelessAge.TotalMilliseconds);
     }
 
     private (string? Keyspace, Token Token, long Formed) HeadOf(ReadOnlySpan<byte> mutation)
@@ -234,9 +227,9 @@ public sealed class BatchReplayer : IAsyncDisposable
     private async Task<ReplayedTo> ReplayToAsync(NodeId replica, ReadOnlyMemory<byte> mutation)
     {
         var status = ReplyStatus.Unreachable;
-        if (_liveness.IsAlive(replica))
+        if (_cluster.Liveness.IsAlive(replica))
         {
-            (_, status, _) = await _messenger.AskAsync(replica, Verb.Replay, mutation.Span, ReplyTimeout, CancellationToken.None);
+            (_, status, _) = await _cluster.Messenger.AskAsync(replica, Verb.Replay, mutation.Span, ReplyTimeout, CancellationToken.None);
         }
 
         return status switch
@@ -255,7 +248,7 @@ public sealed class BatchReplayer : IAsyncDisposable
         id.TryWriteBytes(body, bigEndian: true, out _);
         foreach (var holder in holders)
         {
-            _messenger.Send(holder, Verb.BatchForget, body, ReplyTimeout, NoReply.Instance, 0);
+            _cluster.Messenger.Send(holder, Verb.BatchForget, body, ReplyTimeout, NoReply.Instance, 0);
         }
     }
 }

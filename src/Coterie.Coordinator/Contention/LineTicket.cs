@@ -10,9 +10,6 @@ namespace Coterie.Coordinator.Contention;
 /// <param name="Number">Different for each request of its sender.</param>
 internal readonly record struct LineTicket(ulong Line, long Number) : IWritable
 {
-    /// <summary>Members of earlier levels keep no lines.</summary>
-    public static FormatLevel Since { get; } = new(8);
-
     public void Write(IBufferWriter<byte> destination)
     {
         destination.WriteUInt64(Line);

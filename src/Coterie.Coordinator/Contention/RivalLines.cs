@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
@@ -13,7 +14,7 @@ namespace Coterie.Coordinator.Contention;
 /// Lets conditional writes that have rivals go one after the other, whichever nodes they come through: they wait in a line at one replica (<see cref="LineKeeper"/>). Left to race, the winner
 /// starts first again and again, and the others run out of time. A turn promises nothing, so a request that cannot get one goes on without it. See docs/decisions/0027-rivals.md.
 /// </summary>
-public sealed class RivalLines(IMessenger messenger, ReplicaMaps maps, ILiveness liveness, TimeProvider time, CoordinatorOptions options)
+public sealed class RivalLines(ClusterContext cluster, CoordinatorOptions options)
 {
     /// <summary>For so long after a rival was met, later requests join the line before they try.</summary>
     private static readonly TimeSpan RememberedFor = TimeSpan.FromSeconds(2);
@@ -23,26 +24,30 @@ public sealed class RivalLines(IMessenger messenger, ReplicaMaps maps, ILiveness
     /// <summary>The lines that had rivals lately, by their hash. One may push another out, which then meets its rivals anew.</summary>
     private readonly Rivalry?[] _rivalries = new Rivalry?[1024];
 
+    private readonly PartitionTurns _local = new();
     private Rivalry? _latest;
     private long _tickets;
 
     /// <summary>For one request. It costs no message unless there are rivals.</summary>
     /// <param name="rows">Within the partition, the rows that rivals compete for. Empty: all of it.</param>
-    internal Place PlaceFor(ReadCommand read, IReadOnlyList<RowSlice> rows) => new(this, read, rows);
+    internal Place PlaceFor(ReadCommand read, IReadOnlyList<RowSlice> rows) => new(this, read, rows, null);
 
-    private bool AreOpen => options.RivalsWaitInLine && maps.Metadata.FormatLevel >= LineTicket.Since;
+    /// <summary>A place for a whole partition. It first waits for this node's other requests for the partition, which needs no message.</summary>
+    internal async ValueTask<Place> EnterPartitionAsync(ReadCommand read) => new(this, read, [], await _local.EnterAsync(read.Table, read.Token));
 
-    private bool IsRecent(Rivalry? rivalry) => rivalry is not null && time.GetElapsedTime(rivalry.MetAt) < RememberedFor;
+    private bool AreOpen => options.RivalsWaitInLine;
+
+    private bool IsRecent(Rivalry? rivalry) => rivalry is not null && cluster.Time.GetElapsedTime(rivalry.MetAt) < RememberedFor;
 
     private bool HadRivals(ulong line) => _rivalries[line % (ulong)_rivalries.Length] is { } rivalry && rivalry.Line == line && IsRecent(rivalry);
 
-    private void Remember(ulong line) => _latest = _rivalries[line % (ulong)_rivalries.Length] = new Rivalry(line, time.GetTimestamp());
+    private void Remember(ulong line) => _latest = _rivalries[line % (ulong)_rivalries.Length] = new Rivalry(line, cluster.Time.GetTimestamp());
 
-    private NodeId? KeeperAmong(IEnumerable<NodeId> replicas) => replicas.Where(liveness.IsAlive).Cast<NodeId?>().FirstOrDefault();
+    private NodeId? KeeperAmong(IEnumerable<NodeId> replicas) => replicas.Where(cluster.Liveness.IsAlive).Cast<NodeId?>().FirstOrDefault();
 
     private async Task<bool> JoinAsync(NodeId keeper, LineTicket ticket, TimeSpan patience)
     {
-        var (_, status, body) = await messenger.AskAsync(keeper, Verb.LineJoin, ticket.ToBytes(), patience, CancellationToken.None);
+        var (_, status, body) = await cluster.Messenger.AskAsync(keeper, Verb.LineJoin, ticket.ToBytes(), patience, CancellationToken.None);
         if (body is [LineKeeper.HasWaited])
         {
             Remember(ticket.Line);
@@ -51,12 +56,12 @@ public sealed class RivalLines(IMessenger messenger, ReplicaMaps maps, ILiveness
         return status != ReplyStatus.Ok || body is [LineKeeper.HasWaited];
     }
 
-    private void Leave(NodeId keeper, LineTicket ticket) => messenger.Send(keeper, Verb.LineLeave, ticket.ToBytes(), LeaveTimeout, NoReply.Instance, slot: 0);
+    private void Leave(NodeId keeper, LineTicket ticket) => cluster.Messenger.Send(keeper, Verb.LineLeave, ticket.ToBytes(), LeaveTimeout, NoReply.Instance, slot: 0);
 
     private sealed record Rivalry(ulong Line, long MetAt);
 
     /// <summary>One request's place in its line, if it comes to need one. It leaves the line when it is disposed.</summary>
-    internal sealed class Place(RivalLines lines, ReadCommand read, IReadOnlyList<RowSlice> rows) : IDisposable
+    internal sealed class Place(RivalLines lines, ReadCommand read, IReadOnlyList<RowSlice> rows, PartitionTurns.Turn? local) : IDisposable
     {
         private ulong? _line;
         private (NodeId Keeper, LineTicket Ticket)? _joined;
@@ -89,6 +94,8 @@ public sealed class RivalLines(IMessenger messenger, ReplicaMaps maps, ILiveness
             {
                 lines.Leave(keeper, ticket);
             }
+
+            local?.Dispose();
         }
 
         private static ulong HashOf(ReadCommand read, IReadOnlyList<RowSlice> rows)

@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
@@ -16,19 +17,13 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Coordinator.Counters;
 
 /// <summary>What a replica counts with.</summary>
-/// <param name="Self">This node, whose sums it raises.</param>
 /// <param name="Identity">Under which it counts in a partition now.</param>
-/// <param name="Maps">Who else does.</param>
 public sealed record CountingParts(
-    IMessenger Messenger,
-    IMetadataView Metadata,
+    ClusterContext Cluster,
     IWriteCoordinator Writes,
     IConditionalWriteCoordinator ConditionalWrites,
     HybridClock Clock,
-    TimeProvider Time,
-    NodeId Self,
     Func<StorageId, Token, CountingId> Identity,
-    ReplicaMaps Maps,
     CoordinatorOptions Options,
     ILogger<CountHandler> Logger);
 
@@ -49,7 +44,7 @@ public sealed class CountHandler : IRequestHandler
     public CountHandler(CountingParts parts)
     {
         _parts = parts;
-        _tables = new TableIndex(parts.Metadata);
+        _tables = new TableIndex(parts.Cluster.Metadata);
         var folder = new IdFolder(parts);
         _pool = new BoundedPool<PartitionCounter>(Limits.ReplicaPooledMax, () => new PartitionCounter(this, parts, _tables, folder));
     }
@@ -66,7 +61,7 @@ public sealed class CountHandler : IRequestHandler
             return;
         }
 
-        if (_parts.Time.GetTimestamp() > request.Deadline || Interlocked.Increment(ref _held) > Limits.CountsHeldMax)
+        if (_parts.Cluster.Time.GetTimestamp() > request.Deadline || Interlocked.Increment(ref _held) > Limits.CountsHeldMax)
         {
             Interlocked.Decrement(ref _held);
             request.Reply.Send(ReplyStatus.Overloaded, []);

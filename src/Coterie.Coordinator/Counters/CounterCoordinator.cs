@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
@@ -15,89 +16,71 @@ using Coterie.Model.Pooling;
 namespace Coterie.Coordinator.Counters;
 
 /// <summary>
-/// Writes of leaderless keyspaces. What is added to counters goes to one replica, which counts (<see cref="CountHandler"/>): this node if it is one, else the fastest. Everything else is written as it is.
+/// A counter increment goes to one replica, which counts (<see cref="CountHandler"/>): this node if it is one, else the fastest.
 /// </summary>
 /// <remarks>
 /// Another replica is only asked where the first has taken nothing: it was not reached, or says so. Once an increment may have been counted nobody asks again, or it might be counted twice; the client
 /// is told that it timed out. What nobody has taken because ranges have moved is sent again, to those who keep them now.
 /// </remarks>
-/// <param name="catchUp">Gets what a peer has shown to know of the metadata before this node.</param>
-public sealed class CounterCoordinator(
-    IMessenger messenger, ReplicaMaps maps, ILiveness liveness, TimeProvider time, NodeId self, CoordinatorOptions options, IWriteCoordinator writes, Func<ValueTask> catchUp) : IWriteCoordinator
+public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOptions options) : IWriteCoordinator
 {
-    private readonly MovedRanges _moved = new(time, catchUp);
-    private readonly ReplicaLatencies _latencies = new(self, time);
-    private readonly BoundedPool<Asking> _pool = new(Limits.ReplicaPooledMax, () => new Asking(new SingleReply(messenger, options.RunContinuationsAsynchronously), new PooledBuffer()));
-
-    public ValueTask<WriteOutcome> WriteAsync(WriteRequest request) => request.IsIncrement ? CountAsync(request) : writes.WriteAsync(request);
-
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<WriteOutcome> CountAsync(WriteRequest request)
-    {
-        var began = time.GetTimestamp();
-        var outcome = await AskAsync(request);
-        return new WriteOutcome(outcome.Result == RequestResult.Moved ? await AgainAsync(request, request.Timeout - time.GetElapsedTime(began), outcome) : outcome, null);
-    }
-
-    private async Task<RequestOutcome> AgainAsync(WriteRequest request, TimeSpan timeout, RequestOutcome first) =>
-        await _moved.AgainAsync(timeout, left => AskAsync(request with { Timeout = left }), static outcome => outcome.Result) ?? first with { Result = RequestResult.Timeout };
+    private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Time);
+    private readonly BoundedPool<Asking> _pool = new(Limits.ReplicaPooledMax, () => new Asking(new SingleReply(cluster.Messenger, options.RunContinuationsAsynchronously), new PooledBuffer()));
 
     /// <returns><see cref="RequestResult.Moved"/> only if nobody has taken anything.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<RequestOutcome> AskAsync(WriteRequest request)
+    public async ValueTask<WriteOutcome> WriteAsync(WriteRequest request)
     {
-        var placed = maps.Metadata.Epoch;
-        var replicas = maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
+        var placed = cluster.Maps.Metadata.Epoch;
+        var replicas = cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
         var ranked = Rank(replicas, request.Requirement.Scope);
         if (request.IncrementId is { } id)
         {
             PutOwnerFirst(ranked, id, replicas.Count);
         }
 
-        var began = time.GetTimestamp();
+        var began = cluster.Time.GetTimestamp();
         var asking = _pool.Rent();
         try
         {
             asking.Request.Clear();
-
-            // An older node knows counts alone, and no keyspace whose copies change.
-            var requirement = maps.Metadata.FormatLevel >= MembershipChange.Since ? request.Requirement : request.Requirement with { Share = ReplicaShare.Count };
-            new CountRequest(requirement, request.IncrementId).Write(request.Mutation.Span, asking.Request);
+            new CountRequest(request.Requirement, request.IncrementId).Write(request.Mutation.Span, asking.Request);
             foreach (var slot in ranked)
             {
-                var left = request.Timeout - time.GetElapsedTime(began);
+                var left = request.Timeout - cluster.Time.GetElapsedTime(began);
                 if (left <= TimeSpan.Zero)
                 {
                     break;
                 }
 
                 var node = _latencies.Of(replicas.Nodes[slot]);
-                var asked = time.GetTimestamp();
+                var asked = cluster.Time.GetTimestamp();
                 node.Asked();
                 var status = await asking.Reply.AskAsync(replicas.Nodes[slot], Verb.Count, asking.Request.Span, left);
-                node.Answered(time.GetElapsedTime(asked), time.GetTimestamp(), status is not (ReplyStatus.Ok or ReplyStatus.Moved));
+                node.Answered(cluster.Time.GetElapsedTime(asked), cluster.Time.GetTimestamp(), status is not (ReplyStatus.Ok or ReplyStatus.Moved));
                 if (status is not (ReplyStatus.Overloaded or ReplyStatus.Unreachable))
                 {
                     return status switch
                     {
-                        ReplyStatus.Ok => CountReply.Read(asking.Reply.Body.Span),
+                        ReplyStatus.Ok => new WriteOutcome(CountReply.Read(asking.Reply.Body.Span), null),
                         ReplyStatus.Moved => Outcome(RequestResult.Moved),
                         ReplyStatus.Timeout or ReplyStatus.Lost => Outcome(RequestResult.Timeout),
-                        _ => Outcome(RequestResult.Failure) with { Failed = 1 },
+                        _ => Outcome(RequestResult.Failure, failed: 1),
                     };
                 }
             }
 
             // A replica also takes nothing if it keeps the row no more, or if ranges move as it reads its sum.
-            await catchUp();
-            return Outcome(MovedRanges.Since(placed, maps.Metadata) ? RequestResult.Moved : ranked.Length == 0 ? RequestResult.Unavailable : RequestResult.Overloaded);
+            await cluster.CatchUpAsync();
+            return Outcome(cluster.Maps.Metadata.HasMovedSince(placed) ? RequestResult.Moved : ranked.Length == 0 ? RequestResult.Unavailable : RequestResult.Overloaded);
         }
         finally
         {
             _pool.Return(asking);
         }
 
-        RequestOutcome Outcome(RequestResult result) => new(result, request.Requirement.Count, 0, 0, DataPresent: false);
+        WriteOutcome Outcome(RequestResult result, int failed = 0) =>
+            new(new RequestOutcome(result, request.Requirement.Count, 0, failed, DataPresent: false), null);
     }
 
     /// <summary>Those alive, best first. A level of the own data centre is met there, so a replica elsewhere could not tell.</summary>
@@ -106,7 +89,7 @@ public sealed class CounterCoordinator(
         Span<bool> alive = stackalloc bool[replicas.Count];
         for (var slot = 0; slot < alive.Length; slot++)
         {
-            alive[slot] = liveness.IsAlive(replicas.Nodes[slot]) && (scope != RequirementScope.LocalDatacenter || replicas.LocalIndexes.Contains(slot));
+            alive[slot] = cluster.Liveness.IsAlive(replicas.Nodes[slot]) && (scope != RequirementScope.LocalDatacenter || replicas.LocalIndexes.Contains(slot));
         }
 
         var ranked = new int[replicas.Count];

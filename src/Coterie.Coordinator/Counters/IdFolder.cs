@@ -28,7 +28,7 @@ internal sealed class IdFolder(CountingParts parts)
     public async ValueTask<bool> MakeRoomAsync(KeyspaceSchema keyspace, TableSchema table, ReplicaSet replicas, PartitionRows known)
     {
         // By the wall clock: the hybrid clock stays ahead after the wall clock has been set back.
-        var fold = new IdFold(replicas.IndexOf(parts.Self), replicas.Count, new WriteTimestamp((parts.Time.GetUtcNow() - parts.Options.CounterIdsKept).Microseconds()));
+        var fold = new IdFold(replicas.IndexOf(parts.Cluster.Self), replicas.Count, new WriteTimestamp((parts.Cluster.Time.GetUtcNow() - parts.Options.CounterIdsKept).Microseconds()));
         foreach (var row in RowsOf(known))
         {
             var folding = fold.IsDue(row.Row.Span) ? Start(RequestOf(keyspace, table, known, row.EntryKey.ToArray(), fold)) : NotFolded;
@@ -88,7 +88,7 @@ internal sealed class IdFolder(CountingParts parts)
         var read = new ReadCommand
         {
             Table = table.StorageId,
-            NowSeconds = parts.Time.GetUtcNow().ToUnixTimeSeconds(),
+            NowSeconds = parts.Cluster.Time.GetUtcNow().ToUnixTimeSeconds(),
             PartitionKey = key,
             Token = token,
             Slices = isStatic ? [] : [RowSlice.Of(entryKey)],
@@ -100,7 +100,7 @@ internal sealed class IdFolder(CountingParts parts)
 
         ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> found)
         {
-            var (now, row, mutation) = (parts.Time.GetUtcNow(), new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+            var (now, row, mutation) = (parts.Cluster.Time.GetUtcNow(), new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
             if (!fold.TryWrite(found.SelectMany(RowsOf).FirstOrDefault().Row.Span, now, row))
             {
                 return null;

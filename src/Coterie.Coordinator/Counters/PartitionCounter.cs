@@ -20,7 +20,7 @@ namespace Coterie.Coordinator.Counters;
 /// </remarks>
 internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables, IdFolder folder)
 {
-    private readonly SingleReply _read = new(parts.Messenger, parts.Options.RunContinuationsAsynchronously);
+    private readonly SingleReply _read = new(parts.Cluster.Messenger, parts.Options.RunContinuationsAsynchronously);
     private readonly CounterIncrements _increments = new();
     private readonly List<PendingCount> _taken = [];
     private readonly PooledBuffer _buffer = new();
@@ -81,7 +81,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
             latest = Math.Max(latest, count.Deadline);
         }
 
-        var left = parts.Time.GetElapsedTime(parts.Time.GetTimestamp(), latest);
+        var left = parts.Cluster.Time.GetElapsedTime(parts.Cluster.Time.GetTimestamp(), latest);
 
         // The stamp first: a deletion that the read does not see yet is later, but for the difference of two clocks.
         if (left <= TimeSpan.Zero || !parts.Clock.TryNext(out var stamp))
@@ -94,19 +94,19 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
             return (ReplyStatus.Stale, default);
         }
 
-        var replicas = parts.Maps.For(keyspace.Name)?.Lookup(Token) ?? ReplicaSet.Empty;
-        if (!replicas.Contains(parts.Self))
+        var replicas = parts.Cluster.Maps.For(keyspace.Name)?.Lookup(Token) ?? ReplicaSet.Empty;
+        if (!replicas.Contains(parts.Cluster.Self))
         {
             return (ReplyStatus.Overloaded, default);
         }
 
         var element = CounterElement.KeyOf(parts.Identity(Table, Token));
         var first = _taken[0].Increments;
-        var now = new FormationTime(parts.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var now = new FormationTime(parts.Cluster.Time.GetUtcNow().ToUnixTimeMilliseconds());
         _buffer.GetSpan(1)[0] = (byte)ReadRequestHead.Data;
         _buffer.Advance(1);
         _increments.Read(first.Span, now.Milliseconds / 1000).Encode(_buffer);
-        var status = await _read.AskAsync(parts.Self, Verb.Read, _buffer.Span, left);
+        var status = await _read.AskAsync(parts.Cluster.Self, Verb.Read, _buffer.Span, left);
         if (status != ReplyStatus.Ok)
         {
             // Nothing was written, so that another replica may be asked.

@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
@@ -16,7 +17,7 @@ namespace Coterie.Coordinator.Hints;
 /// When this node leaves the cluster: gives another member what it keeps for replicas that are down, which at ANY may be all that there is of a write. The other has it as a logged batch, and so sends it to all
 /// replicas of the row, or keeps a hint. What is kept for replicas that are alive, <see cref="HintReplayer"/> brings them.
 /// </summary>
-public sealed class HintHandover(IMessenger messenger, IMetadataView metadata, ILiveness liveness, HintKeeper hints, TimeProvider time, NodeId self, IdSource ids) : BackgroundLoop
+public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -25,17 +26,17 @@ public sealed class HintHandover(IMessenger messenger, IMetadataView metadata, I
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(10);
 
     /// <summary>This node leaves, and keeps something that others must have first.</summary>
-    public bool IsAwaited => IsLeaving && hints.Waiting().Exists(waiting => waiting.AgeAt(time.GetUtcNow()) > Recent);
+    public bool IsAwaited => IsLeaving && hints.Waiting().Exists(waiting => waiting.AgeAt(cluster.Time.GetUtcNow()) > Recent);
 
-    private bool IsLeaving => metadata.Current is var current && (current.Ring.Leaving.Contains(self) || !current.Nodes.ContainsKey(self));
+    private bool IsLeaving => cluster.Metadata.Current is var current && (current.Ring.Leaving.Contains(cluster.Self) || !current.Nodes.ContainsKey(cluster.Self));
 
     /// <summary>Completes when nothing is kept here any more, or soon after: clients are not served, so nothing comes.</summary>
     public async Task EndAsync()
     {
-        var began = time.GetTimestamp();
-        while ((hints.Storing > 0 || hints.Waiting().Count > 0) && time.GetElapsedTime(began) < Patience)
+        var began = cluster.Time.GetTimestamp();
+        while ((hints.Storing > 0 || hints.Waiting().Count > 0) && cluster.Time.GetElapsedTime(began) < Patience)
         {
-            await Task.Delay(Interval, time);
+            await Task.Delay(Interval, cluster.Time);
         }
     }
 
@@ -43,10 +44,10 @@ public sealed class HintHandover(IMessenger messenger, IMetadataView metadata, I
     {
         while (true)
         {
-            await Task.Delay(time.UntilNext(Interval), time, Stopping);
+            await Task.Delay(cluster.Time.UntilNext(Interval), cluster.Time, Stopping);
             foreach (var waiting in IsLeaving ? hints.Waiting() : [])
             {
-                while (!liveness.IsAlive(waiting.Target) && await TryGiveChunkAsync(waiting.Target))
+                while (!cluster.Liveness.IsAlive(waiting.Target) && await TryGiveChunkAsync(waiting.Target))
                 {
                     Stopping.ThrowIfCancellationRequested();
                 }
@@ -57,7 +58,7 @@ public sealed class HintHandover(IMessenger messenger, IMetadataView metadata, I
     /// <summary>False: there is nothing more, or nobody takes it now.</summary>
     private async Task<bool> TryGiveChunkAsync(NodeId target)
     {
-        var (_, status, body) = await messenger.AskAsync(self, Verb.HintRead, new HintReadRequest(target, 0).ToBytes(), Patience, Stopping);
+        var (_, status, body) = await cluster.Messenger.AskAsync(cluster.Self, Verb.HintRead, new HintReadRequest(target, 0).ToBytes(), Patience, Stopping);
         if (status != ReplyStatus.Ok)
         {
             return false;
@@ -76,7 +77,7 @@ public sealed class HintHandover(IMessenger messenger, IMetadataView metadata, I
             return false;
         }
 
-        (_, status, _) = await messenger.AskAsync(self, Verb.HintForget, new HintForgetRequest(target, chunk[^1].Sequence).ToBytes(), Patience, Stopping);
+        (_, status, _) = await cluster.Messenger.AskAsync(cluster.Self, Verb.HintForget, new HintForgetRequest(target, chunk[^1].Sequence).ToBytes(), Patience, Stopping);
         if (status == ReplyStatus.Ok)
         {
             // What is left came after these.
@@ -89,10 +90,10 @@ public sealed class HintHandover(IMessenger messenger, IMetadataView metadata, I
 
     private async Task<bool> TryGiveAsync(List<ReadOnlyMemory<byte>> mutations)
     {
-        var id = ids.NextGuid();
-        foreach (var node in BatchHolders.Heirs(metadata.Current, self, liveness.IsAlive))
+        var id = cluster.Ids.NextGuid();
+        foreach (var node in BatchHolders.Heirs(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive))
         {
-            var (_, status, _) = await messenger.AskAsync(node, Verb.BatchStore, new BatchRecord(id, [node], mutations).ToBytes(), Patience, Stopping);
+            var (_, status, _) = await cluster.Messenger.AskAsync(node, Verb.BatchStore, new BatchRecord(id, [node], mutations).ToBytes(), Patience, Stopping);
             if (status == ReplyStatus.Ok)
             {
                 return true;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -22,84 +23,59 @@ namespace Coterie.Coordinator.Hints;
 /// A hint is forgotten only after the replica has said that it has it on disk. What happens between the two, here or there, makes at worst a
 /// mutation arrive twice, which changes nothing.
 /// </remarks>
-public sealed class HintReplayer : IAsyncDisposable
+public sealed class HintReplayer : BackgroundLoop
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan EmptyPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly IMessenger _messenger;
-    private readonly IMetadataView _metadata;
-    private readonly ILiveness _liveness;
+    private readonly ClusterContext _cluster;
     private readonly HintKeeper _keeper;
-    private readonly TimeProvider _time;
-    private readonly NodeId _self;
     private readonly ILogger _logger;
     private readonly TableIndex _tables;
-    private readonly ReplicaMaps _maps;
     private readonly ReplayPace _pace;
-    private readonly WakeUp _wakeUp;
     private readonly long _begun;
     private readonly Dictionary<NodeId, Progress> _progress = [];
     private NodeId _last;
-    private Task? _loop;
-    private volatile bool _stopping;
 
-    public HintReplayer(
-        IMessenger messenger, IMetadataView metadata, ReplicaMaps maps, ILiveness liveness, HintKeeper keeper, TimeProvider time, NodeId self, ILogger<HintReplayer> logger)
+    public HintReplayer(ClusterContext cluster, HintKeeper keeper, ILogger<HintReplayer> logger)
     {
-        _maps = maps;
-        _messenger = messenger;
-        _metadata = metadata;
-        _liveness = liveness;
+        _cluster = cluster;
         _keeper = keeper;
-        _time = time;
-        _self = self;
         _logger = logger;
-        _tables = new TableIndex(metadata, alsoDropped: true);
+        _tables = new TableIndex(cluster.Metadata, alsoDropped: true);
         _pace = new ReplayPace(keeper.Options.BytesPerSecond);
-        _wakeUp = new WakeUp(time);
-        _begun = time.GetTimestamp();
-        _keeper.Work += _wakeUp.Signal;
-        liveness.Changed += OnLiveness;
-        metadata.Changed += OnMetadata;
+        _begun = cluster.Time.GetTimestamp();
+        _keeper.Work += Signal;
+        cluster.Liveness.Changed += OnLiveness;
+        cluster.Metadata.Changed += OnMetadata;
     }
 
-    private TimeSpan Now => _time.GetElapsedTime(_begun);
+    private TimeSpan Now => _cluster.Time.GetElapsedTime(_begun);
 
-    /// <summary>Starts the loop on the caller's scheduler.</summary>
-    public void Start()
+    public override ValueTask DisposeAsync()
     {
-        Check.That(_loop is null);
-        _loop = RunAsync();
+        _keeper.Work -= Signal;
+        _cluster.Liveness.Changed -= OnLiveness;
+        _cluster.Metadata.Changed -= OnMetadata;
+        return base.DisposeAsync();
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _stopping = true;
-        _keeper.Work -= _wakeUp.Signal;
-        _liveness.Changed -= OnLiveness;
-        _metadata.Changed -= OnMetadata;
-        _wakeUp.Signal();
-        await (_loop ?? Task.CompletedTask);
-        _wakeUp.Dispose();
-    }
-
-    private void OnLiveness(NodeId node, bool alive) => _wakeUp.Signal();
+    private void OnLiveness(NodeId node, bool alive) => Signal();
 
     /// <summary>A dead member that the ring lets go stays dead, so liveness does not tell that its hints are due.</summary>
     private void OnMetadata(ClusterMetadata before, ClusterMetadata after)
     {
         if (!ReferenceEquals(before.Nodes, after.Nodes) && !before.Nodes.Keys.All(after.Nodes.ContainsKey))
         {
-            _wakeUp.Signal();
+            Signal();
         }
     }
 
-    private async Task RunAsync()
+    protected override async Task RunAsync()
     {
-        while (!_stopping)
+        while (!Stopping.IsCancellationRequested)
         {
             TimeSpan? wait = null;
             foreach (var target in InTurn())
@@ -108,9 +84,9 @@ public sealed class HintReplayer : IAsyncDisposable
                 wait = wait is { } other && other < pause ? other : pause;
             }
 
-            if (!_stopping && wait != TimeSpan.Zero)
+            if (wait != TimeSpan.Zero)
             {
-                await _wakeUp.WaitAsync(wait);
+                await WaitAsync(wait);
             }
         }
     }
@@ -122,7 +98,7 @@ public sealed class HintReplayer : IAsyncDisposable
         foreach (var waiting in _keeper.Waiting())
         {
             // What is kept for one that has left goes to those that keep its ranges now.
-            if (_liveness.IsAlive(waiting.Target) || !_maps.Metadata.Nodes.ContainsKey(waiting.Target))
+            if (_cluster.Liveness.IsAlive(waiting.Target) || !_cluster.Maps.Metadata.Nodes.ContainsKey(waiting.Target))
             {
                 targets.Add(waiting.Target);
             }
@@ -137,7 +113,7 @@ public sealed class HintReplayer : IAsyncDisposable
     {
         var progress = ProgressOf(target);
         var until = progress.PausedUntil > _pace.Free ? progress.PausedUntil : _pace.Free;
-        if (_stopping || until > Now)
+        if (Stopping.IsCancellationRequested || until > Now)
         {
             return until > Now ? until - Now : TimeSpan.Zero;
         }
@@ -163,7 +139,7 @@ public sealed class HintReplayer : IAsyncDisposable
     /// <returns>How it ended, and how many bytes were sent.</returns>
     private async Task<(ChunkEnd End, long SentBytes)> ReplayChunkAsync(NodeId target, Progress progress)
     {
-        var (_, status, body) = await _messenger.AskAsync(_self, Verb.HintRead, new HintReadRequest(target, progress.From).ToBytes(), StoreTimeout, CancellationToken.None);
+        var (_, status, body) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.HintRead, new HintReadRequest(target, progress.From).ToBytes(), StoreTimeout, CancellationToken.None);
         if (status != ReplyStatus.Ok)
         {
             return (ChunkEnd.Troubled, 0);
@@ -182,7 +158,7 @@ public sealed class HintReplayer : IAsyncDisposable
         }
 
         progress.Core.Begin(hints);
-        var operation = new ReplayOperation(_messenger, target, progress.Core, mutations, _keeper.Counters, ReplyTimeout);
+        var operation = new ReplayOperation(_cluster.Messenger, target, progress.Core, mutations, _keeper.Counters, ReplyTimeout);
         await operation.RunAsync();
         var end = progress.Core.End(out var refused);
         _keeper.Counters.HintDropped(HintDrop.Refused, refused);
@@ -214,12 +190,12 @@ public sealed class HintReplayer : IAsyncDisposable
 
     /// <summary>Who is to keep the row in the place of the target, and may have compared with it for the last time.</summary>
     private ImmutableArray<NodeId> HeirsOf(NodeId target, in MutationReader mutation) =>
-        _tables.KeyspaceOf(mutation.Table) is { } keyspace && _maps.For(keyspace.Name) is { } map && map.IsMoving(mutation.Token) && map.GroupOf(mutation.Token) is { } group && group.Leaving.Contains(target)
+        _tables.KeyspaceOf(mutation.Table) is { } keyspace && _cluster.Maps.For(keyspace.Name) is { } map && map.IsMoving(mutation.Token) && map.GroupOf(mutation.Token) is { } group && group.Leaving.Contains(target)
             ? group.Joining
             : [];
 
     private ReplicaSet ReplicasOf(in MutationReader mutation) =>
-        _tables.KeyspaceOf(mutation.Table) is { } keyspace ? _maps.For(keyspace.Name)?.LookupForWrite(mutation.Token) ?? ReplicaSet.Empty : ReplicaSet.Empty;
+        _tables.KeyspaceOf(mutation.Table) is { } keyspace ? _cluster.Maps.For(keyspace.Name)?.LookupForWrite(mutation.Token) ?? ReplicaSet.Empty : ReplicaSet.Empty;
 
     /// <summary>What is damaged, too old, or of a table that is gone is not sent, nor what the replica keeps no more.</summary>
     private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations) Examine(NodeId target, HintChunk chunk)
@@ -260,7 +236,7 @@ public sealed class HintReplayer : IAsyncDisposable
             return true;
         }
 
-        var (_, status, _) = await _messenger.AskAsync(_self, Verb.HintForget, new HintForgetRequest(target, end.UpTo).ToBytes(), StoreTimeout, CancellationToken.None);
+        var (_, status, _) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.HintForget, new HintForgetRequest(target, end.UpTo).ToBytes(), StoreTimeout, CancellationToken.None);
         if (status != ReplyStatus.Ok)
         {
             return false;
@@ -285,7 +261,7 @@ public sealed class HintReplayer : IAsyncDisposable
         if (isDamaged)
         {
             var upTo = _keeper.LastPlace;
-            var (_, status, _) = await _messenger.AskAsync(_self, Verb.HintForget, new HintForgetRequest(target, upTo).ToBytes(), StoreTimeout, CancellationToken.None);
+            var (_, status, _) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.HintForget, new HintForgetRequest(target, upTo).ToBytes(), StoreTimeout, CancellationToken.None);
             if (status == ReplyStatus.Ok)
             {
                 progress.From = upTo + 1;

@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -18,7 +19,7 @@ namespace Coterie.Coordinator.Paxos;
 /// <param name="areRowsHere">Whether this node has all rows of the ranges that it is to keep, and has compared them since the last step.</param>
 /// <param name="done">Told of the epoch of the ring for which it is done.</param>
 public sealed class AgreementHandover(
-    IMessenger messenger, IMetadataView metadata, ReplicaMaps maps, TimeProvider time, NodeId self, LeaderlessAgreement agreement, Func<bool> areRowsHere, Action<Epoch> done, ILogger<AgreementHandover> logger)
+    ClusterContext cluster, LeaderlessAgreement agreement, Func<bool> areRowsHere, Action<Epoch> done, ILogger<AgreementHandover> logger)
     : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -29,8 +30,8 @@ public sealed class AgreementHandover(
         var last = Epoch.Zero;
         while (true)
         {
-            await Task.Delay(time.UntilNext(Interval), time, Stopping);
-            var ring = metadata.Current.Ring;
+            await Task.Delay(cluster.Time.UntilNext(Interval), cluster.Time, Stopping);
+            var ring = cluster.Metadata.Current.Ring;
 
             // What a replica took before the last step is in its store when it has compared its rows since.
             if (ring is { Change.Step: RingStep.Joint } && ring.Epoch > last && areRowsHere() && await TryFinishAsync(ring))
@@ -45,17 +46,17 @@ public sealed class AgreementHandover(
     {
         try
         {
-            var groups = maps.MovingGroups().Where(group => group.Receiving.Contains(self)).ToList();
+            var groups = cluster.Maps.MovingGroups().Where(group => group.Receiving.Contains(cluster.Self)).ToList();
             var heard = new List<NodeId>();
             foreach (var node in groups.SelectMany(static group => group.Nodes.Except(group.Joining)).Distinct().Order())
             {
-                if (await RememberedPartitions.TryVisitAsync(messenger, node, partition => IsMoving(partition.Span, groups), FinishAsync, Stopping))
+                if (await RememberedPartitions.TryVisitAsync(cluster.Messenger, node, partition => IsMoving(partition.Span, groups), FinishAsync, Stopping))
                 {
                     heard.Add(node);
                 }
             }
 
-            return metadata.Current.Ring.Epoch == ring.Epoch && groups.TrueForAll(group => group.Missing(self, [.. heard], hasLost: false).IsEmpty);
+            return cluster.Metadata.Current.Ring.Epoch == ring.Epoch && groups.TrueForAll(group => group.Missing(cluster.Self, [.. heard], hasLost: false).IsEmpty);
         }
         catch (MalformedDataException exception)
         {
@@ -70,5 +71,5 @@ public sealed class AgreementHandover(
         return groups.Exists(group => group.Ranges.Any(range => range.Contains(token)));
     }
 
-    private Task<bool> FinishAsync(ReadOnlyMemory<byte> partition) => agreement.Reads.TryFinishAsync(partition, isLocal: false, Patience);
+    private Task<bool> FinishAsync(ReadOnlyMemory<byte> partition) => agreement.Serial.TryFinishAsync(partition, isLocal: false, Patience);
 }

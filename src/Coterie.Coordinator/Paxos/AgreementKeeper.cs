@@ -1,17 +1,20 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
+using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
+using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Paxos;
 
 /// <summary>Brings agreements to their end that whoever began them has left in doubt.</summary>
-public sealed class AgreementKeeper : IAsyncDisposable
+public sealed class AgreementKeeper : BackgroundLoop
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
@@ -20,42 +23,34 @@ public sealed class AgreementKeeper : IAsyncDisposable
     /// <summary>Partitions.</summary>
     private const int AtOnce = 32;
 
-    private readonly IMessenger _messenger;
-    private readonly ReplicaMaps _maps;
-    private readonly ILiveness _liveness;
-    private readonly NodeId _self;
+    private readonly ClusterContext _cluster;
     private readonly AgreementReadCoordinator _agreements;
     private readonly TableIndex _tables;
-    private readonly RepeatedWork _work;
 
-    public AgreementKeeper(
-        IMessenger messenger, IMetadataView metadata, ReplicaMaps maps, ILiveness liveness, TimeProvider time, NodeId self, LeaderlessAgreement agreement, ILogger<AgreementKeeper> logger)
+    public AgreementKeeper(ClusterContext cluster, LeaderlessAgreement agreement)
     {
-        _messenger = messenger;
-        _maps = maps;
-        _liveness = liveness;
-        _self = self;
-        _agreements = agreement.Reads;
-        _tables = new TableIndex(metadata);
-        _work = new RepeatedWork(time, LookInterval, LookAsync, exception => CoordinatorLog.AgreementsFailed(logger, exception));
+        _cluster = cluster;
+        _agreements = agreement.Serial;
+        _tables = new TableIndex(cluster.Metadata);
     }
 
-    /// <summary>Starts the loop on the caller's scheduler.</summary>
-    public void Start() => _work.Start();
-
-    /// <summary>Somebody waits for the end of one.</summary>
-    public void Hurry() => _work.Hurry();
-
-    public ValueTask DisposeAsync() => _work.DisposeAsync();
+    protected override async Task RunAsync()
+    {
+        while (!Stopping.IsCancellationRequested)
+        {
+            await LookAsync();
+            await WaitAsync(_cluster.Time.UntilNext(LookInterval));
+        }
+    }
 
     private async Task LookAsync()
     {
-        if (_maps.Metadata.FormatLevel < PartitionState.Since)
+        if (_cluster.Maps.Metadata.FormatLevel < PartitionState.Since)
         {
             return;
         }
 
-        var (_, status, body) = await _messenger.AskAsync(_self, Verb.PartitionReview, [], ReplyTimeout, CancellationToken.None);
+        var (_, status, body) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.PartitionReview, [], ReplyTimeout, CancellationToken.None);
         if (status != ReplyStatus.Ok)
         {
             return;
@@ -70,7 +65,7 @@ public sealed class AgreementKeeper : IAsyncDisposable
     private async Task FinishAsync(PartitionDoubt doubt)
     {
         // One replica after the other, beginning with the first that lives, so that they do not trip each other; unless somebody waits.
-        if (!_work.IsStopping && ReplicasOf(doubt.Key.Span) is { } replicas && doubt.Age > DoubtAge * (1 + PlaceAmongAlive(replicas)))
+        if (!Stopping.IsCancellationRequested && ReplicasOf(doubt.Key.Span) is { } replicas && doubt.Age > DoubtAge * (1 + PlaceAmongAlive(replicas)))
         {
             await _agreements.TryFinishAsync(doubt.Key, doubt.IsLocal, ReplyTimeout);
         }
@@ -78,19 +73,19 @@ public sealed class AgreementKeeper : IAsyncDisposable
 
     /// <summary>Null: this node keeps it no more.</summary>
     private ReplicaSet? ReplicasOf(ReadOnlySpan<byte> key) =>
-        _tables.KeyspaceOf(DataKey.TableOf(key)) is { } keyspace && _maps.For(keyspace.Name)?.Lookup(DataKey.TokenOf(key)) is { } replicas && replicas.Contains(_self) ? replicas : null;
+        _tables.KeyspaceOf(DataKey.TableOf(key)) is { } keyspace && _cluster.Maps.For(keyspace.Name)?.Lookup(DataKey.TokenOf(key)) is { } replicas && replicas.Contains(_cluster.Self) ? replicas : null;
 
     private int PlaceAmongAlive(ReplicaSet replicas)
     {
         var place = 0;
         foreach (var node in replicas.Nodes)
         {
-            if (node == _self)
+            if (node == _cluster.Self)
             {
                 break;
             }
 
-            place += _liveness.IsAlive(node) ? 1 : 0;
+            place += _cluster.Liveness.IsAlive(node) ? 1 : 0;
         }
 
         return place;

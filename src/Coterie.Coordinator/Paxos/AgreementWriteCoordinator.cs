@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Ring;
@@ -24,34 +25,30 @@ namespace Coterie.Coordinator.Paxos;
 /// </summary>
 public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
 {
+    private readonly ClusterContext _cluster;
     private readonly PartitionProposer _proposer;
-    private readonly PartitionTurns _turns = new();
     private readonly IReadCoordinator _reads;
     private readonly IWriteCoordinator _writes;
     private readonly StoredTimestamps _stored;
     private readonly RivalLines _lines;
-    private readonly ReplicaMaps _maps;
-    private readonly TimeProvider _time;
     private readonly CoordinatorCounters _counters;
 
     internal AgreementWriteCoordinator(
-        PartitionProposer proposer, IReadCoordinator reads, IWriteCoordinator writes, RivalLines lines, ReplicaMaps maps, TimeProvider time, CoordinatorCounters counters)
+        ClusterContext cluster, PartitionProposer proposer, IReadCoordinator reads, IWriteCoordinator writes, RivalLines lines, CoordinatorCounters counters)
     {
+        _cluster = cluster;
         _proposer = proposer;
         _reads = reads;
         _writes = writes;
-        _stored = new StoredTimestamps(reads, time);
+        _stored = new StoredTimestamps(reads, cluster.Time);
         _lines = lines;
-        _maps = maps;
-        _time = time;
         _counters = counters;
     }
 
     public async ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request)
     {
-        var began = _time.GetTimestamp();
-        using var turn = await _turns.EnterAsync(request.Table.StorageId, request.Read.Token);
-        using var place = _lines.PlaceFor(request.Read, rows: []);
+        var began = _cluster.Time.GetTimestamp();
+        using var place = await _lines.EnterPartitionAsync(request.Read);
         try
         {
             return await new Attempts(this, request, place, began).RunAsync();
@@ -63,7 +60,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
     }
 
     private (ReplicaSet Replicas, Voters Voters) Find(in ConditionalRequest request) =>
-        Voters.Find(_maps, request.Keyspace.Name, request.Read.Token, request.Agreement.Scope == RequirementScope.LocalDatacenter);
+        Voters.Find(_cluster.Maps, request.Keyspace.Name, request.Read.Token, request.Agreement.Scope == RequirementScope.LocalDatacenter);
 
     private ConditionalOutcome Ended(ReplicaSet replicas, RequestResult result)
     {
@@ -92,11 +89,11 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             _read = Voters.Encode(request.Read);
         }
 
-        private TimeSpan Left => _request.Timeout - _owner._time.GetElapsedTime(_began);
+        private TimeSpan Left => _request.Timeout - _owner._cluster.Time.GetElapsedTime(_began);
 
         /// <summary>Nobody leaves out the promises while the partition is on its way to others: who is new cannot tell what was accepted without them.</summary>
         private bool MayGoAtOnce =>
-            _tried.Count == 0 && _owner._maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true && _owner._proposer.CountAlive(_voters) == _voters.Count;
+            _tried.Count == 0 && _owner._cluster.Maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true && _owner._proposer.CountAlive(_voters) == _voters.Count;
 
         public async Task<ConditionalOutcome> RunAsync()
         {
@@ -367,7 +364,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             }
 
             var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
-            MutationShift.Write(mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._time.Microseconds()), overwritten.Next()), _request.Table.Lists, stamped);
+            MutationShift.Write(mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._cluster.Time.Microseconds()), overwritten.Next()), _request.Table.Lists, stamped);
             return stamped.WrittenMemory;
         }
     }

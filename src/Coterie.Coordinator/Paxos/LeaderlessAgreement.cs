@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -15,27 +16,18 @@ public sealed class LeaderlessAgreement
 {
     /// <param name="random">For pauses between attempts.</param>
     public LeaderlessAgreement(
-        IMessenger messenger,
-        IMetadataView metadata,
-        ReplicaMaps maps,
-        ILiveness liveness,
-        TimeProvider time,
-        NodeId self,
-        IdSource ids,
-        Random random,
-        CoordinatorCounters counters,
-        IReadCoordinator reads,
-        IWriteCoordinator writes,
-        RivalLines lines)
+        ClusterContext cluster, Random random, CoordinatorCounters counters, IReadCoordinator reads, IWriteCoordinator writes, RivalLines lines)
     {
-        Proposer = new PartitionProposer(messenger, liveness, time, self, ids, random);
-        Reads = new AgreementReadCoordinator(Proposer, reads, maps, new TableIndex(metadata), time);
-        Writes = new AgreementWriteCoordinator(Proposer, reads, writes, lines, maps, time, counters);
+        Proposer = new PartitionProposer(cluster, random);
+        Serial = new AgreementReadCoordinator(Proposer, reads, cluster.Maps, new TableIndex(cluster.Metadata), cluster.Time);
+        Writes = new AgreementWriteCoordinator(cluster, Proposer, reads, writes, lines, counters);
     }
 
     internal PartitionProposer Proposer { get; }
 
-    internal AgreementReadCoordinator Reads { get; }
+    internal AgreementReadCoordinator Serial { get; }
+
+    public IReadCoordinator Reads => Serial;
 
     public AgreementWriteCoordinator Writes { get; }
 }

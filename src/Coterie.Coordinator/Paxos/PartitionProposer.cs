@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Membership;
@@ -13,7 +14,7 @@ using Coterie.Model.Wire;
 namespace Coterie.Coordinator.Paxos;
 
 /// <summary>Sends the phases of an agreement to the replicas of a partition, and waits for as many as decide it. What follows is <see cref="PromiseTally"/>'s to say.</summary>
-internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness, TimeProvider time, NodeId self, IdSource ids, Random random)
+internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 {
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(200);
 
@@ -23,7 +24,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Of this proposer since its start, so that no ballot is ever used for a second time.</summary>
-    private readonly NodeId _name = new(ids.NextGuid());
+    private readonly NodeId _name = new(cluster.Ids.NextGuid());
 
     private readonly TrackedLock _randomLock = new();
     private long _highestRound;
@@ -34,7 +35,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
         while (true)
         {
             var highest = Volatile.Read(ref _highestRound);
-            var next = Math.Max(highest + 1, time.Microseconds());
+            var next = Math.Max(highest + 1, cluster.Time.Microseconds());
             if (Interlocked.CompareExchange(ref _highestRound, next, highest) == highest)
             {
                 return next;
@@ -79,7 +80,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
         var alive = 0;
         foreach (var voter in voters.Nodes)
         {
-            alive += liveness.IsAlive(voter) ? 1 : 0;
+            alive += cluster.Liveness.IsAlive(voter) ? 1 : 0;
         }
 
         return alive;
@@ -102,7 +103,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
         for (var i = 0; i < voters.Count; i++)
         {
             var slot = (first + i) % voters.Count;
-            if (left == 0 || (isQuestion && !liveness.IsAlive(voters.Nodes[slot])))
+            if (left == 0 || (isQuestion && !cluster.Liveness.IsAlive(voters.Nodes[slot])))
             {
                 round.OnReply(slot, ReplyStatus.Unreachable, []);
                 continue;
@@ -110,7 +111,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
 
             left--;
             ReadRequestHead? rows = !withRows ? null : slot == first ? ReadRequestHead.Data : ReadRequestHead.Digest | ReadRequestHead.ByMeaning | ReadRequestHead.WithNewest;
-            messenger.Send(voters.Nodes[slot], Verb.PartitionPrepare, new PartitionPrepare(ballot, rows, read).ToBytes(), patience, round, slot, voters.Placed);
+            cluster.Messenger.Send(voters.Nodes[slot], Verb.PartitionPrepare, new PartitionPrepare(ballot, rows, read).ToBytes(), patience, round, slot, voters.Placed);
         }
 
         var outcome = await round.Ended;
@@ -140,7 +141,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
         foreach (var voter in voters.Nodes)
         {
             // The own replica has told of its rows a moment ago.
-            messenger.Send(voter, Verb.PartitionAccept, expected is null || voter != self ? body : new PartitionAccept(ballot, null, decree).ToBytes(), patience, round, slot: 0, voters.Placed);
+            cluster.Messenger.Send(voter, Verb.PartitionAccept, expected is null || voter != cluster.Self ? body : new PartitionAccept(ballot, null, decree).ToBytes(), patience, round, slot: 0, voters.Placed);
         }
 
         return round.Ended;
@@ -172,7 +173,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
         var body = decree.ToBytes();
         foreach (var voter in voters.Nodes)
         {
-            messenger.Send(voter, Verb.PartitionSettle, body, timeout, round, slot: 0);
+            cluster.Messenger.Send(voter, Verb.PartitionSettle, body, timeout, round, slot: 0);
         }
 
         return round.Ended;
@@ -184,7 +185,7 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
         var body = decree.ToBytes();
         foreach (var voter in voters.Nodes)
         {
-            messenger.Send(voter, Verb.PartitionSettleAccepted, body, SettleTimeout, NoReply.Instance, slot: 0);
+            cluster.Messenger.Send(voter, Verb.PartitionSettleAccepted, body, SettleTimeout, NoReply.Instance, slot: 0);
         }
     }
 
@@ -198,10 +199,10 @@ internal sealed class PartitionProposer(IMessenger messenger, ILiveness liveness
         }
 
         var longest = Math.Min(PauseMax.TotalMilliseconds, 1 << Math.Min(attempt, 10));
-        return Task.Delay(TimeSpan.FromMilliseconds(longest * share), time);
+        return Task.Delay(TimeSpan.FromMilliseconds(longest * share), cluster.Time);
     }
 
     /// <summary>Who is asked for the rows themselves.</summary>
     private int FirstToAsk(Voters voters) =>
-        Array.IndexOf(voters.Nodes, self) is >= 0 and var own ? own : Math.Max(0, Array.FindIndex(voters.Nodes, liveness.IsAlive));
+        Array.IndexOf(voters.Nodes, cluster.Self) is >= 0 and var own ? own : Math.Max(0, Array.FindIndex(voters.Nodes, cluster.Liveness.IsAlive));
 }

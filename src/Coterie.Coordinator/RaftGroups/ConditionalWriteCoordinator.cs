@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
@@ -17,38 +18,26 @@ namespace Coterie.Coordinator.RaftGroups;
 /// </summary>
 public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
 {
+    private readonly ClusterContext _cluster;
     private readonly LeaderRequests _requests;
     private readonly OwnWrites _own;
     private readonly RivalLines _lines;
-    private readonly ReplicaMaps _maps;
     private readonly CoordinatorCounters _counters;
-    private readonly TimeProvider _time;
-    private readonly MovedRanges _moved;
 
-    internal ConditionalWriteCoordinator(LeaderRequests requests, OwnWrites own, RivalLines lines, ReplicaMaps maps, CoordinatorCounters counters, TimeProvider time, MovedRanges moved)
+    internal ConditionalWriteCoordinator(
+        ClusterContext cluster, LeaderRequests requests, OwnWrites own, RivalLines lines, CoordinatorCounters counters)
     {
-        _moved = moved;
+        _cluster = cluster;
         _requests = requests;
         _own = own;
         _lines = lines;
-        _maps = maps;
         _counters = counters;
-        _time = time;
     }
 
     public async ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request)
     {
-        var began = _time.GetTimestamp();
-        var outcome = await TryAsync(request);
-        return outcome.Outcome.Result != RequestResult.Moved ? outcome
-            : await _moved.AgainAsync(request.Timeout - _time.GetElapsedTime(began), left => TryAsync(request with { Timeout = left }), static one => one.Outcome.Result)
-                ?? outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Timeout } };
-    }
-
-    private async ValueTask<ConditionalOutcome> TryAsync(ConditionalRequest request)
-    {
-        var placed = _maps.Metadata.Epoch;
-        var members = _maps.For(request.Keyspace.Name)?.Lookup(request.Read.Token) ?? ReplicaSet.Empty;
+        var placed = _cluster.Maps.Metadata.Epoch;
+        var members = _cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Read.Token) ?? ReplicaSet.Empty;
         try
         {
             return await WriteAsync(request, members, placed);
@@ -61,8 +50,8 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
 
     private async Task<ConditionalOutcome> WriteAsync(ConditionalRequest request, ReplicaSet members, Epoch placed)
     {
-        var began = _time.GetTimestamp();
-        var form = _maps.Metadata.DigestForm;
+        var began = _cluster.Time.GetTimestamp();
+        var form = _cluster.Maps.Metadata.DigestForm;
         var seen = request.ExpectsNothing ? Seen.Nothing(form) : null;
         var wasOvertaken = false;
         using var place = _lines.PlaceFor(request.Read, request.Read.Slices);
@@ -70,7 +59,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
         {
             if (seen is null)
             {
-                (var result, seen) = await ReadAsync(members, placed, request.Read, form, request.Timeout - _time.GetElapsedTime(began));
+                (var result, seen) = await ReadAsync(members, placed, request.Read, form, request.Timeout - _cluster.Time.GetElapsedTime(began));
                 if (seen is null)
                 {
                     return Ended(members, result);
@@ -95,14 +84,14 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 place.MeetRival();
             }
 
-            if (place.MustWait && await place.WaitAsync(members.Nodes, request.Timeout - _time.GetElapsedTime(began)))
+            if (place.MustWait && await place.WaitAsync(members.Nodes, request.Timeout - _cluster.Time.GetElapsedTime(began)))
             {
                 seen = null;
                 continue;
             }
 
             await (request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
-            var answer = await CompareAsync(members, request.Read, seen.Hash, form, mutation, request.Timeout - _time.GetElapsedTime(began));
+            var answer = await CompareAsync(members, request.Read, seen.Hash, form, mutation, request.Timeout - _cluster.Time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
             {
                 return Ended(members, answer.Result);
@@ -121,16 +110,16 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     /// <summary>What the leader has, as a linearizable read finds it.</summary>
     private async Task<(RequestResult Result, Seen? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, DigestForm form, TimeSpan timeout)
     {
-        var began = _time.GetTimestamp();
+        var began = _cluster.Time.GetTimestamp();
         while (true)
         {
-            var answer = await _requests.BarrierAsync(members, timeout - _time.GetElapsedTime(began));
+            var answer = await _requests.BarrierAsync(members, timeout - _cluster.Time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
             {
                 return (answer.Result, null);
             }
 
-            var (status, response) = await _requests.ReadAsync(answer.Leader, read, timeout - _time.GetElapsedTime(began), placed);
+            var (status, response) = await _requests.ReadAsync(answer.Leader, read, timeout - _cluster.Time.GetElapsedTime(began), placed);
             switch (status)
             {
                 case ReplyStatus.Ok:
@@ -150,7 +139,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     {
         var body = new ArrayBufferWriter<byte>();
         CompareAndSet.Write(body, read, expected, form, mutation.Span);
-        return _requests.WriteAsync(members, _maps.Metadata.FormatLevel, isConditional: true, body.WrittenSpan, timeout);
+        return _requests.WriteAsync(members, isConditional: true, body.WrittenSpan, timeout);
     }
 
     private ConditionalOutcome Ended(ReplicaSet members, RequestResult result)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
@@ -23,22 +24,9 @@ namespace Coterie.Coordinator.RaftGroups;
 /// </remarks>
 /// <param name="membersOf">Of a group as it is now; null: it keeps nothing any more.</param>
 internal sealed class LeaderRequests(
-    IMessenger messenger, ILiveness liveness, ILeaderView leaders, Func<GroupId, ReplicaSet?> membersOf, TimeProvider time, NodeId self, IdSource ids, LeaderOptions options)
+    ClusterContext cluster, ILeaderView leaders, Func<GroupId, ReplicaSet?> membersOf, LeaderOptions options)
 {
     private readonly ConcurrentDictionary<GroupId, NodeId> _leaders = [];
-
-    /// <summary>Whether a request whose answer is lost may be sent again.</summary>
-    public enum Repeat : byte
-    {
-        /// <summary>A write, below format level 2.</summary>
-        Never,
-
-        /// <summary>A question.</summary>
-        Freely,
-
-        /// <summary>A write that begins with an id: to the next leader.</summary>
-        Once,
-    }
 
     /// <summary>A request as a leader takes it: which group, and what.</summary>
     public static byte[] Body(ReplicaSet members, ReadOnlySpan<byte> rest)
@@ -56,14 +44,14 @@ internal sealed class LeaderRequests(
         var body = new ArrayBufferWriter<byte>();
         body.WriteByte((byte)ReadRequestHead.Data);
         read.Encode(body);
-        var reply = await messenger.AskAsync(leader, Verb.Read, body.WrittenSpan, timeout, placed, CancellationToken.None);
+        var reply = await cluster.Messenger.AskAsync(leader, Verb.Read, body.WrittenSpan, timeout, placed, CancellationToken.None);
         return reply.Status != ReplyStatus.Ok ? (reply.Status, default)
             : reply.Body.Length > ReadReply.HorizonBytes ? (ReplyStatus.Ok, reply.Body.AsMemory(ReadReply.HorizonBytes))
             : (ReplyStatus.Failed, default);
     }
 
     /// <summary>Before something that came to nothing is tried again.</summary>
-    public Task PauseAsync() => Task.Delay(options.ElectionPause, time);
+    public Task PauseAsync() => Task.Delay(options.ElectionPause, cluster.Time);
 
     /// <summary>The members of the same group as it is now: others may have taken the places of all that were looked up.</summary>
     public ReplicaSet Now(ReplicaSet members) => membersOf(members.Group) ?? members;
@@ -71,39 +59,29 @@ internal sealed class LeaderRequests(
     /// <summary>Who leads, as far as this node knows.</summary>
     public NodeId? LeaderOf(ReplicaSet members) =>
         HearsOfElections(members) ? leaders.LeaderOf(members.Group)
-        : members.Contains(self) && leaders.LeaderOf(members.Group) is { } heard ? heard
+        : members.Contains(cluster.Self) && leaders.LeaderOf(members.Group) is { } heard ? heard
         : _leaders.TryGetValue(members.Group, out var known) ? known
         : null;
 
     /// <summary>Asks the leader to make sure that it still leads and has applied everything committed before.</summary>
-    public Task<LeaderAnswer> BarrierAsync(ReplicaSet members, TimeSpan timeout) => AskAsync(members, Verb.LeaderBarrier, [], Repeat.Freely, timeout);
+    public Task<LeaderAnswer> BarrierAsync(ReplicaSet members, TimeSpan timeout) => AskAroundAsync(members, Verb.LeaderBarrier, Body(members, []), timeout);
 
     /// <summary>Asks the leader for a write, and the next one if that does not answer.</summary>
     /// <param name="members">Of the group.</param>
-    /// <param name="level">Of the cluster.</param>
     /// <param name="isConditional">A compare-and-set, and no mutation.</param>
     /// <param name="rest">Of the request, after its group.</param>
-    public Task<LeaderAnswer> WriteAsync(ReplicaSet members, FormatLevel level, bool isConditional, ReadOnlySpan<byte> rest, TimeSpan timeout)
+    public Task<LeaderAnswer> WriteAsync(ReplicaSet members, bool isConditional, ReadOnlySpan<byte> rest, TimeSpan timeout)
     {
-        if (!AskedWrite.IsKnownAt(level))
-        {
-            return AskAsync(members, isConditional ? Verb.LeaderCompareAndSet : Verb.LeaderWrite, rest, Repeat.Never, timeout);
-        }
-
         var once = new byte[AskedWrite.Bytes + rest.Length];
-        new AskedWrite(ids.NextGuid(), default, false).Write(once);
+        new AskedWrite(cluster.Ids.NextGuid(), default, false).Write(once);
         rest.CopyTo(once.AsSpan(AskedWrite.Bytes));
-        return AskAsync(members, isConditional ? Verb.LeaderCompareAndSetOnce : Verb.LeaderWriteOnce, once, Repeat.Once, timeout);
+        return AskAroundAsync(members, isConditional ? Verb.LeaderCompareAndSetOnce : Verb.LeaderWriteOnce, Body(members, once), timeout);
     }
 
-    /// <param name="members">Of the group.</param>
-    /// <param name="rest">Of the request, after its group.</param>
-    public Task<LeaderAnswer> AskAsync(ReplicaSet members, Verb verb, ReadOnlySpan<byte> rest, Repeat repeat, TimeSpan timeout) =>
-        AskAroundAsync(members, verb, Body(members, rest), repeat, timeout);
-
-    private async Task<LeaderAnswer> AskAroundAsync(ReplicaSet members, Verb verb, byte[] body, Repeat repeat, TimeSpan timeout)
+    private async Task<LeaderAnswer> AskAroundAsync(ReplicaSet members, Verb verb, byte[] body, TimeSpan timeout)
     {
-        var began = time.GetTimestamp();
+        var isWrite = verb != Verb.LeaderBarrier;
+        var began = cluster.Time.GetTimestamp();
         var tried = 0;
         var hint = LeaderOf(members);
         var mayBeDone = false;
@@ -111,7 +89,7 @@ internal sealed class LeaderRequests(
         for (var attempt = 0; ; attempt++)
         {
             members = attempt == 0 ? members : Now(members);
-            var left = timeout - time.GetElapsedTime(began);
+            var left = timeout - cluster.Time.GetElapsedTime(began);
             if (CountAlive(members) < members.Majority || left <= TimeSpan.Zero)
             {
                 return new LeaderAnswer(mayBeDone ? RequestResult.Timeout : RequestResult.Unavailable, default);
@@ -131,16 +109,16 @@ internal sealed class LeaderRequests(
 
             tried++;
             hint = null;
-            if (repeat == Repeat.Once)
+            if (isWrite)
             {
                 // Members that have refused it have not done it: a leader need not remember the log of that time.
-                firstAsked = mayBeDone ? firstAsked : time.GetTimestamp();
-                SetAsked(body, time.GetElapsedTime(firstAsked) + left, mayBeDone);
+                firstAsked = mayBeDone ? firstAsked : cluster.Time.GetTimestamp();
+                SetAsked(body, cluster.Time.GetElapsedTime(firstAsked) + left, mayBeDone);
             }
 
-            var patience = repeat == Repeat.Freely && left > options.QuestionPatience ? options.QuestionPatience : left;
-            var asked = messenger.AskAsync(target, verb, body, patience, CancellationToken.None);
-            if (repeat == Repeat.Once && !await IsAnsweredAsync(asked, members, target))
+            var patience = !isWrite && left > options.QuestionPatience ? options.QuestionPatience : left;
+            var asked = cluster.Messenger.AskAsync(target, verb, body, patience, CancellationToken.None);
+            if (isWrite && !await IsAnsweredAsync(asked, members, target))
             {
                 mayBeDone = true;
                 hint = LeaderOf(members) is { } next && next != target ? next : null;
@@ -181,15 +159,7 @@ internal sealed class LeaderRequests(
                     break;
                 default:
                     _leaders.TryRemove(KeyValuePair.Create(members.Group, target));
-                    if (repeat != Repeat.Freely && reply.Status != ReplyStatus.Unreachable)
-                    {
-                        mayBeDone = true;
-                        if (repeat == Repeat.Never)
-                        {
-                            return new LeaderAnswer(RequestResult.Timeout, target);
-                        }
-                    }
-
+                    mayBeDone |= isWrite && reply.Status != ReplyStatus.Unreachable;
                     break;
             }
         }
@@ -209,7 +179,7 @@ internal sealed class LeaderRequests(
         {
             try
             {
-                await asked.WaitAsync(options.LeaderPatience, time);
+                await asked.WaitAsync(options.LeaderPatience, cluster.Time);
                 return true;
             }
             catch (TimeoutException)
@@ -234,14 +204,14 @@ internal sealed class LeaderRequests(
         }
     }
 
-    private bool HearsOfElections(ReplicaSet members) => members.Contains(self) && !leaders.IsLeaving(members.Group);
+    private bool HearsOfElections(ReplicaSet members) => members.Contains(cluster.Self) && !leaders.IsLeaving(members.Group);
 
     private int CountAlive(ReplicaSet members)
     {
         var alive = 0;
         foreach (var node in members.Nodes)
         {
-            alive += liveness.IsAlive(node) ? 1 : 0;
+            alive += cluster.Liveness.IsAlive(node) ? 1 : 0;
         }
 
         return alive;
@@ -256,7 +226,7 @@ internal sealed class LeaderRequests(
         }
 
         // It may have come into the group since its members were looked up.
-        if (hint is { } named && liveness.IsAlive(named))
+        if (hint is { } named && cluster.Liveness.IsAlive(named))
         {
             return named;
         }
@@ -269,7 +239,7 @@ internal sealed class LeaderRequests(
         for (var i = 0; i < members.Count; i++)
         {
             var node = members.Nodes[(tried + i) % members.Count];
-            if (liveness.IsAlive(node))
+            if (cluster.Liveness.IsAlive(node))
             {
                 return node;
             }

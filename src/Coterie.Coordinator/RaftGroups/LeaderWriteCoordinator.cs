@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
@@ -10,53 +11,39 @@ namespace Coterie.Coordinator.RaftGroups;
 /// </summary>
 public sealed class LeaderWriteCoordinator : IWriteCoordinator
 {
+    private readonly ClusterContext _cluster;
     private readonly LeaderRequests _requests;
     private readonly OwnWrites _own;
     private readonly MemberCatchUp _catchUp;
-    private readonly ReplicaMaps _maps;
     private readonly CoordinatorCounters _counters;
-    private readonly TimeProvider _time;
-    private readonly MovedRanges _moved;
 
-    internal LeaderWriteCoordinator(LeaderRequests requests, OwnWrites own, MemberCatchUp catchUp, ReplicaMaps maps, CoordinatorCounters counters, TimeProvider time, MovedRanges moved)
+    internal LeaderWriteCoordinator(
+        ClusterContext cluster, LeaderRequests requests, OwnWrites own, MemberCatchUp catchUp, CoordinatorCounters counters)
     {
-        _moved = moved;
-        _time = time;
+        _cluster = cluster;
         _requests = requests;
         _own = own;
         _catchUp = catchUp;
-        _maps = maps;
         _counters = counters;
     }
 
     public async ValueTask<WriteOutcome> WriteAsync(WriteRequest request)
     {
-        var began = _time.GetTimestamp();
-        var (members, answer) = await AskAsync(request, request.Timeout);
-        if (answer.Result == RequestResult.Moved)
-        {
-            (members, answer) = await _moved.AgainAsync(request.Timeout - _time.GetElapsedTime(began), left => AskAsync(request, left), static one => one.Answer.Result)
-                ?? (members, answer with { Result = RequestResult.Timeout });
-        }
-
+        var began = _cluster.Time.GetTimestamp();
+        var members = _cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
+        var answer = await _requests.WriteAsync(members, isConditional: false, request.Mutation.Span, request.Timeout);
         if (answer.Result == RequestResult.Success)
         {
             _own.Acknowledged(members, request.Token);
             var wantsAll = request.Requirement.Scope == RequirementScope.Anywhere && request.Requirement.In(members.Count) >= members.Count;
-            if (wantsAll && !await _catchUp.WaitAsync(members, null, request.Timeout - _time.GetElapsedTime(began)))
+            if (wantsAll && !await _catchUp.WaitAsync(members, null, request.Timeout - _cluster.Time.GetElapsedTime(began)))
             {
                 answer = answer with { Result = RequestResult.Timeout };
             }
         }
 
         _counters.WriteEnded(answer.Result);
-        return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantVote ? Cast(members, answer, _time.GetElapsedTime(began)) : null);
-    }
-
-    private async ValueTask<(ReplicaSet Members, LeaderAnswer Answer)> AskAsync(WriteRequest request, TimeSpan timeout)
-    {
-        var members = _maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
-        return (members, await _requests.WriteAsync(members, _maps.Metadata.FormatLevel, isConditional: false, request.Mutation.Span, timeout));
+        return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantVote ? Cast(members, answer, _cluster.Time.GetElapsedTime(began)) : null);
     }
 
     /// <summary>The coordinator sees the leader alone: who else has the write is between the members.</summary>

@@ -20,6 +20,7 @@ public readonly record struct ReadRequest(
     ReplicaRequirement Requirement,
     TimeSpan Timeout,
     bool WantVote)
+    : IRequest<ReadRequest>
 {
     /// <summary>
     /// In a leader-based keyspace: the answer of any replica will do, as at ONE; else the read is linearizable. The requirement does not tell: a QUORUM of one replica is one, too.
@@ -31,11 +32,13 @@ public readonly record struct ReadRequest(
 
     /// <summary>The rows are to show when something was deleted, too. Otherwise replicas may answer briefly, with only what lives.</summary>
     public bool WithDeletions { get; init; }
+
+    public ReadRequest In(TableSchema table) => this with { Table = table, Command = Command.In(table.StorageId) };
 }
 
 /// <param name="Partitions">Reconciled: merged, shadowed, in token order (then key order), up to the command's limit of live rows; empty unless successful.</param>
 /// <param name="Exhausted">True if there is nothing after what was returned; false if the limit ended it.</param>
-public readonly record struct ReadOutcome(RequestOutcome Outcome, IReadOnlyList<PartitionRows> Partitions, bool Exhausted, Vote? Vote)
+public readonly record struct ReadOutcome(RequestOutcome Outcome, IReadOnlyList<PartitionRows> Partitions, bool Exhausted, Vote? Vote) : IOutcome
 {
     /// <summary>Boxed, because it is large and rare, and every state machine of a read has room for an outcome.</summary>
     private readonly object? _stoppedAfter;

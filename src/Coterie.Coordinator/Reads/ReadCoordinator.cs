@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -17,43 +18,27 @@ namespace Coterie.Coordinator.Reads;
 /// </summary>
 public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 {
-    private readonly ReplicaMaps _maps;
-    private readonly IMetadataView _metadata;
-    private readonly TimeProvider _time;
+    private readonly ClusterContext _cluster;
     private readonly CoordinatorCounters _counters;
     private readonly CoordinatorOptions _options;
     private readonly ILogger _logger;
     private readonly ReadRoundSender _rounds;
     private readonly BackgroundRepairs _background;
     private readonly RangeReader _reader;
-    private readonly MovedRanges _moved;
     private int _unanswered;
 
-    /// <param name="catchUp">Gets what a peer has shown to know of the metadata before this node; null: nobody changes them.</param>
     public ReadCoordinator(
-        IMessenger messenger,
-        IMetadataView metadata,
-        ReplicaMaps maps,
-        ILiveness liveness,
-        TimeProvider time,
-        NodeId local,
-        CoordinatorCounters counters,
-        CoordinatorOptions options,
-        ILogger<ReadCoordinator> logger,
-        Func<ValueTask>? catchUp = null)
+        ClusterContext cluster, CoordinatorCounters counters, CoordinatorOptions options, ILogger<ReadCoordinator> logger)
     {
-        _moved = new MovedRanges(time, catchUp ?? (static () => ValueTask.CompletedTask));
-        _maps = maps;
-        _metadata = metadata;
-        _time = time;
+        _cluster = cluster;
         _counters = counters;
         _options = options;
         _logger = logger;
-        _rounds = new ReadRoundSender(messenger, metadata, liveness, time, local, counters, options);
+        _rounds = new ReadRoundSender(cluster, counters, options);
         _background = new BackgroundRepairs(options.BackgroundRepairsMax, counters.RepairsDropped, (command, replicas, context) => _reader!.RepairAsync(command, replicas, context));
         _reader = new RangeReader(_rounds, _background, logger);
         _rounds.DifferenceFound = _background.Start;
-        metadata.Changed += ForgetDropped;
+        cluster.Metadata.Changed += ForgetDropped;
     }
 
     /// <summary>Reads whose client waits for an answer.</summary>
@@ -61,7 +46,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _metadata.Changed -= ForgetDropped;
+        _cluster.Metadata.Changed -= ForgetDropped;
         await _background.DisposeAsync();
         _rounds.Dispose();
     }
@@ -84,11 +69,11 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         var context = new ReadContext(
             request.Keyspace, request.Table, request.Requirement, request.Timeout, _rounds.DeadlineAfter(request.Timeout), request.WantVote ? new VoteBuilder() : null)
         {
-            Placed = _metadata.Current.Epoch,
+            Placed = _cluster.Metadata.Current.Epoch,
             IsRepeated = isRepeated,
             WithDeletions = request.WithDeletions,
         };
-        var map = _maps.For(request.Keyspace.Name);
+        var map = _cluster.Maps.For(request.Keyspace.Name);
         if (request.Command.PartitionKey is null)
         {
             return new ValueTask<ReadOutcome>(ScanAsync(request.Command, Chosen(map?.Ranges ?? [], choose), context, choose));
@@ -134,16 +119,15 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 
     /// <summary>A read takes several rounds with the replicas that it chose at first, and some of these may have left by the last.</summary>
     private bool HasMoved(RequestResult result, in ReadContext context) =>
-        result == RequestResult.Moved || (result is RequestResult.Unavailable or RequestResult.Timeout or RequestResult.Failure && MovedRanges.Since(context.Placed, _metadata.Current));
+        result == RequestResult.Moved || (result is RequestResult.Unavailable or RequestResult.Timeout or RequestResult.Failure && _cluster.Metadata.Current.HasMovedSince(context.Placed));
 
     private static ReadOutcome AsMoved(in ReadOutcome outcome) => outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Moved } };
 
-    private async Task<ReadOutcome> AgainAsync(ReadCommand command, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose, ReadOutcome first)
+    private Task<ReadOutcome> AgainAsync(ReadCommand command, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose, ReadOutcome first)
     {
         var request = new ReadRequest(context.Keyspace, context.Table, command, context.Requirement, context.Timeout, context.Vote is not null) { WithDeletions = context.WithDeletions };
-        var left = _time.GetElapsedTime(_time.GetTimestamp(), context.Deadline);
-        var outcome = await _moved.AgainAsync(left, rest => ReadAsync(request with { Timeout = rest }, choose, isRepeated: true), static outcome => outcome.Outcome.Result);
-        return outcome ?? first with { Outcome = first.Outcome with { Result = RequestResult.Timeout } };
+        var left = _cluster.Time.GetElapsedTime(_cluster.Time.GetTimestamp(), context.Deadline);
+        return _cluster.RetryMovedAsync(request with { Timeout = left }, first, again => ReadAsync(again, choose, isRepeated: true));
     }
 
     private async Task<ReadOutcome> GoOnAsync(ReadRoundResult round, RangeResult result, ReadCommand command, ReplicaSet replicas, ReadContext context)

@@ -183,7 +183,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
     private void Encode(ReadCommand command)
     {
         var withNewest = _context.Vote is not null ? ReadRequestHead.WithNewest : 0;
-        var brief = _mode is ReadMode.Digests or ReadMode.DigestsOfAll && _context is { Vote: null, WithDeletions: false } && _owner.KnowsBriefReads ? ReadRequestHead.Brief : 0;
+        var brief = _mode is ReadMode.Digests or ReadMode.DigestsOfAll && _context is { Vote: null, WithDeletions: false } ? ReadRequestHead.Brief : 0;
         _dataRequest.WriteByte((byte)(ReadRequestHead.Data | brief));
         command.Encode(_dataRequest, isBrief: brief != 0);
         _digestRequest.WriteByte((byte)(ReadRequestHead.Digest | withNewest | brief | (_form == DigestForm.Meaning ? ReadRequestHead.ByMeaning : 0)));

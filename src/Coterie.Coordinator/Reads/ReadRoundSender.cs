@@ -1,3 +1,4 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -14,23 +15,22 @@ namespace Coterie.Coordinator.Reads;
 /// <summary>Asks the replicas of one range once, and keeps what all such rounds share: the pool, the ticker, what is known of latencies.</summary>
 internal sealed class ReadRoundSender : IDisposable
 {
-    private readonly IMetadataView _metadata;
+    private readonly ClusterContext _cluster;
     private readonly CoordinatorOptions _options;
     private readonly BoundedPool<ReadOperation> _pool;
     private readonly ReadTicker _ticker;
     private int _held;
 
-    public ReadRoundSender(
-        IMessenger messenger, IMetadataView metadata, ILiveness liveness, TimeProvider time, NodeId local, CoordinatorCounters counters, CoordinatorOptions options)
+    public ReadRoundSender(ClusterContext cluster, CoordinatorCounters counters, CoordinatorOptions options)
     {
-        Messenger = messenger;
-        Liveness = liveness;
-        _metadata = metadata;
-        Time = time;
+        _cluster = cluster;
+        Messenger = cluster.Messenger;
+        Liveness = cluster.Liveness;
+        Time = cluster.Time;
         Counters = counters;
-        Latencies = new ReplicaLatencies(local, time);
+        Latencies = new ReplicaLatencies(cluster.Self, cluster.Time);
         _options = options;
-        _ticker = new ReadTicker(time, options.SpeculationTick);
+        _ticker = new ReadTicker(cluster.Time, options.SpeculationTick);
         _pool = new BoundedPool<ReadOperation>(options.ReadsHeldMax, Create);
     }
 
@@ -41,10 +41,7 @@ internal sealed class ReadRoundSender : IDisposable
     public TimeProvider Time { get; }
 
     /// <summary>What the digests of a read that begins now stand for.</summary>
-    public DigestForm DigestForm => _metadata.Current.DigestForm;
-
-    /// <summary>Whether replicas may be asked for brief answers.</summary>
-    public bool KnowsBriefReads => BriefReads.AreKnownAt(_metadata.Current.FormatLevel);
+    public DigestForm DigestForm => _cluster.Metadata.Current.DigestForm;
 
     public CoordinatorCounters Counters { get; }
 

@@ -1,5 +1,6 @@
 using Coterie.Model.Consistency;
 using Coterie.Model.Ids;
+using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 
@@ -8,7 +9,7 @@ namespace Coterie.Coordinator.Writes;
 /// <summary>Coordinates writes: asks all replicas at once, answers at W. The decisions are those of the write core; this shell sends and waits.</summary>
 public interface IWriteCoordinator
 {
-    /// <summary>Writes one encoded mutation (<see cref="Model.Mutations.MutationWriter"/>), which must stay unchanged until this completes.</summary>
+    /// <summary>Writes one encoded mutation (<see cref="MutationWriter"/>), which must stay unchanged until this completes.</summary>
     ValueTask<WriteOutcome> WriteAsync(WriteRequest request);
 }
 
@@ -23,6 +24,7 @@ public readonly record struct WriteRequest(
     ReplicaRequirement Requirement,
     TimeSpan Timeout,
     bool WantVote)
+    : IRequest<WriteRequest>
 {
     /// <summary>Whether a node's clock has stamped all of it. Then replicas say whether they have had a greater stamp of that kind.</summary>
     public bool IsStampedByClock { get; init; }
@@ -38,9 +40,11 @@ public readonly record struct WriteRequest(
 
     /// <summary>Whether this node's own replica must have it, whoever else has it; unless this node has given the range away.</summary>
     public bool NeedsOwn { get; init; }
+
+    public WriteRequest In(TableSchema table) => this with { Table = table, Mutation = MutationWriter.In(table.StorageId, Mutation.Span) };
 }
 
-public readonly record struct WriteOutcome(RequestOutcome Outcome, Vote? Vote)
+public readonly record struct WriteOutcome(RequestOutcome Outcome, Vote? Vote) : IOutcome
 {
     /// <summary>Of a write that a node's clock has stamped, and that has succeeded: the greatest such stamp that a replica had before, if it is not less than the write's own. Null: none.</summary>
     public WriteTimestamp? NewerStamp { get; init; }

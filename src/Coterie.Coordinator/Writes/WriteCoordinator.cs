@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
@@ -16,34 +17,23 @@ namespace Coterie.Coordinator.Writes;
 /// </summary>
 public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
 {
-    private readonly ReplicaMaps _maps;
+    private readonly ClusterContext _cluster;
     private readonly CoordinatorOptions _options;
     private readonly CoordinatorCounters _counters;
     private readonly BoundedPool<WriteOperation> _pool;
-    private readonly MovedRanges _moved;
     private int _unanswered;
     private int _held;
     private long _heldBytes;
 
-    /// <param name="catchUp">Gets what a peer has shown to know of the metadata before this node; null: nobody changes them.</param>
     public WriteCoordinator(
-        IMessenger messenger,
-        ReplicaMaps maps,
-        ILiveness liveness,
-        HintKeeper hints,
-        TimeProvider time,
-        NodeId local,
-        CoordinatorCounters counters,
-        CoordinatorOptions options,
-        Func<ValueTask>? catchUp = null)
+        ClusterContext cluster, HintKeeper hints, CoordinatorCounters counters, CoordinatorOptions options)
     {
-        _moved = new MovedRanges(time, catchUp ?? (static () => ValueTask.CompletedTask));
-        Own = new OwnReplica(local, time);
+        _cluster = cluster;
+        Own = new OwnReplica(cluster.Self, cluster.Time);
         Hints = hints;
-        Messenger = messenger;
-        Liveness = liveness;
-        Time = time;
-        _maps = maps;
+        Messenger = cluster.Messenger;
+        Liveness = cluster.Liveness;
+        Time = cluster.Time;
         _counters = counters;
         _options = options;
         _pool = new BoundedPool<WriteOperation>(options.WritesInFlightMax, () => new WriteOperation(this, options.RunContinuationsAsynchronously));
@@ -59,9 +49,6 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
 
     internal OwnReplica Own { get; }
 
-    /// <summary>What the members of the cluster send one another.</summary>
-    internal FormatLevel Level => _maps.Metadata.FormatLevel;
-
     /// <summary>Writes whose client waits for an answer.</summary>
     public int Unanswered => Volatile.Read(ref _unanswered);
 
@@ -75,23 +62,17 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
     public async ValueTask<WriteOutcome> WriteAsync(WriteRequest request)
     {
         var outcome = await StartAsync(request);
-        return outcome.Outcome.Result == RequestResult.Moved ? await AgainAsync(request, outcome) : outcome;
+
+        // The first attempt may have been applied all the same.
+        return outcome.Outcome.Result == RequestResult.Moved ? (await _cluster.RetryMovedAsync(request, outcome, StartAsync)).WithoutPromise : outcome;
     }
 
     public void Dispose() => Own.Dispose();
 
-    private async Task<WriteOutcome> AgainAsync(WriteRequest request, WriteOutcome first)
+    private ValueTask<WriteOutcome> StartAsync(WriteRequest request)
     {
-        var outcome = await _moved.AgainAsync(request.Timeout, left => StartAsync(request with { Timeout = left }), static outcome => outcome.Outcome.Result);
-
-        // The first attempt may have been applied all the same.
-        return outcome?.WithoutPromise ?? first with { Outcome = first.Outcome with { Result = RequestResult.Timeout } };
-    }
-
-    private ValueTask<WriteOutcome> StartAsync(in WriteRequest request)
-    {
-        var placed = _maps.Metadata.Epoch;
-        var replicas = _maps.For(request.Keyspace.Name)?.LookupForWrite(request.Token) ?? ReplicaSet.Empty;
+        var placed = _cluster.Maps.Metadata.Epoch;
+        var replicas = _cluster.Maps.For(request.Keyspace.Name)?.LookupForWrite(request.Token) ?? ReplicaSet.Empty;
         if (!TryEnter())
         {
             _counters.WriteEnded(RequestResult.Overloaded);
@@ -114,7 +95,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
         _pool.Return(operation);
     }
 
-    internal bool HasMovedSince(Epoch placed) => MovedRanges.Since(placed, _maps.Metadata);
+    internal bool HasMovedSince(Epoch placed) => _cluster.Maps.Metadata.HasMovedSince(placed);
 
     internal void Missed() => _counters.MutationsMissed.Increment();
 

@@ -67,7 +67,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         _mutation = request.Mutation;
         _newerStamp = null;
         var (verb, body) = !request.Decree.IsEmpty ? (Verb.PartitionSettle, request.Decree)
-            : request.IsStampedByClock && StampedWrites.AreKnownAt(_owner.Level) ? (Verb.MutateStamped, request.Mutation)
+            : request.IsStampedByClock ? (Verb.MutateStamped, request.Mutation)
             : (Verb.Mutate, request.Mutation);
         var answer = new ValueTask<WriteOutcome>(this, _completion.Version);
         for (var slot = 0; slot < alive.Length; slot++)

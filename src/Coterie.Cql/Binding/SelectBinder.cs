@@ -23,7 +23,7 @@ internal sealed class SelectBinder
         _table = scope.Table(select.Table);
         _markers = new MarkerList(_table.Keyspace, _table.Name, 0, select.MarkerCount);
         _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(_table.Keyspace), _table);
-        _replicasTest = scope.Metadata.FormatLevel >= ReadCommand.TestsSince && !scope.System.IsSystemKeyspace(_table.Keyspace);
+        _replicasTest = !scope.System.IsSystemKeyspace(_table.Keyspace);
 
         // Virtual tables are small, so they can be scanned without ALLOW FILTERING.
         _isVirtual = scope.System.IsVirtualKeyspace(_table.Keyspace);

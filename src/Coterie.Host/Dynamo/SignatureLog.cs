@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Dynamo;
+using Coterie.Model.Time;
 using Coterie.Server;
 using Coterie.Server.Access;
 using Microsoft.Extensions.Logging;

@@ -15,9 +15,6 @@ public readonly record struct AskedWrite(Guid Id, TimeSpan Span, bool IsAskedAga
 {
     public const int Bytes = 16 + sizeof(int) + 1;
 
-    /// <summary>Before, a write whose answer is lost is not asked for again.</summary>
-    public static bool IsKnownAt(FormatLevel level) => level.Number >= 2;
-
     /// <param name="destination">Of <see cref="Bytes"/>.</param>
     public void Write(Span<byte> destination)
     {

@@ -9,9 +9,6 @@ namespace Coterie.Model.Messages;
 /// </summary>
 public static class StampedWrites
 {
-    /// <summary>Before, they go as any other.</summary>
-    public static bool AreKnownAt(FormatLevel level) => level.Number >= 2;
-
     public static void WriteNewer(Span<byte> destination, WriteTimestamp newer) => BinaryPrimitives.WriteInt64BigEndian(destination, newer.Microseconds);
 
     /// <param name="answer">Of a replica.</param>

@@ -22,9 +22,6 @@ public sealed record PartitionHold(string Keyspace, Guid Attempt, ReadOnlyMemory
 
     public static ColumnId Column { get; } = new(ushort.MaxValue);
 
-    /// <summary>The format level that brought it.</summary>
-    public static FormatLevel Since { get; } = new(8);
-
     /// <summary>Reads a partition's static row, and nothing else.</summary>
     public static ReadCommand ReadOf(StorageId table, ReadOnlyMemory<byte> partitionKey, long nowSeconds) => new()
     {

@@ -28,9 +28,6 @@ public sealed class ReadCommand
     /// <summary>Boxed, because it is large and most reads have none.</summary>
     private readonly object? _resumeAfter;
 
-    /// <summary>From this level on members know <see cref="Tests"/>.</summary>
-    public static FormatLevel TestsSince { get; } = new(4);
-
     public required StorageId Table { get; init; }
 
     /// <summary>The coordinator's clock, Unix seconds: decides which cells count as live on every replica alike.</summary>

@@ -53,12 +53,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _node.Start(_groupSweeps);
         Repair = new RepairService(new RepairParts
         {
-            Self = _cluster.Self,
-            Messenger = _cluster.Messenger,
-            Metadata = _cluster.Metadata,
-            Maps = _cluster.Maps,
-            Liveness = _cluster.Liveness,
-            Time = _node.Time,
+            Cluster = _cluster.Context,
             Random = _random,
             Counters = _node.Counters.Repair,
             Logger = _node.CreateLogger<RepairService>(),
@@ -66,7 +61,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
             ClockSkewMax = _node.ClockSkewMax,
             Options = _node.Options.Repair,
         });
-        Repair.Start();
+        _node.Start(Repair);
     }
 
     public async ValueTask DisposeAsync()

@@ -1,11 +1,12 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Formats;
 using Coterie.Model.Consistency;
+using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
@@ -51,9 +52,20 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         _secondCluster = new SecondClusterWatch(Settings(), Metadata, CreateMessenger, node.Fail, node.CreateLogger<MemberSearch>());
         Liveness = CreateLiveness();
         lateLiveness.Set(Liveness);
+        Context = new ClusterContext
+        {
+            Self = self,
+            Messenger = Messenger,
+            Metadata = Metadata,
+            CatchUpAsync = CatchUpAsync,
+            Maps = Maps,
+            Liveness = Liveness,
+            Time = node.Time,
+            Ids = node.Parts.Ids,
+        };
         Proposals = new RingProposals(self, Metadata, Metadata, Liveness, node.CreateLogger<RingProposals>());
-        Ring = new RingKeeper(self, node.Options.Rack, Metadata, Proposals, Maps, Messenger, Liveness, node.Options.Ring, node.Time);
-        Drops = new DropKeeper(self, Metadata, Metadata, Liveness, () => node.Engine.IsRunningFull, node.Options.Drops, node.Time, node.CreateLogger<DropKeeper>());
+        Ring = new RingKeeper(Context, node.Options.Rack, Proposals, node.Options.Ring);
+        Drops = new DropKeeper(Context, Metadata, () => node.Engine.IsRunningFull, node.Options.Drops, node.CreateLogger<DropKeeper>());
         Messenger.Register(Liveness, Verb.Heartbeat);
         Messenger.Register(Liveness.Hearsay, Verb.Hearsay);
         Messenger.Register(_formation, Verb.Hello);
@@ -67,6 +79,8 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     }
 
     public NodeId Self { get; }
+
+    public ClusterContext Context { get; }
 
     public Messenger Messenger { get; }
 

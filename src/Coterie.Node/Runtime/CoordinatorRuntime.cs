@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Coordinator.Batches;
 using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.Counters;
@@ -27,32 +28,26 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
 
     private CoordinatorRuntime(NodeContext node, ClusterRuntime cluster, ReplicaRuntime replica, HybridClock clock, HintKeeper hints)
     {
-        var (messenger, metadata, maps, liveness, self) = (cluster.Messenger, cluster.Metadata, cluster.Maps, cluster.Liveness, cluster.Self);
-        var (options, counters) = (node.Options, node.Counters.Coordinator);
+        var (context, options, counters) = (cluster.Context, node.Options, node.Counters.Coordinator);
         Hints = hints;
-        _hintReplayer = new HintReplayer(messenger, metadata, maps, liveness, hints, node.Time, self, node.CreateLogger<HintReplayer>());
-        _hintHandover = new HintHandover(messenger, metadata, liveness, hints, node.Time, self, node.Parts.Ids);
+        _hintReplayer = new HintReplayer(context, hints, node.CreateLogger<HintReplayer>());
+        _hintHandover = new HintHandover(context, hints);
         replica.Progress.KeepsForOthers = () => _hintHandover.IsAwaited;
-        _batchReplayer = new BatchReplayer(
-            messenger, metadata, maps, liveness, hints, node.Time, self, options.Timeouts.Write, node.CreateLogger<BatchReplayer>());
-        _reads = new ReadCoordinator(
-            messenger, metadata, maps, liveness, node.Time, self, counters, options.Coordinator, node.CreateLogger<ReadCoordinator>(), cluster.CatchUpAsync);
-        _writes = new WriteCoordinator(messenger, maps, liveness, hints, node.Time, self, counters, options.Coordinator, cluster.CatchUpAsync);
-        var lines = new RivalLines(messenger, maps, liveness, node.Time, options.Coordinator);
-        var agreement = new LeaderlessAgreement(messenger, metadata, maps, liveness, node.Time, self, node.Parts.Ids, node.NextRandom(), counters, _reads, _writes, lines);
-        _agreements = new AgreementKeeper(messenger, metadata, maps, liveness, node.Time, self, agreement, node.CreateLogger<AgreementKeeper>());
-        replica.Doubts.Awaited += _agreements.Hurry;
-        _handover = new AgreementHandover(
-            messenger, metadata, maps, node.Time, self, agreement, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.AgreementsAreKnown, node.CreateLogger<AgreementHandover>());
-        var counting = new CounterCoordinator(messenger, maps, liveness, node.Time, self, options.Coordinator, _writes, cluster.CatchUpAsync);
+        _batchReplayer = new BatchReplayer(context, hints, options.Timeouts.Write, node.CreateLogger<BatchReplayer>());
+        _reads = new ReadCoordinator(context, counters, options.Coordinator, node.CreateLogger<ReadCoordinator>());
+        _writes = new WriteCoordinator(context, hints, counters, options.Coordinator);
+        var lines = new RivalLines(context, options.Coordinator);
+        var agreement = new LeaderlessAgreement(context, node.NextRandom(), counters, _reads, _writes, lines);
+        _agreements = new AgreementKeeper(context, agreement);
+        replica.Doubts.Awaited += _agreements.Signal;
+        _handover = new AgreementHandover(context, agreement, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.AgreementsAreKnown, node.CreateLogger<AgreementHandover>());
         replica.Counts.Set(new CountHandler(
-            new CountingParts(messenger, metadata, _writes, agreement.Writes, clock, node.Time, self, replica.Counting.Of, maps, options.Coordinator, node.CreateLogger<CountHandler>())));
-        var coordinators = new LeaderCoordinators(messenger, maps, liveness, replica.Groups, node.Time, self, node.Parts.Ids, counters, options.Leaders, _reads, counting, agreement, lines, cluster.CatchUpAsync);
-        Truncations = new Truncations(metadata, cluster.CatchUpAsync);
-        Members = coordinators.Members;
-        (Reads, Writes, ConditionalWrites) = (coordinators.Reads, coordinators.Writes, coordinators.ConditionalWrites);
-        Retry = new TruncationRetry(Reads, Writes, Truncations);
-        Batches = new BatchCoordinator(messenger, metadata, maps, liveness, Retry, hints, self, node.Parts.Ids);
+            new CountingParts(context, _writes, agreement.Writes, clock, replica.Counting.Of, options.Coordinator, node.CreateLogger<CountHandler>())));
+        var raft = new RaftCoordinators(context, replica.Groups, counters, options.Leaders, _reads, lines);
+        var leaderless = new Coordinators(_reads, _writes, agreement.Writes);
+        Router = new RequestRouter(context, leaderless, raft.All, agreement.Reads, new CounterCoordinator(context, options.Coordinator));
+        Members = raft.Members;
+        Batches = new BatchCoordinator(context, Router, hints);
     }
 
     /// <summary>What is kept here for replicas that missed it.</summary>
@@ -61,18 +56,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
     /// <summary>Of leader-based groups.</summary>
     public MemberCatchUp Members { get; }
 
-    /// <summary>Of all keyspaces, leader-based or not.</summary>
-    public IReadCoordinator Reads { get; }
-
-    /// <summary>The same.</summary>
-    public IWriteCoordinator Writes { get; }
-
-    public IConditionalWriteCoordinator ConditionalWrites { get; }
-
-    /// <summary>Reads and writes once more, if they have met a TRUNCATE.</summary>
-    public TruncationRetry Retry { get; }
-
-    public Truncations Truncations { get; }
+    public RequestRouter Router { get; }
 
     public IBatchCoordinator Batches { get; }
 
@@ -84,10 +68,10 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         await hints.LoadAsync(node.Options.HintsLoadTimeout);
         cancellationToken.ThrowIfCancellationRequested();
         var runtime = new CoordinatorRuntime(node, cluster, replica, clock, hints);
-        runtime._hintReplayer.Start();
+        node.Start(runtime._hintReplayer);
         node.Start(runtime._hintHandover);
-        runtime._batchReplayer.Start();
-        runtime._agreements.Start();
+        node.Start(runtime._batchReplayer);
+        node.Start(runtime._agreements);
         node.Start(runtime._handover);
         return runtime;
     }

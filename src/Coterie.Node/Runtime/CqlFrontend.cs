@@ -27,30 +27,15 @@ internal sealed class CqlFrontend : IAsyncDisposable
         var systemTables = new SystemTableReader(cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections, announced.Contains);
         Logins = node.Options.NeedsLogin ? new Logins(cluster.Metadata, node.Parts.Passwords!, node.Parts.Ids, node.Parts.Audit, node.Time, node.Counters.Server, node.CreateLogger<Logins>()) : null;
         Shares = new RoleShares(cluster.Metadata, node.Time, node.CreateLogger<RoleShares>());
-        var execution = new ExecutionServices
+        var compiler = new StatementCompiler(cluster.Metadata, systemTables, node.Parts.Ids, node.Options.Datacenter);
+        var execution = new CqlServices(compiler, Prepared, systemTables, replica.Traces, coordinator.Batches)
         {
+            Cluster = cluster.Context,
             Metadata = cluster.Metadata,
-            RefreshMetadata = cluster.Metadata.RefreshAsync,
-            Changer = cluster.Metadata,
-            Reads = coordinator.Reads,
-            Writes = coordinator.Writes,
-            ConditionalWrites = coordinator.ConditionalWrites,
-            Retry = coordinator.Retry,
-            Truncations = coordinator.Truncations,
-            Batches = coordinator.Batches,
-            SystemTables = systemTables,
-            Traces = replica.Traces,
-            Compiler = new StatementCompiler(cluster.Metadata, systemTables, node.Parts.Ids, node.Options.Datacenter),
-            Access = new AccessControl(cluster.Metadata),
-            Logins = Logins,
-            Shares = Shares,
-            Passwords = node.Parts.Passwords,
-            Audit = node.Parts.Audit,
-            Prepared = Prepared,
+            Coordinators = coordinator.Router.All,
+            Access = new AccessServices(new AccessControl(cluster.Metadata), Shares, Logins, node.Parts.Passwords, node.Parts.Audit),
             Clock = clock,
             ExpiryTime = node.Parts.ExpiryTime,
-            Ids = node.Parts.Ids,
-            Time = node.Time,
             LocalDatacenter = node.Options.Datacenter,
             Timeouts = node.Options.Timeouts,
             Counters = node.Counters.Server,
@@ -58,7 +43,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Fatal = node.Fail,
             Stopping = stopping,
         };
-        Dynamo = new DynamoRuntime(node, cluster, execution);
+        Dynamo = new DynamoRuntime(node, cluster, execution with { Coordinators = (coordinator.Router with { RetriesAfterTruncate = false }).All });
         IRequestDispatcher dispatcher = new RequestDispatcher(execution, Dynamo.Batches);
         if (node.Parts.Traces is { PerSecond: > 0 and var perSecond })
         {
@@ -68,7 +53,6 @@ internal sealed class CqlFrontend : IAsyncDisposable
         var connections = new ConnectionServices(
             dispatcher, new RequestPool(new RequestBudget()), node.Time, node.Counters.Server, node.CreateLogger<CqlListener>())
         {
-            VersionMax = execution.ProtocolVersionMax,
             Slow = node.Options.SlowAfter > TimeSpan.Zero ? new SlowRequests(node.Options.SlowAfter, node.Time, node.Counters.Server, node.CreateLogger<SlowRequests>()) : null,
         };
         _listener = new CqlListener(connections, node.Options.Listener);

@@ -23,8 +23,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     public DynamoRuntime(NodeContext node, ClusterRuntime cluster, ExecutionServices services)
     {
         (_node, _cluster) = (node, cluster);
-        var (reads, writes, conditionalWrites) = node.Parts.ItemCoordinators(new ItemCoordinators(services.Reads, services.Writes, services.ConditionalWrites));
-        var items = new ItemParts(services with { Reads = reads, Writes = writes, ConditionalWrites = conditionalWrites });
+        var items = new ItemParts(services with { Coordinators = node.Parts.ItemCoordinators(services.Coordinators) });
         var parts = new LoopParts(items, cluster.Metadata, cluster.Liveness, cluster.Self, cluster.EpochOf, node.Time);
         Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf);
         Batches = new LeaderBatches(services, items);

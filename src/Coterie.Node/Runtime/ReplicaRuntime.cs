@@ -48,12 +48,14 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var writes = new IndexWrites(node.Engine, _tables);
         Indexes = new IndexKeeper(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexKeeper>());
         DroppedColumns = new DroppedColumns(node.Engine, node.Writer, _tables, node.Time, node.CreateLogger<DroppedColumns>());
-        RegisterMutations();
+        var replica = new ReplicaContext(_tables, deletes.Index, Outliers, node.Counters.Replica, node.Time);
+        RegisterMutations(replica);
         RegisterHints();
         Batches = RegisterBatches();
         var groupTables = new GroupTables(cluster.Metadata, cluster.Maps);
         var closed = new ClosedGroups(groupTables);
-        var reads = new ReadHandler(node.Engine, node.Rows, node.Notes, _tables, deletes.Index, node.Time, node.Counters.Replica, node.CreateLogger<ReadHandler>(), closed, Indexes, Doubts, Outliers);
+        var guards = new ReadGuards(closed, Indexes, Doubts);
+        var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>());
         cluster.Messenger.Register(reads, Verb.Read);
         node.Writer.Followers = [writes, RegisterAgreement(reads, out _recall)];
         Groups = RegisterGroups(groupTables, closed, out _seats);
@@ -143,10 +145,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
                 .Sum(group => keyspace.Tables.Values.Count(table => Deletes.Index.StateOf(table.StorageId, group) is { Deletes.IsIncomplete: true })));
     }
 
-    private void RegisterMutations()
+    private void RegisterMutations(ReplicaContext replica)
     {
-        var mutations = new MutationHandler(
-            _node.Writer, _tables, Deletes.Index, _node.Stamps, _node.Time, _node.Counters.Replica, _node.CreateLogger<MutationHandler>(), Outliers);
+        var mutations = new MutationHandler(replica, _node.Writer, _node.Stamps, _node.CreateLogger<MutationHandler>());
         _cluster.Messenger.Register(mutations, Verb.Mutate, Verb.MutateStamped, Verb.Replay, Verb.ReadRepair);
         _cluster.Messenger.Register(new HorizonHandler(Deletes.Exchanges), Verb.HorizonLearn);
     }
@@ -216,7 +217,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         seats = new SeatKeeper(members, parts, _cluster.Metadata, _cluster.Proposals);
         _cluster.Messenger.Register(new RaftHandler(members, counters, _node.CreateLogger<RaftHandler>()), Verb.Raft);
         var leaders = new LeaderHandler(members, _tables, _node.Time, counters, Outliers, _node.CreateLogger<LeaderHandler>());
-        _cluster.Messenger.Register(leaders, Verb.LeaderWrite, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSet, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);
+        _cluster.Messenger.Register(leaders, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);
         var restores = new RestoreHandler(members, groupTables, closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>());
         _cluster.Messenger.Register(restores, Verb.GroupRows, Verb.GroupTerm);
         return members;

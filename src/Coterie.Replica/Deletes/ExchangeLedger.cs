@@ -3,6 +3,7 @@ using Coterie.Model;
 using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Time;
+using Coterie.Replica.Paxos;
 
 namespace Coterie.Replica.Deletes;
 
@@ -35,7 +36,7 @@ public sealed class ExchangeLedger
     /// </summary>
     public bool WriteTimeoutElapsed => _time.GetElapsedTime(_started) >= _writesWaitedFor;
 
-    /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Agreement.Doubts"/>), or null.</summary>
+    /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Paxos.Doubts"/>), or null.</summary>
     public Func<StorageId, FormationTime?> OldestDoubt { get; set; } = static _ => null;
 
     /// <summary>

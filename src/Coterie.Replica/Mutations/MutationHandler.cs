@@ -31,26 +31,13 @@ public sealed class MutationHandler : IRequestHandler
     private readonly ReplicaCounters _counters;
     private readonly ILogger _logger;
     private readonly BoundedPool<PendingMutation> _pool;
-    private readonly PartitionOutliers? _outliers;
+    private readonly PartitionOutliers _outliers;
 
-    /// <param name="outliers">Tracks hot partitions. Null if outliers are not tracked.</param>
-    public MutationHandler(
-        IStorageWriter writer,
-        LiveTables tables,
-        HorizonIndex horizons,
-        ClockStamps stamps,
-        TimeProvider time,
-        ReplicaCounters counters,
-        ILogger<MutationHandler> logger,
-        PartitionOutliers? outliers = null)
+    public MutationHandler(ReplicaContext replica, IStorageWriter writer, ClockStamps stamps, ILogger<MutationHandler> logger)
     {
-        _outliers = outliers;
+        (_tables, _horizons, _outliers, _counters, _time) = replica;
         _writer = writer;
-        _tables = tables;
-        _horizons = horizons;
         _stamps = stamps;
-        _time = time;
-        _counters = counters;
         _logger = logger;
         _pool = new BoundedPool<PendingMutation>(Limits.ReplicaPooledMax, () => new PendingMutation(this));
     }
@@ -83,7 +70,7 @@ public sealed class MutationHandler : IRequestHandler
             }
             else
             {
-                _outliers?.Requests.Look(mutation.Table, mutation.Token, mutation.PartitionKey);
+                _outliers.Requests.Look(mutation.Table, mutation.Token, mutation.PartitionKey);
                 Enqueue(body, request.Reply, repairedFrom, request.Verb == Verb.MutateStamped ? _stamps : null, PlacedBy(request));
             }
         }

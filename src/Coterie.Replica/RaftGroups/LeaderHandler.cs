@@ -33,14 +33,8 @@ public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeP
             var member = members.Find(new GroupId(reader.ReadUInt64()));
             switch (request.Verb)
             {
-                case Verb.LeaderWrite:
-                    Write(request, member, null, reader.ReadBytes(reader.Remaining));
-                    break;
                 case Verb.LeaderWriteOnce:
                     Write(request, member, OnceOf(request, ref reader), reader.ReadBytes(reader.Remaining));
-                    break;
-                case Verb.LeaderCompareAndSet:
-                    CompareAndSet(request, member, null, Model.Messages.CompareAndSet.Read(reader.ReadBytes(reader.Remaining)));
                     break;
                 case Verb.LeaderCompareAndSetOnce:
                     CompareAndSet(request, member, OnceOf(request, ref reader), Model.Messages.CompareAndSet.Read(reader.ReadBytes(reader.Remaining)));

@@ -27,42 +27,22 @@ public sealed class ReadHandler : IRequestHandler
     private readonly IStorageEngine _engine;
     private readonly LiveTables _tables;
     private readonly HorizonIndex _horizons;
-    private readonly ClosedGroups? _closed;
-    private readonly Doubts? _doubts;
-    private readonly PartitionOutliers? _outliers;
+    private readonly ClosedGroups _closed;
+    private readonly Doubts _doubts;
+    private readonly PartitionOutliers _outliers;
     private readonly TimeProvider _time;
     private readonly ReplicaCounters _counters;
     private readonly ILogger _logger;
     private readonly BoundedPool<ReadWork> _pool;
 
-    /// <param name="closed">Null if there are no leader-based tables.</param>
-    /// <param name="indexes">Null if secondary indexes are not used.</param>
-    /// <param name="doubts">The pending Paxos proposals. Null if Paxos is not used.</param>
-    /// <param name="outliers">Null if outliers are not tracked.</param>
     public ReadHandler(
-        IStorageEngine engine,
-        RowCache rows,
-        PartitionNotes notes,
-        LiveTables tables,
-        HorizonIndex horizons,
-        TimeProvider time,
-        ReplicaCounters counters,
-        ILogger<ReadHandler> logger,
-        ClosedGroups? closed = null,
-        IndexKeeper? indexes = null,
-        Doubts? doubts = null,
-        PartitionOutliers? outliers = null)
+        ReplicaContext replica, ReadGuards guards, IStorageEngine engine, RowCache rows, PartitionNotes notes, ILogger<ReadHandler> logger)
     {
-        _outliers = outliers;
-        _doubts = doubts;
-        _closed = closed;
+        (_tables, _horizons, _outliers, _counters, _time) = replica;
+        (_closed, _doubts) = (guards.Closed, guards.Doubts);
         _engine = engine;
-        _tables = tables;
-        _horizons = horizons;
-        _time = time;
-        _counters = counters;
         _logger = logger;
-        _pool = new BoundedPool<ReadWork>(Limits.ReplicaPooledMax, () => new ReadWork(this, engine, rows, notes, tables, indexes));
+        _pool = new BoundedPool<ReadWork>(Limits.ReplicaPooledMax, () => new ReadWork(this, engine, rows, notes, _tables, guards.Indexes));
     }
 
     public void Handle(in Request request)
@@ -81,7 +61,7 @@ public sealed class ReadHandler : IRequestHandler
         }
 
         var work = _pool.Rent();
-        if (_doubts is { IsEmpty: false } && IsHeld(request, work))
+        if (!_doubts.IsEmpty && IsHeld(request, work))
         {
             return;
         }
@@ -142,7 +122,7 @@ public sealed class ReadHandler : IRequestHandler
     internal void Answered(in ReadCommandReader command, int passedOver)
     {
         _counters.Reads.Increment();
-        _outliers?.Read(command.Table, command.IsSingle ? command.PartitionKey : [], passedOver);
+        _outliers.Read(command.Table, command.IsSingle ? command.PartitionKey : [], passedOver);
     }
 
     /// <summary>Counts and logs a failed read, with the location that the store reports, and returns the reply status.</summary>
@@ -174,7 +154,7 @@ public sealed class ReadHandler : IRequestHandler
     private bool IsHeld(in Request request, ReadWork work)
     {
         work.Begin(request.Body, request.Reply, request.Deadline);
-        if (_doubts!.TryHold(new ReadCommandReader(request.Body[1..]), work))
+        if (_doubts.TryHold(new ReadCommandReader(request.Body[1..]), work))
         {
             return true;
         }
@@ -185,8 +165,8 @@ public sealed class ReadHandler : IRequestHandler
 
     private ReplyStatus AnswersReads(in ReadCommandReader command)
     {
-        var isClosed = command.IsSingle ? _closed?.Contains(command.Table, command.Token) : _closed?.Contains(command.Table, command.Token, command.EndToken);
-        return isClosed == true ? ReplyStatus.Failed
+        var isClosed = command.IsSingle ? _closed.Contains(command.Table, command.Token) : _closed.Contains(command.Table, command.Token, command.EndToken);
+        return isClosed ? ReplyStatus.Failed
             : command.IsSingle ? _horizons.AnswersReads(command.Table, command.Token)
             : _horizons.AnswersReads(command.Table, command.Token, command.EndToken);
     }
@@ -217,7 +197,7 @@ public sealed class ReadHandler : IRequestHandler
 
             if (command.IsSingle)
             {
-                _outliers?.Requests.Look(command.Table, command.Token, command.PartitionKey);
+                _outliers.Requests.Look(command.Table, command.Token, command.PartitionKey);
             }
 
             tryInline = command.IsSingle && command.SliceCount <= InlineSlicesMax;

@@ -11,7 +11,7 @@ using Coterie.Storage.Cache;
 namespace Coterie.Replica.Reads;
 
 /// <summary>A pooled read, from its request to its reply. Used by one request at a time.</summary>
-internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCache rows, PartitionNotes notes, LiveTables tables, IndexKeeper? indexes) : IStorageWork, IHeld
+internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCache rows, PartitionNotes notes, LiveTables tables, IndexKeeper indexes) : IStorageWork, IHeld
 {
     private readonly ReplicaRead _read = new(engine, rows, notes, tables, indexes);
     private readonly PooledBuffer _body = new();

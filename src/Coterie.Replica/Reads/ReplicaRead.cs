@@ -18,7 +18,7 @@ internal sealed class ReplicaRead
     private readonly LiveTables _tables;
 
     /// <param name="indexes">Null if secondary indexes are not used.</param>
-    public ReplicaRead(IStorageEngine engine, RowCache rows, PartitionNotes notes, LiveTables tables, IndexKeeper? indexes)
+    public ReplicaRead(IStorageEngine engine, RowCache rows, PartitionNotes notes, LiveTables tables, IndexKeeper indexes)
     {
         _tables = tables;
         _indexes = indexes is null ? null : new IndexReader(engine, rows, notes, _page, _slices, indexes);

@@ -74,7 +74,7 @@ public sealed class DynamoFrontend
         }
         catch (DynamoException e) when (e.Type == DynamoException.NotFoundType)
         {
-            await _services.RefreshMetadata();
+            await _services.Metadata.RefreshAsync();
             if (ReferenceEquals(scope.Catalog, _parts.Tables.Catalog))
             {
                 throw;
@@ -89,7 +89,7 @@ public sealed class DynamoFrontend
     {
         try
         {
-            await _services.Truncations.CatchUpAsync();
+            await _services.Cluster.CatchUpAsync();
             DynamoCompiler.Compile(request.Operation, request.Body, ScopeOf(request));
             return null;
         }
@@ -100,11 +100,11 @@ public sealed class DynamoFrontend
     }
 
     private DynamoScope ScopeOf(in DynamoRequest request) =>
-        new(_parts.Tables.Catalog, _services.Time.GetUtcNow(), _services.Ids, _defaultMode, _sizeOf, request.Endpoint) { Region = request.Region ?? DynamoScope.LocalRegion };
+        new(_parts.Tables.Catalog, _services.Time.GetUtcNow(), _services.Cluster.Ids, _defaultMode, _sizeOf, request.Endpoint) { Region = request.Region ?? DynamoScope.LocalRegion };
 
     private void CheckAccess(in DynamoRequest request, DynamoPlan plan)
     {
-        Check.Request(request.Login is not null || _services.Logins is null, "a request that nobody has signed");
+        Check.Request(request.Login is not null || _services.Access.Logins is null, "a request that nobody has signed");
         if (request.Login?.AuthorityIn(_services.Metadata.Current) is { IsSuperuser: false } authority)
         {
             foreach (var (permission, resource) in plan.Needs)
@@ -116,7 +116,7 @@ public sealed class DynamoFrontend
 
     private async Task<DynamoAnswer?> RunInTurnAsync(DynamoRequest request, DynamoPlan plan)
     {
-        using var turn = _services.Shares.Of(request.Login) is { } turns ? await turns.BeginAsync() : (RoleTurns.Turn?)null;
+        using var turn = _services.Access.Shares.Of(request.Login) is { } turns ? await turns.BeginAsync() : (RoleTurns.Turn?)null;
         switch (plan)
         {
             case GetPlan get:
@@ -160,7 +160,7 @@ public sealed class DynamoFrontend
             return null;
         }
 
-        _services.Audit.Note(new AuditEvent(AuditKind.Changed, request.Login?.Role, request.From, $"{request.Operation} {table.Name}"));
+        _services.Access.Audit.Note(new AuditEvent(AuditKind.Changed, request.Login?.Role, request.From, $"{request.Operation} {table.Name}"));
         return plan is AlterTablePlan { Answer: { } answer } ? DynamoAnswer.Of(answer) : TableDescription.Changed(table, ScopeOf(request), isDeleted: plan is DeleteTablePlan);
     }
 
@@ -181,7 +181,7 @@ public sealed class DynamoFrontend
         }
         else if (error.Type == DynamoException.AccessDeniedType)
         {
-            _services.Audit.Note(new AuditEvent(AuditKind.Refused, request.Login?.Role, request.From, e.Message));
+            _services.Access.Audit.Note(new AuditEvent(AuditKind.Refused, request.Login?.Role, request.From, e.Message));
         }
 
         if (e is BrokenInvariantException)

@@ -92,7 +92,7 @@ public sealed class BatchTests
         cluster.From = holder;
         cluster.Troubles[2] = Trouble.Dead;
         await using var replayer = cluster.CreateBatchReplayer(holder);
-        replayer.Start();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
         await HandoffTests.UntilAsync(cluster, () => Kept(cluster).Sum() == 0);
         foreach (var node in new[] { 0, 1 })
         {
@@ -113,7 +113,7 @@ public sealed class BatchTests
         var record = new BatchRecord(new TestIds().NextGuid(), [TestReplicas.Node(0)], [old, young]).ToBytes();
         Assert.Equal(ReplyStatus.Ok, cluster.Replica(0).Handle(Verb.BatchStore, record).Status);
         await using var replayer = cluster.CreateBatchReplayer(0);
-        replayer.Start();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
         await HandoffTests.UntilAsync(cluster, () => Kept(cluster).Sum() == 0);
         Assert.Null(cluster.Look(0, "a"));
         Assert.NotNull(cluster.Look(0, "b"));

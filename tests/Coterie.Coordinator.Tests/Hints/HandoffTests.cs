@@ -26,7 +26,7 @@ public sealed class HandoffTests
 
         Assert.Equal(100, Assert.Single(cluster.Hints.Waiting()).Count);
         await using var replayer = cluster.CreateReplayer();
-        replayer.Start();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
         cluster.Revive(2);
         await UntilAsync(cluster, () => cluster.Hints.Waiting().Count == 0);
         for (byte i = 0; i < 100; i++)
@@ -56,7 +56,7 @@ public sealed class HandoffTests
         Assert.Equal(1, Assert.Single(cluster.Hints.Waiting()).Count);
         cluster.Troubles.Clear();
         await using var replayer = cluster.CreateReplayer();
-        replayer.Start();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
         await UntilAsync(cluster, () => cluster.Hints.Waiting().Count == 0);
         Assert.Equal(Value(10, "x"), Assert.Single(cluster.Look(2, "a")!.Rows).Row.ToArray());
         await UntilAsync(cluster, () => cluster.Writes.Held == 0);
@@ -81,7 +81,7 @@ public sealed class HandoffTests
         cluster.DropTable();
         cluster.Revive(2);
         await using var replayer = cluster.CreateReplayer();
-        replayer.Start();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
         await UntilAsync(cluster, () => cluster.Hints.Waiting().Count == 0);
         Assert.Equal(1, cluster.HintCounters.Dropped(HintDrop.Stale));
         Assert.DoesNotContain(cluster.Sent, sent => sent.Verb == Verb.Replay);
@@ -97,7 +97,7 @@ public sealed class HandoffTests
         await DamageFirstAsync(cluster);
         cluster.Revive(2);
         await using var replayer = cluster.CreateReplayer();
-        replayer.Start();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
         await UntilAsync(cluster, () => cluster.Hints.Waiting().Count == 0);
         Assert.Equal(1, cluster.HintCounters.Dropped(HintDrop.Corrupt));
         Assert.Null(cluster.Look(2, "a"));

@@ -36,8 +36,9 @@ public sealed class EarlierDecreeTests : IMessenger, IWriteCoordinator
     {
         _isSettled = isSettled;
         List<bool> foundRows = [];
-        var lines = new RivalLines(this, _cluster.Maps, _cluster, _cluster.Time, new CoordinatorOptions { RivalsWaitInLine = false });
-        var agreement = new LeaderlessAgreement(this, _cluster, _cluster.Maps, _cluster, _cluster.Time, TestReplicas.Node(0), new TestIds(), new Random(1), _cluster.Counters, _cluster.Reads, this, lines);
+        var context = _cluster.Context with { Messenger = this };
+        var lines = new RivalLines(context, new CoordinatorOptions { RivalsWaitInLine = false });
+        var agreement = new LeaderlessAgreement(context, new Random(1), _cluster.Counters, _cluster.Reads, this, lines);
         var quorum = _cluster.Requirement(ConsistencyLevel.Quorum);
         var request = new ConditionalRequest(_cluster.Keyspace, _cluster.Table, TestCluster.Command(Key), Decide, ExpectsNothing: false, TimeSpan.FromSeconds(2));
 

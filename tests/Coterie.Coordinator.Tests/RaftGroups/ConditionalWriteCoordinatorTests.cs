@@ -39,7 +39,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
 
         Assert.True(outcome is { Outcome.IsSuccess: true, IsApplied: true });
         Assert.Equal("a", _value);
-        Assert.Equal([Verb.LeaderCompareAndSet], _asked);
+        Assert.Equal([Verb.LeaderCompareAndSetOnce], _asked);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
         Assert.True(outcome is { Outcome.IsSuccess: true, IsApplied: false });
         Assert.Equal("b", ValueIn(outcome.Rows));
         Assert.Equal("b", _value);
-        Assert.Equal([Verb.LeaderCompareAndSet], _asked);
+        Assert.Equal([Verb.LeaderCompareAndSetOnce], _asked);
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
 
         Assert.True(outcome is { Outcome.IsSuccess: true, IsApplied: true });
         Assert.Equal("a", _value);
-        Assert.Equal([Verb.LeaderBarrier, Verb.Read, Verb.LeaderCompareAndSet], _asked);
+        Assert.Equal([Verb.LeaderBarrier, Verb.Read, Verb.LeaderCompareAndSetOnce], _asked);
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
 
         Assert.True(outcome is { Outcome.IsSuccess: true, IsApplied: true });
         Assert.Equal("a", _value);
-        Assert.Equal(3, _asked.Count(static verb => verb == Verb.LeaderCompareAndSet));
+        Assert.Equal(3, _asked.Count(static verb => verb == Verb.LeaderCompareAndSetOnce));
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
         var outcome = await WriteAsync(static value => value is null, "a", expectsNothing: true);
 
         Assert.Equal(RequestResult.Timeout, outcome.Outcome.Result);
-        Assert.Equal([Verb.LeaderCompareAndSet], _asked);
+        Assert.Equal([Verb.LeaderCompareAndSetOnce], _asked);
     }
 
     [Fact]
@@ -153,9 +153,9 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     {
         Assert.Equal(TestReplicas.Node(0), target);
         _asked.Add(verb);
-        if (verb == Verb.LeaderCompareAndSet)
+        if (verb == Verb.LeaderCompareAndSetOnce)
         {
-            Compare(CompareAndSet.Read(body[sizeof(ulong)..]), sink, slot);
+            Compare(CompareAndSet.Read(body[(sizeof(ulong) + AskedWrite.Bytes)..]), sink, slot);
             return;
         }
 
@@ -211,12 +211,13 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
 
     private async Task<ConditionalOutcome> WriteAsync(Func<string?, bool> condition, string? written, bool expectsNothing = false)
     {
-        var requests = new LeaderRequests(this, this, this, static _ => null, _cluster.Time, TestReplicas.Node(0), new TestIds(), new LeaderOptions());
+        var context = _cluster.Context with { Messenger = this, Liveness = this };
+        var requests = new LeaderRequests(context, this, static _ => null, new LeaderOptions());
         var read = new ReadCommand { Table = TestCluster.TableId, NowSeconds = 1, PartitionKey = "k"u8.ToArray(), Token = new Token(0), Slices = [], Limit = 1 };
         var mutation = System.Text.Encoding.UTF8.GetBytes(written ?? "");
         var own = new OwnWrites(new MemberCatchUp(new GroupSurvey(this), requests, this, _cluster.Time), _cluster.Time, TestReplicas.Node(0));
-        var lines = new RivalLines(this, _cluster.Maps, this, _cluster.Time, new CoordinatorOptions { RivalsWaitInLine = false });
-        return await new ConditionalWriteCoordinator(requests, own, lines, _cluster.Maps, _cluster.Counters, _cluster.Time, new MovedRanges(_cluster.Time, static () => ValueTask.CompletedTask)).WriteAsync(new ConditionalRequest(
+        var lines = new RivalLines(context, new CoordinatorOptions { RivalsWaitInLine = false });
+        return await new ConditionalWriteCoordinator(context, requests, own, lines, _cluster.Counters).WriteAsync(new ConditionalRequest(
             _cluster.Keyspace, _cluster.Table, read, rows => condition(ValueIn(rows)) ? (ReadOnlyMemory<byte>?)mutation : null, expectsNothing, TimeSpan.FromSeconds(2)));
     }
 }

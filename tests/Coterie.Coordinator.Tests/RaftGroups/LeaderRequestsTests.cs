@@ -54,17 +54,6 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Theory]
-    [InlineData(ReplyStatus.Lost)]
-    [InlineData(ReplyStatus.Timeout)]
-    public async Task A_write_that_may_have_reached_the_leader_is_not_sent_again(ReplyStatus status)
-    {
-        _heardOf = Node(2);
-        Expect(2, status);
-
-        Assert.Equal(RequestResult.Timeout, (await WriteAsync()).Result);
-    }
-
-    [Theory]
     [InlineData(ReplyStatus.Lost, true)]
     [InlineData(ReplyStatus.Timeout, true)]
     [InlineData(ReplyStatus.Unreachable, false)]
@@ -74,7 +63,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Expect(2, status, before: () => _heardOf = Node(3));
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
 
-        Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(3)), await EndAsync(WriteOnceAsync()));
+        Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(3)), await EndAsync(WriteAsync()));
         Assert.Equal(_writes[0].Id, _writes[1].Id);
         Assert.Equal([false, mayBeDone], _writes.Select(static write => write.IsAskedAgain));
     }
@@ -85,7 +74,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         _heardOf = Node(2);
         Expect(2, Never);
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
-        var write = WriteOnceAsync();
+        var write = WriteAsync();
         for (var waited = 0; waited < 50; waited++)
         {
             _time.Advance(TimeSpan.FromMilliseconds(10));
@@ -104,12 +93,12 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         _heardOf = Node(2);
         Expect(2, ReplyStatus.Lost, before: () => _heardOf = Node(3));
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Unknown));
-        Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteOnceAsync())).Result);
+        Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteAsync())).Result);
 
         // Nobody leads after that, and it may have been done all the same.
         _heardOf = Node(2);
         Expect(2, ReplyStatus.Lost, before: () => _heardOf = null);
-        Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteOnceAsync())).Result);
+        Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteAsync())).Result);
     }
 
     [Theory]
@@ -122,7 +111,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Expect(2, status, before: () => _heardOf = Node(3));
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
 
-        Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(3)), await EndAsync(AskAsync(LeaderRequests.Repeat.Freely)));
+        Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(3)), await EndAsync(Requests(1).BarrierAsync(Members, Timeout)));
         Assert.Equal([TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1)], _patience);
     }
 
@@ -169,7 +158,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Expect(2, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader, Node(3)), before: () => _time.Advance(TimeSpan.FromMilliseconds(50)));
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
 
-        Assert.Equal(RequestResult.Success, (await EndAsync(WriteOnceAsync())).Result);
+        Assert.Equal(RequestResult.Success, (await EndAsync(WriteAsync())).Result);
         Assert.Equal((_patience[1], false), (_writes[1].Span, _writes[1].IsAskedAgain));
     }
 
@@ -194,7 +183,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
 
     [Fact]
     public async Task Who_does_not_want_to_wait_for_an_election_is_refused_at_once() =>
-        Assert.Equal(RequestResult.Unavailable, (await AskAsync(LeaderRequests.Repeat.Never, options: new LeaderOptions { WaitsForElection = false })).Result);
+        Assert.Equal(RequestResult.Unavailable, (await WriteAsync(new LeaderOptions { WaitsForElection = false })).Result);
 
     [Fact]
     public async Task A_member_follows_the_name_that_the_other_gives()
@@ -209,7 +198,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     [Fact]
     public async Task Who_is_no_member_asks_around_and_forgets_a_leader_that_did_not_answer()
     {
-        var outside = new LeaderRequests(this, this, this, _ => _members, _time, Node(9), new TestIds(), new LeaderOptions());
+        var outside = Requests(9);
         Expect(1, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader, Node(2)));
         Expect(2, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
         Expect(2, ReplyStatus.Timeout);
@@ -217,11 +206,10 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
 
-        RequestResult[] results = [await AskAsync(), await AskAsync(), await AskAsync(), await AskAsync()];
+        NodeId[] leaders = [await AskAsync(), await AskAsync(), await AskAsync()];
+        Assert.Equal([Node(2), Node(3), Node(3)], leaders);
 
-        Assert.Equal([RequestResult.Success, RequestResult.Timeout, RequestResult.Success, RequestResult.Success], results);
-
-        async Task<RequestResult> AskAsync() => (await outside.AskAsync(Members, Verb.LeaderWrite, [], LeaderRequests.Repeat.Never, Timeout)).Result;
+        async Task<NodeId> AskAsync() => (await EndAsync(outside.WriteAsync(Members, isConditional: false, [], Timeout))).Leader;
     }
 
     bool ILiveness.IsAlive(NodeId node) => true;
@@ -259,13 +247,10 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
 
     private void Expect(int node, ReplyStatus status, LeaderReply reply = default, Action? before = null) => _script.Enqueue((Node(node), status, reply, before));
 
-    private Task<LeaderAnswer> WriteOnceAsync() =>
-        new LeaderRequests(this, this, this, _ => _members, _time, Node(1), new TestIds(), new LeaderOptions()).WriteAsync(Members, new(2), isConditional: false, [], Timeout);
+    private Task<LeaderAnswer> WriteAsync(LeaderOptions? options = null) => Requests(1, options).WriteAsync(Members, isConditional: false, [], Timeout);
 
-    private Task<LeaderAnswer> WriteAsync() => AskAsync(LeaderRequests.Repeat.Never);
-
-    private Task<LeaderAnswer> AskAsync(LeaderRequests.Repeat repeat, LeaderOptions? options = null) =>
-        new LeaderRequests(this, this, this, _ => _members, _time, Node(1), new TestIds(), options ?? new LeaderOptions()).AskAsync(Members, Verb.LeaderWrite, [], repeat, Timeout);
+    private LeaderRequests Requests(int self, LeaderOptions? options = null) =>
+        new(new TestCluster().Context with { Self = Node(self), Messenger = this, Liveness = this, Time = _time }, this, _ => _members, options ?? new LeaderOptions());
 
     /// <summary>Lets time pass until it has ended.</summary>
     private async Task<LeaderAnswer> EndAsync(Task<LeaderAnswer> request)

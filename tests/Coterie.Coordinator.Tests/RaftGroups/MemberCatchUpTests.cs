@@ -27,7 +27,8 @@ public sealed class MemberCatchUpTests : IMessenger, ILiveness, ILeaderView
     public async Task Who_has_come_into_the_group_is_waited_for_and_not_who_has_gone()
     {
         var time = new FakeTimeProvider();
-        var requests = new LeaderRequests(this, this, this, static _ => After, time, TestReplicas.Node(2), new TestIds(), new LeaderOptions());
+        var requests = new LeaderRequests(
+            new TestCluster().Context with { Self = TestReplicas.Node(2), Messenger = this, Liveness = this, Time = time }, this, static _ => After, new LeaderOptions());
 
         Assert.True(await new MemberCatchUp(new GroupSurvey(this), requests, this, time).WaitAsync(Before, null, TimeSpan.FromSeconds(2)));
         Assert.Equal([TestReplicas.Node(2)], _asked.Distinct());

@@ -221,7 +221,7 @@ public sealed class AgreementHandlerTests : IReplyChannel, IMessenger, ILiveness
         var tables = new LiveTables(_replica);
         _doubts = new Doubts(_replica.Time);
         _reads = new ReadHandler(
-            _replica.Engine, _replica.Rows, _replica.Notes, tables, _replica.Horizons.Index, _replica.Time, _replica.Counters, NullLogger<ReadHandler>.Instance, doubts: _doubts);
+            _replica.Context, _replica.Guards with { Doubts = _doubts }, _replica.Engine, _replica.Rows, _replica.Notes, NullLogger<ReadHandler>.Instance);
         _parts = new AgreementParts
         {
             Self = ReplicaFixture.Self,

@@ -24,7 +24,7 @@ public sealed class GoldenFramesTests
         "000B" + Ascii("COMPRESSION") + "0001 0003" + Ascii("lz4") +
         "000B" + Ascii("CQL_VERSION") + "0001 0005" + Ascii("3.4.6") +
         "0011" + Ascii("PROTOCOL_VERSIONS") + "0001 0004" + Ascii("4/v4"),
-        Opcode.Supported, 0, f => SupportedMessage.Write(f, ProtocolVersions.V4));
+        Opcode.Supported, 0, f => SupportedMessage.Write(f));
 
     [Fact]
     public void A_void_result() => Expect("84 00 0001 08 00000004 00000001", Opcode.Result, 1, ResultMessages.WriteVoid);

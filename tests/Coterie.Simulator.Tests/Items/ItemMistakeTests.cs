@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Dynamo.Tables;
 using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
@@ -54,15 +55,15 @@ public sealed class ItemMistakeTests
     public void A_removal_that_wins_over_a_later_eventual_put_is_found() => MustBeFoundInExpiry(TableMode.Eventual, ExpiryMistakes.StampedByClock);
 
     /// <summary>Searches are answered late, so that in each round clients move the times of several items that it has found.</summary>
-    private static void MustBeFoundInExpiry(TableMode mode, Func<SimulatedNode, ItemCoordinators, ItemCoordinators> mistake)
+    private static void MustBeFoundInExpiry(TableMode mode, Func<SimulatedNode, Coordinators, Coordinators> mistake)
     {
         Searching((node, own) => mistake(node, Late(node, own))).MustBeFound(Searching(Late), 3, "was removed although its time was moved on");
 
-        ExpiryRun Searching(Func<SimulatedNode, ItemCoordinators, ItemCoordinators> coordinators) =>
+        ExpiryRun Searching(Func<SimulatedNode, Coordinators, Coordinators> coordinators) =>
             new() { Mode = mode, Faults = FaultOptions.None, Cluster = new() { ItemCoordinators = coordinators } };
 
-        static ItemCoordinators Late(SimulatedNode node, ItemCoordinators own) => new LateAnswers(node, own).All;
+        static Coordinators Late(SimulatedNode node, Coordinators own) => new LateAnswers(node, own).All;
     }
 
-    private static ItemRun With(ItemRun run, Func<SimulatedNode, ItemCoordinators, ItemCoordinators> mistake) => run with { Cluster = run.Cluster with { ItemCoordinators = mistake } };
+    private static ItemRun With(ItemRun run, Func<SimulatedNode, Coordinators, Coordinators> mistake) => run with { Cluster = run.Cluster with { ItemCoordinators = mistake } };
 }

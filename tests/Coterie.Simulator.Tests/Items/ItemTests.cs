@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Dynamo.Tables;
 using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
@@ -60,7 +61,7 @@ public sealed class ItemTests
     public void Items_expire_unless_their_time_is_moved_on(TableMode mode) =>
         new ExpiryRun { Mode = mode }.MustHold(1, "item expired", "time moved on");
 
-    private static ItemRun WithDelays(Func<SimulatedNode, ItemCoordinators, ItemCoordinators> delays) => ItemRuns.Transactions with
+    private static ItemRun WithDelays(Func<SimulatedNode, Coordinators, Coordinators> delays) => ItemRuns.Transactions with
     {
         Span = TimeSpan.FromSeconds(12),
         Faults = FaultOptions.None,

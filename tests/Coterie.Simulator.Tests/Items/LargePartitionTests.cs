@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo.Tables;
 using Coterie.Server.Dynamo.Items;
@@ -74,7 +75,7 @@ public sealed class LargePartitionTests
     }
 
     /// <summary>Between each decision to write several items and that write, a client updates the first item of the table.</summary>
-    private sealed class BusyItem(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    private sealed class BusyItem(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private const string Update = "'Key': {'p': {'S': 'one'}, 'c': {'N': '0'} }, 'UpdateExpression': 'ADD n :one', 'ExpressionAttributeValues': {':one': {'N': '1'} }";
 

@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
@@ -6,7 +7,7 @@ using Coterie.Simulator.Mistakes;
 namespace Coterie.Simulator.Tests.Items;
 
 /// <summary>No mistake, but bad luck: the answer to a search for what is due takes a second.</summary>
-internal sealed class LateAnswers(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+internal sealed class LateAnswers(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
 {
     public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
     {

@@ -24,7 +24,7 @@ public sealed class OverloadedPutTests
         Assert.NotNull(table.Do("GetItem", $"'Key': {Key}, 'ConsistentRead': true")["Item"]);
     }
 
-    private sealed class AppliedAnyway(SimulatedNode node, ItemCoordinators own, Queue<RequestResult> results) : WrappedCoordinators(node, own)
+    private sealed class AppliedAnyway(SimulatedNode node, Coordinators own, Queue<RequestResult> results) : WrappedCoordinators(node, own)
     {
         public override async ValueTask<WriteOutcome> WriteAsync(WriteRequest request)
         {

@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Model.Formats;
 using Coterie.Model.Rows;
 using Coterie.Node;
@@ -52,7 +53,7 @@ public sealed record SimulatedClusterOptions
     public Func<SimulatedNode, IStreamTampering>? Tampering { get; init; }
 
     /// <summary>Wraps the coordinators that a node's items use, to plant a mistake of indexes or transactions.</summary>
-    public Func<SimulatedNode, ItemCoordinators, ItemCoordinators> ItemCoordinators { get; init; } = static (_, own) => own;
+    public Func<SimulatedNode, Coordinators, Coordinators> ItemCoordinators { get; init; } = static (_, own) => own;
 
     /// <summary>A node that starts is told that its machine went down while writes were not synced. False is a planted mistake.</summary>
     public bool NoticesLoss { get; init; } = true;

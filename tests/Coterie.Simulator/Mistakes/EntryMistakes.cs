@@ -13,12 +13,12 @@ namespace Coterie.Simulator.Mistakes;
 public static class EntryMistakes
 {
     /// <summary>An entry is written a moment after its item.</summary>
-    public static ItemCoordinators WrittenLate(SimulatedNode node, ItemCoordinators own) => new LateEntries(node, own).All;
+    public static Coordinators WrittenLate(SimulatedNode node, Coordinators own) => new LateEntries(node, own).All;
 
     /// <summary>A reader removes every entry that its item does not name, whether its write may still come or not.</summary>
-    public static ItemCoordinators RemovedEarly(SimulatedNode node, ItemCoordinators own) => new HastyReader(node, own).All;
+    public static Coordinators RemovedEarly(SimulatedNode node, Coordinators own) => new HastyReader(node, own).All;
 
-    private sealed class LateEntries(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    private sealed class LateEntries(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
 
@@ -40,7 +40,7 @@ public static class EntryMistakes
         }
     }
 
-    private sealed class HastyReader(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    private sealed class HastyReader(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
         {

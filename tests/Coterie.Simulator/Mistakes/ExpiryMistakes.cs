@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Items;
@@ -12,12 +13,12 @@ namespace Coterie.Simulator.Mistakes;
 public static class ExpiryMistakes
 {
     /// <summary>An item is removed because a search has found it, whatever it says by now.</summary>
-    public static ItemCoordinators NoCondition(SimulatedNode node, ItemCoordinators own) => new TrustedSearch(node, own).All;
+    public static Coordinators NoCondition(SimulatedNode node, Coordinators own) => new TrustedSearch(node, own).All;
 
     /// <summary>In an eventual table a removal has the time at which it is made, and not that of the version that was found.</summary>
-    public static ItemCoordinators StampedByClock(SimulatedNode node, ItemCoordinators own) => new FreshRemovals(node, own).All;
+    public static Coordinators StampedByClock(SimulatedNode node, Coordinators own) => new FreshRemovals(node, own).All;
 
-    private sealed class TrustedSearch(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    private sealed class TrustedSearch(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private IReadOnlyList<PartitionRows> _due = [];
 
@@ -35,7 +36,7 @@ public static class ExpiryMistakes
                 : request);
     }
 
-    private sealed class FreshRemovals(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    private sealed class FreshRemovals(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         public override ValueTask<WriteOutcome> WriteAsync(WriteRequest request) => base.WriteAsync(
             Catalog.Find(request.Table.StorageId) is { } table && ItemsOf(table, RowsOf(request.Mutation)) is [{ Stored.IsNothing: true } row]

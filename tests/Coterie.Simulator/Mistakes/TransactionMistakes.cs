@@ -13,20 +13,20 @@ namespace Coterie.Simulator.Mistakes;
 public static class TransactionMistakes
 {
     /// <summary>A transaction takes its items for still held, without reading them again.</summary>
-    public static ItemCoordinators NoSecondLook(SimulatedNode node, ItemCoordinators own) => new RememberedHolds(node, own).All;
+    public static Coordinators NoSecondLook(SimulatedNode node, Coordinators own) => new RememberedHolds(node, own).All;
 
     /// <summary>A consistent read returns the old item at once.</summary>
-    public static ItemCoordinators IgnoredHolds(SimulatedNode node, ItemCoordinators own) => new HiddenHolds(node, own).All;
+    public static Coordinators IgnoredHolds(SimulatedNode node, Coordinators own) => new HiddenHolds(node, own).All;
 
     /// <summary>A record without a token is removed when it commits, before its items are written.</summary>
-    public static ItemCoordinators RecordRemovedEarly(SimulatedNode node, ItemCoordinators own) =>
+    public static Coordinators RecordRemovedEarly(SimulatedNode node, Coordinators own) =>
         new RemovedRecords(node, own, static record => record is { State: TransactionState.Committed, Request.IsEmpty: true }).All;
 
     /// <summary>A record is removed when its items are written, although it has a token.</summary>
-    public static ItemCoordinators ForgottenTokens(SimulatedNode node, ItemCoordinators own) => new RemovedRecords(node, own, static record => record.State == TransactionState.Finished).All;
+    public static Coordinators ForgottenTokens(SimulatedNode node, Coordinators own) => new RemovedRecords(node, own, static record => record.State == TransactionState.Finished).All;
 
     /// <summary>The next request for rows that this node has just held is given them as they were written, and ends there if it writes nothing.</summary>
-    private sealed class RememberedHolds(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    private sealed class RememberedHolds(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private readonly Dictionary<string, PartitionRows> _held = [];
 
@@ -49,7 +49,7 @@ public static class TransactionMistakes
         }
     }
 
-    private sealed class HiddenHolds(SimulatedNode node, ItemCoordinators own) : WrappedCoordinators(node, own)
+    private sealed class HiddenHolds(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
         {
@@ -60,7 +60,7 @@ public static class TransactionMistakes
         }
     }
 
-    private sealed class RemovedRecords(SimulatedNode node, ItemCoordinators own, Func<TransactionRecord, bool> isRemoved) : WrappedCoordinators(node, own)
+    private sealed class RemovedRecords(SimulatedNode node, Coordinators own, Func<TransactionRecord, bool> isRemoved) : WrappedCoordinators(node, own)
     {
         public override ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) =>
             base.WriteAsync(ItemSchema.IsInternal(request.Table) ? request with { Decide = rows => Changed(Catalog.Find(request.Table.StorageId)!, request.Decide(rows)) } : request);

@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo.Tables;
@@ -11,11 +12,11 @@ using Coterie.Simulator.Cluster;
 namespace Coterie.Simulator.Mistakes;
 
 /// <summary>Passes all that items ask for on to a node's coordinators. A mistake overrides what it gets wrong.</summary>
-public abstract class WrappedCoordinators(SimulatedNode node, ItemCoordinators inner) : IReadCoordinator, IWriteCoordinator, IConditionalWriteCoordinator
+public abstract class WrappedCoordinators(SimulatedNode node, Coordinators inner) : IReadCoordinator, IWriteCoordinator, IConditionalWriteCoordinator
 {
     private DynamoCatalog? _catalog;
 
-    public ItemCoordinators All => new(this, this, this);
+    public Coordinators All => new(this, this, this);
 
     protected DynamoCatalog Catalog => _catalog is { } known && ReferenceEquals(known.Metadata, node.LastMetadata) ? known : _catalog = new DynamoCatalog(node.LastMetadata);
 

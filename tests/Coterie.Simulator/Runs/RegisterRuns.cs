@@ -1,4 +1,5 @@
 using Coterie.Simulator.Checkers;
+using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Workloads;
 using Coterie.Storage.Writer;
 
@@ -30,7 +31,7 @@ public static class RegisterRuns
     /// <summary>The same at the format level before, where no replica knows of stamps.</summary>
     public static RegisterRun ServerTimestampsAlone { get; } = ServerTimestamps with
     {
-        Cluster = new() { Program = new(1) },
+        Cluster = new() { Tampering = static _ => FrameMistakes.NewerStampsAreNotSaid() },
         Workload = ServerTimestamps.Workload with { Timestamps = TimestampSource.ServerAlone },
     };
 

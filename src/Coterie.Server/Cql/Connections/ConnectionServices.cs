@@ -17,6 +17,4 @@ internal sealed record ConnectionServices(
 
     public RefusalLog Refusals { get; } = new(Time, Log);
 
-    /// <summary>The highest version of the protocol that clients are offered now.</summary>
-    public Func<byte> VersionMax { get; init; } = static () => ProtocolVersions.Maximum;
 }

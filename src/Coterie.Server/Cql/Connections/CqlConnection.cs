@@ -40,7 +40,7 @@ internal sealed class CqlConnection
         _transport = transport;
         _services = services;
         _input = transport.Input;
-        _frames = new CqlFrameDecoder(Session, services.VersionMax);
+        _frames = new CqlFrameDecoder(Session);
         _output = new ConnectionOutput(transport.Output, Session, services.Time, services.Counters);
         OpenedAt = services.Time.GetTimestamp();
     }
@@ -296,7 +296,7 @@ internal sealed class CqlConnection
     {
         _direct.BeginFrame(FrameFlags.None);
         CqlErrors.Write(_direct, code, message);
-        _direct.EndFrame(Opcode.Error, stream, Session.Version == 0 ? _services.VersionMax() : Session.Version);
+        _direct.EndFrame(Opcode.Error, stream, Session.Version == 0 ? ProtocolVersions.Maximum : Session.Version);
         Send(_direct.Written);
         _direct.Clear();
         _closing |= closes;

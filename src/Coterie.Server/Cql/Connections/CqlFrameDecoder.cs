@@ -8,7 +8,7 @@ namespace Coterie.Server.Cql.Connections;
 /// <summary>
 /// Takes frames out of a client's bytes. Each is judged by its header before anything is kept of its body; the body of one that is refused is skipped as it comes.
 /// </summary>
-internal sealed class CqlFrameDecoder(Session session, Func<byte> versionMax)
+internal sealed class CqlFrameDecoder(Session session)
 {
     /// <summary>Of the specification. Nothing well-meant is larger, so nothing larger is worth skipping through.</summary>
     private const int ProtocolFrameBytesMax = 256 * 1024 * 1024;
@@ -90,9 +90,8 @@ internal sealed class CqlFrameDecoder(Session session, Func<byte> versionMax)
     /// <summary>Until STARTUP has been answered a client may go on to another version.</summary>
     private bool TryChoose(byte version, out string problem)
     {
-        var maximum = versionMax();
-        var isSpoken = ProtocolVersions.IsSpoken(version, maximum);
-        problem = isSpoken ? ProtocolVersions.Change(version, session.Version) : ProtocolVersions.Refusal(version, maximum);
+        var isSpoken = ProtocolVersions.IsSpoken(version);
+        problem = isSpoken ? ProtocolVersions.Change(version, session.Version) : ProtocolVersions.Refusal(version);
         if (!isSpoken || session.IsStarted)
         {
             return false;

@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Threading;
+using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Cql.Connections;
@@ -39,7 +40,7 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
             var kind = _refusals.ContainsKey(reason) || _refusals.Count < ReasonsMax ? reason : OtherReasons;
             if (!_refusals.TryGetValue(kind, out var refusals))
             {
-                _refusals.Add(kind, refusals = new Refusals(connection.LocalEndPoint));
+                _refusals.Add(kind, refusals = new Refusals(connection.LocalEndPoint, time));
             }
 
             if (!_isCounting)
@@ -48,7 +49,7 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
                 _ = TellCountsAsync();
             }
 
-            if (refusals.Named.Count < NamedMax && refusals.Named.Add(connection.RemoteEndPoint.Address))
+            if (refusals.Named.IsFirst(connection.RemoteEndPoint.Address))
             {
                 return true;
             }
@@ -94,11 +95,11 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Count} more connections to {Local} were refused within a minute: {Reason}")]
     private partial void LogMore(int count, IPEndPoint local, string reason);
 
-    private sealed class Refusals(IPEndPoint local)
+    private sealed class Refusals(IPEndPoint local, TimeProvider time)
     {
         public IPEndPoint Local => local;
 
-        public HashSet<IPAddress> Named { get; } = [];
+        public OncePerPeriod<IPAddress> Named { get; } = new(TimeSpan.MaxValue, NamedMax, time);
 
         public int More { get; set; }
     }

@@ -10,7 +10,7 @@ using Coterie.Server.Cql.Messages;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>Executes what changes roles and permissions, by agreement like every other change of the metadata.</summary>
-internal sealed class AccessExecutor(ExecutionServices services, IPasswordHasher? hasher)
+internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hasher)
 {
     /// <summary>As in Cassandra, where it keeps clients from making a node compute.</summary>
     private static readonly TimeSpan BetweenPasswords = TimeSpan.FromSeconds(5);
@@ -65,7 +65,7 @@ internal sealed class AccessExecutor(ExecutionServices services, IPasswordHasher
 
     private async ValueTask ChangeAsync(ClientRequest request, RoleChange change)
     {
-        var result = await services.Changer.ChangeAsync(change, services.Stopping);
+        var result = await services.Metadata.ChangeAsync(change, services.Stopping);
         if (result.Outcome.Refusal != ChangeRefusal.None)
         {
             throw ClientErrorException.Invalid(result.Outcome.Message);
@@ -86,7 +86,7 @@ internal sealed class AccessExecutor(ExecutionServices services, IPasswordHasher
 
         DemandOnRole(authority, Permissions.Create, Resource.AllRoles);
 
-        return new CreateRole(create.Name, services.Ids.NextGuid(), await SettingsAsync(create.Options), create.IfNotExists);
+        return new CreateRole(create.Name, services.Cluster.Ids.NextGuid(), await SettingsAsync(create.Options), create.IfNotExists);
     }
 
     private async ValueTask<AlterRole> AlterAsync(ClusterMetadata metadata, RoleAuthority authority, AlterRoleRequest alter)

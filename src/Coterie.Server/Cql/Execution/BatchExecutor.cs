@@ -15,7 +15,7 @@ namespace Coterie.Server.Cql.Execution;
 /// whole or not at all on each replica; so a logged batch within one partition needs no log. One over several partitions is kept by two nodes until all
 /// of it has been applied. One with conditions is of one partition.
 /// </summary>
-internal sealed class BatchExecutor(ExecutionServices services, ModificationExecutor modifications, ConditionalExecutor conditional, MutationSender sender, LeaderBatches leaderBatches)
+internal sealed class BatchExecutor(CqlServices services, ModificationExecutor modifications, ConditionalExecutor conditional, MutationSender sender, LeaderBatches leaderBatches)
 {
     /// <summary>A larger batch over several partitions gets a warning. The same as Cassandra's default.</summary>
     private const int WarnAboveBytes = 5 * 1024;
@@ -110,7 +110,7 @@ internal sealed class BatchExecutor(ExecutionServices services, ModificationExec
         var compiled = statement.Text is { } text
             ? services.Compiler.Compile(text, request.Keyspace, request)
             : services.Prepared.Find(statement.PreparedId.Span)?.ForExecution(services.Compiler) ?? throw new UnpreparedException(statement.PreparedId);
-        services.Access.Check(request.Session, compiled.Plan);
+        services.Access.Control.Check(request.Session, compiled.Plan);
         return compiled;
     }
 

@@ -19,7 +19,7 @@ namespace Coterie.Server.Cql.Execution;
 /// Executes writes under conditions, and answers with rows: whether it was applied and, if not, what is there. Always with their metadata, since
 /// which columns there are depends on how it ended; so no client is told of any when it prepares.
 /// </summary>
-internal sealed class ConditionalExecutor(ExecutionServices services)
+internal sealed class ConditionalExecutor(CqlServices services)
 {
     private static readonly byte[] Applied = [0, 0, 0, 1, 1];
     private static readonly byte[] NotApplied = [0, 0, 0, 1, 0];
@@ -51,17 +51,7 @@ internal sealed class ConditionalExecutor(ExecutionServices services)
             Agreement = Consistencies.OfAgreement(request, requirements),
             Requirement = requirement,
         };
-        var outcome = await services.ConditionalWrites.WriteAsync(conditional);
-        if (await services.Truncations.MetAsync(write.Table, outcome.Outcome) is { } now)
-        {
-            outcome = await services.ConditionalWrites.WriteAsync(conditional with
-            {
-                Table = now,
-                Read = write.Read.In(now.StorageId),
-                Decide = rows => conditional.Decide(rows) is { } mutation ? mutation.IsEmpty ? mutation : MutationWriter.In(now.StorageId, mutation.Span) : null,
-            });
-        }
-
+        var outcome = await services.Coordinators.ConditionalWrites.WriteAsync(conditional);
         request.Trace?.Note(outcome.IsApplied ? "The condition holds, and everything is written" : "Nothing is written");
         if (!outcome.Outcome.IsSuccess)
         {
@@ -72,7 +62,7 @@ internal sealed class ConditionalExecutor(ExecutionServices services)
         IReadOnlyList<PartitionRows> beside = [];
         if (!outcome.IsApplied && write.ShownBeside is { } command)
         {
-            var read = await services.Reads.ReadAsync(new ReadRequest(keyspace, write.Table, command, requirements[(int)ConsistencyLevel.Quorum], services.Timeouts.Read, WantVote: false));
+            var read = await services.Coordinators.Reads.ReadAsync(new ReadRequest(keyspace, write.Table, command, requirements[(int)ConsistencyLevel.Quorum], services.Timeouts.Read, WantVote: false));
             if (!read.Outcome.IsSuccess)
             {
                 Answer.FailedRead(request, read.Outcome, null, compiled.Metadata);
@@ -85,14 +75,9 @@ internal sealed class ConditionalExecutor(ExecutionServices services)
         AnswerRows(request, write, outcome, beside);
     }
 
-    /// <summary>Members of an earlier version do not know how to agree; and Cassandra refuses this level here, though not for other writes.</summary>
-    private void CheckLeaderless(KeyspaceSchema keyspace, ConsistencyLevel level)
+    /// <summary>Cassandra refuses this level for conditional writes, though not for other writes.</summary>
+    private static void CheckLeaderless(KeyspaceSchema keyspace, ConsistencyLevel level)
     {
-        if (services.Metadata.Current.FormatLevel < PartitionState.Since)
-        {
-            throw ClientErrorException.Invalid($"Conditional writes (IF …) in a leaderless keyspace need format level {PartitionState.Since}: see docs/guide/upgrade.md");
-        }
-
         if (level == ConsistencyLevel.EachQuorum && keyspace.Replication is SimpleStrategy)
         {
             throw ClientErrorException.Invalid("Consistency level EACH_QUORUM is not compatible with SimpleStrategy, which ignores data centres");

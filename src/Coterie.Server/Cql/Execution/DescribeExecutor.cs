@@ -12,7 +12,7 @@ using Coterie.Server.Cql.Messages;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>Executes DESCRIBE: answers from the metadata alone.</summary>
-internal sealed class DescribeExecutor(ExecutionServices services)
+internal sealed class DescribeExecutor(CqlServices services)
 {
     /// <summary>What Cassandra calls it when each node's configuration says in which data centre and rack it is.</summary>
     private const string Snitch = "GossipingPropertyFileSnitch";

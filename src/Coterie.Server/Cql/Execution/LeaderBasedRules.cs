@@ -46,16 +46,15 @@ internal static class LeaderBasedRules
             throw ClientErrorException.Invalid($"A batch cannot write to leader-based keyspace {name} and to a leaderless one: it would be atomic in neither");
         }
 
-        return leaderBased > 1 && (HoldProblem(metadata, mutations, isLogged) is not { } problem
+        return leaderBased > 1 && (HoldProblem(mutations, isLogged) is not { } problem
             ? true
             : throw ClientErrorException.Invalid($"A batch in leader-based keyspace {name} can write to one partition only, {problem}"));
     }
 
-    private static string? HoldProblem(ClusterMetadata metadata, MutationSet mutations, bool isLogged)
+    private static string? HoldProblem(MutationSet mutations, bool isLogged)
     {
         var parts = Enumerable.Range(0, mutations.Count).ToList();
         return !isLogged ? "unless it is logged"
-            : metadata.FormatLevel < PartitionHold.Since ? $"until the cluster has format level {PartitionHold.Since}"
             : parts.Exists(i => mutations.Encoded(i).Length > Limits.HeldMutationBytesMax) ? $"if it writes more than {Limits.HeldMutationBytesMax} bytes to one"
             : parts.Sum(i => (long)mutations.Encoded(i).Length) > Limits.BatchRecordBytesMax ? $"if it has more than {Limits.BatchRecordBytesMax} bytes"
             : parts.Exists(i => !mutations.Table(i).CanBeHeld) ? "if a table has had as many columns as there can be"

@@ -21,7 +21,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
     /// <returns>Null: all is written. <see cref="WriteType.Batch"/>: it has committed, and will be written. <see cref="WriteType.BatchLog"/>: it is not known to have committed.</returns>
     public async Task<WriteType?> WriteAsync(MutationSet mutations)
     {
-        var (began, attempt, failure) = (services.Time.GetTimestamp(), services.Ids.NextGuid(), WriteType.BatchLog);
+        var (began, attempt, failure) = (services.Time.GetTimestamp(), services.Cluster.Ids.NextGuid(), WriteType.BatchLog);
         var parts = PartsOf(mutations, attempt);
         var patience = services.Timeouts.WriteOf(parts.Sum(static part => part.Hold.Mutation.Length));
         try

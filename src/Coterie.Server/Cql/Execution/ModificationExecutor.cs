@@ -12,7 +12,7 @@ using Coterie.Server.Cql.Prepared;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>Executes INSERT, UPDATE and DELETE: stamps them, reads first where CQL forces it, and makes one mutation for each partition.</summary>
-internal sealed class ModificationExecutor(ExecutionServices services, ConditionalExecutor conditional, MutationSender sender)
+internal sealed class ModificationExecutor(CqlServices services, ConditionalExecutor conditional, MutationSender sender)
 {
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask ExecuteAsync(ClientRequest request, StatementContext statement)
@@ -44,7 +44,7 @@ internal sealed class ModificationExecutor(ExecutionServices services, Condition
         foreach (var command in PriorReads(request, plan, values))
         {
             var requirement = Consistencies.OfRead(request, compiled.Requirements);
-            var outcome = await services.Retry.ReadAsync(new ReadRequest(
+            var outcome = await services.Coordinators.Reads.ReadAsync(new ReadRequest(
                 keyspace, plan.Table, command, requirement, services.Timeouts.Read, WantVote: false));
             if (!outcome.Outcome.IsSuccess)
             {

@@ -13,7 +13,7 @@ namespace Coterie.Server.Cql.Execution;
 /// Writes the mutations that a request has put together, and answers it. What this node's clock has stamped, while a replica had a greater stamp of a node's clock, is stamped again
 /// above that and written once more before the client hears of it: of two writes at QUORUM the later one wins, whatever the clocks say.
 /// </summary>
-internal sealed class MutationSender(ExecutionServices services)
+internal sealed class MutationSender(CqlServices services)
 {
     private const int ReadsAtOnce = 128;
 
@@ -21,18 +21,8 @@ internal sealed class MutationSender(ExecutionServices services)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask WriteAsync(ClientRequest request, CompiledStatement compiled)
     {
-        var isSingle = request.Mutations.Count == 1;
-        var outcome = await (isSingle ? services.Writes.WriteAsync(RequestOf(request, compiled, 0)) : WriteAllAsync(request, compiled));
-        if (isSingle && !outcome.Outcome.IsSuccess)
-        {
-            outcome = await services.Retry.AfterAsync(outcome, RequestOf(request, compiled, 0));
-        }
-
-        if (outcome.NewerStamp is { } newer)
-        {
-            outcome = await StampAboveAsync(newer, outcome, request, compiled) ?? (await WriteAllAsync(request, compiled)).WithoutPromise;
-        }
-
+        var outcome = await (request.Mutations.Count == 1 ? services.Coordinators.Writes.WriteAsync(RequestOf(request, compiled, 0)) : WriteAllAsync(request, compiled));
+        outcome = await ExceedNewerAsync(outcome, request, compiled, static (self, request, compiled) => self.WriteAllAsync(request, compiled));
         Finish(request, outcome, request.Mutations.Count > 1 ? WriteType.UnloggedBatch : WriteType.Simple, compiled);
     }
 
@@ -52,11 +42,8 @@ internal sealed class MutationSender(ExecutionServices services)
         {
             var hasCounted = outcome.Outcome.Required > 0;
             outcome = await WriteSomeAsync(request, compiled, increments: false);
-            if (outcome.NewerStamp is { } newer)
-            {
-                outcome = await StampAboveAsync(newer, outcome, request, compiled) ?? (await WriteSomeAsync(request, compiled, increments: false)).WithoutPromise;
-            }
-
+            outcome = await ExceedNewerAsync(
+                outcome, request, compiled, static (self, request, compiled) => self.WriteSomeAsync(request, compiled, increments: false));
             outcome = hasCounted ? outcome.WithoutPromise : outcome;
         }
 
@@ -67,11 +54,8 @@ internal sealed class MutationSender(ExecutionServices services)
     public async ValueTask WriteLoggedAsync(ClientRequest request, CompiledStatement compiled)
     {
         var (outcome, type) = await TryWriteLoggedAsync(request, compiled);
-        if (outcome.NewerStamp is { } newer)
-        {
-            outcome = await StampAboveAsync(newer, outcome, request, compiled) ?? (await TryWriteLoggedAsync(request, compiled)).Outcome.WithoutPromise;
-        }
-
+        outcome = await ExceedNewerAsync(
+            outcome, request, compiled, static async (self, request, compiled) => (await self.TryWriteLoggedAsync(request, compiled)).Outcome);
         Finish(request, outcome, type, compiled);
     }
 
@@ -84,7 +68,7 @@ internal sealed class MutationSender(ExecutionServices services)
     }
 
     private async ValueTask<WriteOutcome> WriteAllAsync(ClientRequest request, CompiledStatement compiled) =>
-        JointOutcome.Of(await services.Retry.WriteAllAsync(RequestsOf(request, compiled)));
+        JointOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(RequestsOf(request, compiled)));
 
     /// <summary>Those that add to counters, or the others.</summary>
     private async ValueTask<WriteOutcome> WriteSomeAsync(ClientRequest request, CompiledStatement compiled, bool increments)
@@ -98,8 +82,13 @@ internal sealed class MutationSender(ExecutionServices services)
             }
         }
 
-        return some is [var only] ? await services.Retry.WriteAsync(only) : JointOutcome.Of(await services.Retry.WriteAllAsync(some));
+        return some is [var only] ? await services.Coordinators.Writes.WriteAsync(only) : JointOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(some));
     }
+
+    /// <summary>If a replica had a newer node-assigned timestamp, moves the mutations above it and writes them once more.</summary>
+    private async ValueTask<WriteOutcome> ExceedNewerAsync(
+        WriteOutcome first, ClientRequest request, CompiledStatement compiled, Func<MutationSender, ClientRequest, CompiledStatement, ValueTask<WriteOutcome>> write) =>
+        first.NewerStamp is not { } newer ? first : await StampAboveAsync(newer, first, request, compiled) ?? (await write(this, request, compiled)).WithoutPromise;
 
     /// <summary>
     /// Shifts all mutations by the same amount, so that the request stays newer or older than another write as a whole. Only a timestamp that is far ahead stays in the partitions that have it.
@@ -108,7 +97,7 @@ internal sealed class MutationSender(ExecutionServices services)
     /// <returns>Null: the mutations must be written again. Otherwise the request's outcome.</returns>
     private async Task<WriteOutcome?> StampAboveAsync(WriteTimestamp bound, WriteOutcome first, ClientRequest request, CompiledStatement compiled)
     {
-        var (stored, stamp, writes) = (services.StoredTimestamps, request.Mutations.ClockStamp!.Value, RequestsOf(request, compiled));
+        var (stored, stamp, writes) = (new StoredTimestamps(services.Coordinators.Reads, services.Time), request.Mutations.ClockStamp!.Value, RequestsOf(request, compiled));
         var newest = new List<WriteTimestamp?>(writes.Length);
         foreach (var some in writes.Chunk(ReadsAtOnce))
         {

@@ -17,7 +17,7 @@ namespace Coterie.Server.Cql.Execution;
 /// </summary>
 internal sealed class RequestDispatcher : IRequestDispatcher
 {
-    private readonly ExecutionServices _services;
+    private readonly CqlServices _services;
     private readonly SelectExecutor _select;
     private readonly ModificationExecutor _modifications;
     private readonly BatchExecutor _batches;
@@ -25,7 +25,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     private readonly DescribeExecutor _describe;
     private readonly AccessExecutor _roles;
 
-    public RequestDispatcher(ExecutionServices services, LeaderBatches leaderBatches)
+    public RequestDispatcher(CqlServices services, LeaderBatches leaderBatches)
     {
         _services = services;
         _select = new SelectExecutor(services);
@@ -35,7 +35,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         _batches = new BatchExecutor(services, _modifications, conditional, sender, leaderBatches);
         _schema = new SchemaExecutor(services);
         _describe = new DescribeExecutor(services);
-        _roles = new AccessExecutor(services, services.Passwords);
+        _roles = new AccessExecutor(services, services.Access.Passwords);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
@@ -61,7 +61,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     {
         try
         {
-            if (!await _services.RefreshMetadata())
+            if (!await _services.Metadata.RefreshAsync())
             {
                 Fail(request, unknown);
                 return;
@@ -115,7 +115,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
                 break;
             case Opcode.Options:
                 Answer.Begin(request);
-                SupportedMessage.Write(request.Response, _services.ProtocolVersionMax());
+                SupportedMessage.Write(request.Response);
                 Answer.End(request, Opcode.Supported);
                 break;
             case Opcode.Startup:
@@ -162,7 +162,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         request.IsParsed = true;
         request.Kind = RequestKind.Write;
         request.Trace?.Execute("Execute batch of CQL3 queries", $"The batch has {request.Statements.Count} statements", new TraceSubject("BATCH", request.Keyspace, null, null), TraceParameters.Of(request));
-        return _services.Shares.Of(request.Session.Login) is { } turns ? RunBatchInTurnAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
+        return _services.Access.Shares.Of(request.Session.Login) is { } turns ? RunBatchInTurnAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
     }
 
     private ValueTask RunAsync(ClientRequest request, in StatementContext statement)
@@ -173,8 +173,8 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             TraceSubject.Of(statement),
             TraceParameters.Of(request, statement));
         request.Statement = statement;
-        _services.Access.Check(request.Session, statement.Compiled.Plan);
-        return _services.Shares.Of(request.Session.Login) is { } turns && RoleShares.Counts(statement.Compiled.Plan)
+        _services.Access.Control.Check(request.Session, statement.Compiled.Plan);
+        return _services.Access.Shares.Of(request.Session.Login) is { } turns && RoleShares.Counts(statement.Compiled.Plan)
             ? RunInTurnAsync(turns, request, statement)
             : RunPlanAsync(request, statement);
     }
@@ -248,7 +248,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         async ValueTask NoteAsync(string text)
         {
             await change;
-            _services.Audit.Note(new AuditEvent(AuditKind.Changed, request.Session.Login?.Role, request.Connection.RemoteEndPoint, text));
+            _services.Access.Audit.Note(new AuditEvent(AuditKind.Changed, request.Session.Login?.Role, request.Connection.RemoteEndPoint, text));
         }
     }
 
@@ -304,21 +304,21 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             throw ClientErrorException.Protocol($"Unknown compression algorithm: {compression}; {Lz4Body.Name} is supported");
         }
 
-        request.Session.Start(startup.Compression is not null, startup.Options, needsLogin: _services.Logins is not null);
+        request.Session.Start(startup.Compression is not null, startup.Options, needsLogin: _services.Access.Logins is not null);
         Answer.Begin(request);
-        if (_services.Logins is not null)
+        if (_services.Access.Logins is not null)
         {
             request.Response.WriteString(Logins.Authenticator);
         }
 
-        Answer.End(request, _services.Logins is not null ? Opcode.Authenticate : Opcode.Ready);
+        Answer.End(request, _services.Access.Logins is not null ? Opcode.Authenticate : Opcode.Ready);
     }
 
     private async ValueTask LogInAsync(ClientRequest request, ReadOnlyMemory<byte> token)
     {
         try
         {
-            request.Session.Admit(await _services.Logins!.LogInAsync(request.Connection.RemoteEndPoint, token));
+            request.Session.Admit(await _services.Access.Logins!.LogInAsync(request.Connection.RemoteEndPoint, token));
         }
         finally
         {
@@ -350,7 +350,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
 
         if (CqlErrors.CodeOf(e) == ErrorCode.Unauthorized)
         {
-            _services.Audit.Note(new AuditEvent(AuditKind.Refused, request.Session.Login?.Role, request.Connection.RemoteEndPoint, e.Message));
+            _services.Access.Audit.Note(new AuditEvent(AuditKind.Refused, request.Session.Login?.Role, request.Connection.RemoteEndPoint, e.Message));
         }
 
         Answer.Error(request, e);

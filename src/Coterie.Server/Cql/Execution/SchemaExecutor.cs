@@ -9,7 +9,7 @@ using Coterie.Server.Cql.Messages;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>Executes what changes the metadata (CREATE, ALTER, DROP, TRUNCATE) by agreement, and USE.</summary>
-internal sealed class SchemaExecutor(ExecutionServices services)
+internal sealed class SchemaExecutor(CqlServices services)
 {
     public async ValueTask ChangeAsync(ClientRequest request, SchemaPlan plan)
     {
@@ -18,7 +18,7 @@ internal sealed class SchemaExecutor(ExecutionServices services)
             throw ClientErrorException.Invalid($"{plan.Keyspace} keyspace is not user-modifiable.");
         }
 
-        var result = await services.Changer.ChangeAsync(Owned(request, plan.Change), services.Stopping);
+        var result = await services.Metadata.ChangeAsync(Owned(request, plan.Change), services.Stopping);
         ThrowIfRefused(result.Outcome, plan);
         request.Warnings = [.. new[] { plan.Warning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning }.OfType<string>()];
         Answer.Begin(request);

@@ -17,7 +17,7 @@ namespace Coterie.Server.Cql.Execution;
 /// Executes SELECT: reads one page, one read after the other, projects the rows as they come, and says where the next page begins.
 /// Aggregates read all pages and answer with one row. System tables are read here too; only where the rows come from differs.
 /// </summary>
-internal sealed class SelectExecutor(ExecutionServices services)
+internal sealed class SelectExecutor(CqlServices services)
 {
     private readonly BoundedPool<ResultPage> _pages = new(Limits.CoordinatedReadsMax, static () => new ResultPage());
     private volatile PagingState? _paging;
@@ -39,11 +39,6 @@ internal sealed class SelectExecutor(ExecutionServices services)
                     // It was one of many such that began before one of them was answered, and showed how large they are.
                     turn = await services.Large.TakeForAnswerAsync(request, statement);
                     outcome = await ReadAsync(request, statement, command, requirement);
-                }
-
-                if (!outcome.Outcome.IsSuccess)
-                {
-                    outcome = await services.Retry.AfterAsync(outcome, RequestOf(request, statement, command, requirement));
                 }
 
                 page.Vote = Vote.Join(page.Vote, outcome.Vote);
@@ -105,7 +100,7 @@ internal sealed class SelectExecutor(ExecutionServices services)
         var table = statement.Compiled.Table!;
         if (statement.Compiled.Keyspace is not null)
         {
-            return services.Reads.ReadAsync(RequestOf(request, statement, command, requirement));
+            return services.Coordinators.Reads.ReadAsync(RequestOf(request, statement, command, requirement));
         }
 
         return table.Keyspace == SystemTableDefinitions.Traces

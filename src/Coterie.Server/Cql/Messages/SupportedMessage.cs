@@ -6,13 +6,12 @@ namespace Coterie.Server.Cql.Messages;
 /// <summary>SUPPORTED (native protocol v4 §4.2.4): a [string multimap]. Python's driver fails without COMPRESSION.</summary>
 internal static class SupportedMessage
 {
-    /// <param name="maximum">The highest version that is offered.</param>
-    public static void Write(FrameWriter frame, byte maximum)
+    public static void Write(FrameWriter frame)
     {
         frame.WriteShort(3);
         Write(frame, "COMPRESSION", [Lz4Body.Name]);
         Write(frame, "CQL_VERSION", [SystemSource.CqlVersion]);
-        Write(frame, "PROTOCOL_VERSIONS", ProtocolVersions.Names(maximum));
+        Write(frame, "PROTOCOL_VERSIONS", ProtocolVersions.Names());
     }
 
     private static void Write(FrameWriter frame, string key, string[] values)

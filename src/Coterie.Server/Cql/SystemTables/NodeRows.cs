@@ -24,7 +24,7 @@ internal static class NodeRows
         row["gossip_generation"] = SystemValue.Int((int)source.StartedAtSeconds);
         row["listen_address"] = SystemValue.Inet(self.PeerAddress.Address);
         row["listen_port"] = SystemValue.Int(self.PeerAddress.Port);
-        row["native_protocol_version"] = SystemValue.Text(source.NativeProtocolVersion);
+        row["native_protocol_version"] = SystemValue.Text(SystemSource.NativeProtocolVersion);
         row["partitioner"] = SystemValue.Text(Partitioner.CassandraName);
         row["rpc_address"] = SystemValue.Inet(self.CqlAddress.Address);
         row["rpc_port"] = SystemValue.Int(self.CqlAddress.Port);

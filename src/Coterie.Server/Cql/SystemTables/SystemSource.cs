@@ -17,5 +17,5 @@ internal readonly record struct SystemSource(ClusterMetadata Metadata, NodeId Se
     /// <summary>Whether clients have been told of a peer (<see cref="Server.Cql.Events.AnnouncedNodes"/>).</summary>
     public Func<NodeId, bool> IsAnnounced { get; init; } = static _ => true;
 
-    public string NativeProtocolVersion => ProtocolVersions.MaximumAt(Metadata.FormatLevel).ToString(CultureInfo.InvariantCulture);
+    public static string NativeProtocolVersion => ProtocolVersions.Maximum.ToString(CultureInfo.InvariantCulture);
 }

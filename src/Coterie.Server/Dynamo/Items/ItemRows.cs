@@ -55,7 +55,7 @@ internal sealed class ItemRows(ExecutionServices services)
             Requirement = quorum,
             BeforeWrite = beforeWrite,
         };
-        var written = await services.ConditionalWrites.WriteAsync(request);
+        var written = await services.Coordinators.ConditionalWrites.WriteAsync(request);
         if (written.IsTooLarge)
         {
             throw DynamoException.Validation("The items of one partition are too large for one transaction");
@@ -75,20 +75,20 @@ internal sealed class ItemRows(ExecutionServices services)
         {
             IsStampedByClock = isStampedByClock,
         };
-        var written = await services.Writes.WriteAsync(request);
+        var written = await services.Coordinators.Writes.WriteAsync(request);
         if (table.Mode == TableMode.Eventual && written.Outcome.Result is RequestResult.Unavailable or RequestResult.Timeout)
         {
-            written = await services.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
+            written = await services.Coordinators.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
         }
 
         // Throttling promises that nothing was written, and without a leader some replicas may have it.
         Check((table.Mode == TableMode.Eventual && written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise : written).Outcome);
-        if (written.NewerStamp is not { } bound || !services.StoredTimestamps.IsFarAhead(bound))
+        if (written.NewerStamp is not { } bound || !new StoredTimestamps(services.Coordinators.Reads, services.Time).IsFarAhead(bound))
         {
             return written.NewerStamp;
         }
 
-        var newest = await services.StoredTimestamps.NewestUnderAsync(request, bound);
+        var newest = await new StoredTimestamps(services.Coordinators.Reads, services.Time).NewestUnderAsync(request, bound);
         Check(newest is null ? written.Outcome with { Result = RequestResult.Timeout } : written.Outcome);
         return newest == bound || newest!.Value.CompareTo(NewestTimestamp.OfMutation(mutation.Span)) > 0 ? newest : null;
     }
@@ -111,7 +111,7 @@ internal sealed class ItemRows(ExecutionServices services)
     private async ValueTask<ReadOutcome> ReadAsync(DynamoTable table, TableSchema rows, ReadCommand command, ConsistencyLevel level)
     {
         var isOfPartition = command.PartitionKey is not null;
-        var read = await services.Reads.ReadAsync(
+        var read = await services.Coordinators.Reads.ReadAsync(
             new ReadRequest(table.Keyspace, rows, command, Required(table, level), isOfPartition ? services.Timeouts.Read : services.Timeouts.Range, WantVote: false)
             {
                 AnyReplica = level == ConsistencyLevel.One,

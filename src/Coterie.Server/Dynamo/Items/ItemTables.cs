@@ -24,7 +24,7 @@ internal sealed class ItemTables(ExecutionServices services)
     {
         if (services.Metadata.Current.NextStorageId <= table.Value)
         {
-            await services.RefreshMetadata();
+            await services.Metadata.RefreshAsync();
         }
 
         var catalog = Catalog;
@@ -39,7 +39,7 @@ internal sealed class ItemTables(ExecutionServices services)
             return records;
         }
 
-        var created = await ChangeAsync(new CreateTable(TransactionRecord.TableOf(keyspace, services.Ids.NextGuid(), services.Time.GetUtcNow()), IfNotExists: true), keyspace);
+        var created = await ChangeAsync(new CreateTable(TransactionRecord.TableOf(keyspace, services.Cluster.Ids.NextGuid(), services.Time.GetUtcNow()), IfNotExists: true), keyspace);
         return new DynamoCatalog(created.Metadata).TransactionsOf(keyspace) ?? throw (created.Metadata.Table(keyspace, TransactionRecord.TableName) is null
             ? DynamoException.NotFound(keyspace)
             : DynamoException.Validation($"Transactions need the table {keyspace}.{TransactionRecord.TableName}, and a user has one of that name"));
@@ -73,7 +73,7 @@ internal sealed class ItemTables(ExecutionServices services)
 
     private async Task<ChangeOutcome> ChangeAsync(MetadataChange change, string table)
     {
-        var outcome = (await services.Changer.ChangeAsync(change, services.Stopping)).Outcome;
+        var outcome = (await services.Metadata.ChangeAsync(change, services.Stopping)).Outcome;
         return outcome.Refusal switch
         {
             ChangeRefusal.None => outcome,

@@ -21,7 +21,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
             return;
         }
 
-        var (records, attempt) = (await tables.RecordsOfAsync(plan.Actions[0].Table.Keyspace.Name), services.Ids.NextGuid());
+        var (records, attempt) = (await tables.RecordsOfAsync(plan.Actions[0].Table.Keyspace.Name), services.Cluster.Ids.NextGuid());
         var due = rows.NowSeconds + (long)Math.Ceiling(2 * services.Timeouts.Write.TotalSeconds);
         var record = new TransactionRecord(
             plan.Token ?? TransactionRecord.NameOf(attempt), attempt, TransactionState.Pending, plan.Request, due, [.. plan.Actions.Select(static action => (action.Table.Schema.StorageId, action.Key.Attributes))]);

@@ -40,7 +40,7 @@ internal sealed class PartitionHolds(ExecutionServices services)
         PartitionHold? found = null;
         var read = PartitionHold.ReadOf(partition.Table.StorageId, partition.Key, services.Time.GetUtcNow().ToUnixTimeSeconds());
         var request = new ConditionalRequest(partition.Keyspace, partition.Table, read, rows => decide(found = PartitionHold.In(rows)), expectsNothing, services.Timeouts.WriteOf(bytes));
-        ItemRows.Check((await services.ConditionalWrites.WriteAsync(request)).Outcome);
+        ItemRows.Check((await services.Coordinators.ConditionalWrites.WriteAsync(request)).Outcome);
         return found;
     }
 }

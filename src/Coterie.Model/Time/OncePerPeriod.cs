@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 
-namespace Coterie.Host.Dynamo;
+namespace Coterie.Model.Time;
 
 /// <summary>Picks what is worth a line in a log: the first of its kind in each period, and only so many kinds.</summary>
-internal sealed class OncePerPeriod<TKind>(TimeSpan length, int kindsMax, TimeProvider time)
+public sealed class OncePerPeriod<TKind>(TimeSpan length, int kindsMax, TimeProvider time)
     where TKind : notnull
 {
     private Period _period = new(time.GetTimestamp());

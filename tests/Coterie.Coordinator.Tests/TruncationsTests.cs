@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Metadata;
-using Coterie.Coordinator;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
-namespace Coterie.Server.Tests.Execution;
+namespace Coterie.Coordinator.Tests;
 
 /// <summary>After which outcomes a request is tried once more, and on which table.</summary>
 public sealed class TruncationsTests
@@ -34,12 +33,16 @@ public sealed class TruncationsTests
     private static async Task<uint?> MetAsync(RequestResult result, TableSchema? now)
     {
         var view = new View();
-        var truncations = new Truncations(view, () =>
+        var cluster = new TestCluster().Context with
         {
-            view.Has(now);
-            return ValueTask.CompletedTask;
-        });
-        return (await truncations.MetAsync(Table(Known, 1), new RequestOutcome(result, 2, 0, 2, DataPresent: false)))?.StorageId.Value;
+            Metadata = view,
+            CatchUpAsync = () =>
+            {
+                view.Has(now);
+                return ValueTask.CompletedTask;
+            },
+        };
+        return (await cluster.FindTruncatedAsync(Table(Known, 1), result))?.StorageId.Value;
     }
 
     private static TableSchema Table(Guid id, uint storage) => new("k", "t", id, new StorageId(storage), [], TableOptions.Default);

@@ -1,6 +1,4 @@
-using Coterie.Model.Threading;
-
-namespace Coterie.Coordinator.Hints;
+namespace Coterie.Model.Threading;
 
 /// <summary>
 /// What a background loop waits for: that someone signals, or that a time has passed. A signal is not lost when nobody waits. Not a timed wait on a

@@ -1,7 +1,7 @@
 using Coterie.Model.Ids;
 using Coterie.Model.Threading;
 
-namespace Coterie.Coordinator.Paxos;
+namespace Coterie.Coordinator.Contention;
 
 /// <summary>Conditional writes of one partition through this node take turns: rivals that could have waited for one another would only trip each other.</summary>
 internal sealed class PartitionTurns

@@ -1,0 +1,28 @@
+using Coterie.Cluster.Membership;
+using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Ids;
+
+namespace Coterie.Cluster;
+
+/// <summary>This node's view of the cluster, and its means to reach the other nodes.</summary>
+public sealed record ClusterContext
+{
+    public required NodeId Self { get; init; }
+
+    public required IMessenger Messenger { get; init; }
+
+    public required IMetadataView Metadata { get; init; }
+
+    /// <summary>Fetches the metadata of the highest epoch that a peer's message has carried. Completes at once if this node has it.</summary>
+    public required Func<ValueTask> CatchUpAsync { get; init; }
+
+    public required ReplicaMaps Maps { get; init; }
+
+    public required ILiveness Liveness { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    public required IdSource Ids { get; init; }
+}
