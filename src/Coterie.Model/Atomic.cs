@@ -1,9 +1,9 @@
 namespace Coterie.Model;
 
-/// <summary>What <see cref="Interlocked"/> lacks.</summary>
+/// <summary>Atomic operations that <see cref="Interlocked"/> does not provide.</summary>
 public static class Atomic
 {
-    /// <summary>Makes the value at least this. From any thread, without a lock.</summary>
+    /// <summary>Atomically raises the value to at least the given minimum. Thread-safe and lock-free.</summary>
     public static void Raise(ref long value, long least)
     {
         for (var seen = Volatile.Read(ref value); seen < least;)

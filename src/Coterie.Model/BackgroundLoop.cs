@@ -2,10 +2,10 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Model;
 
-/// <summary>Something that is done again and again beside everything else, from <see cref="Start"/> until it is disposed of.</summary>
+/// <summary>A supervised background task that runs from <see cref="Start"/> until it is disposed.</summary>
 /// <remarks>
-/// A loop that throws is reported and starts again after a pause. Without it the node would look healthy and, say, never move a range again. Stopping the node
-/// instead would stop all nodes in turn, since they run the same loops on the same metadata.
+/// A loop that throws is reported and restarted after a pause. Otherwise the node would look healthy but might, for example, never move a
+/// range again. Stopping the node instead would stop every node in turn, since all run the same loops on the same metadata.
 /// </remarks>
 public abstract class BackgroundLoop : IAsyncDisposable
 {
@@ -17,10 +17,10 @@ public abstract class BackgroundLoop : IAsyncDisposable
 
     protected BackgroundLoop() => Stopping = _stopping.Token;
 
-    /// <summary>Cancelled when it is to end.</summary>
+    /// <summary>Cancelled when the loop must stop.</summary>
     protected CancellationToken Stopping { get; }
 
-    /// <summary>On the caller's scheduler.</summary>
+    /// <summary>Starts the loop on the caller's scheduler.</summary>
     /// <param name="failed">Called each time that the loop throws.</param>
     public void Start(TimeProvider time, Action<Exception> failed)
     {
@@ -31,7 +31,7 @@ public abstract class BackgroundLoop : IAsyncDisposable
     /// <summary>Ends the loop's current or next <see cref="WaitAsync"/>.</summary>
     public void Signal() => _wakeUp?.Signal();
 
-    /// <summary>Completes when it has ended.</summary>
+    /// <summary>Cancels the loop and waits for it to end.</summary>
     public virtual async ValueTask DisposeAsync()
     {
         _stopping.Cancel();
@@ -42,7 +42,7 @@ public abstract class BackgroundLoop : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>All of it: ends by itself, or when <see cref="Stopping"/> throws.</summary>
+    /// <summary>Runs the whole loop, until it finishes or <see cref="Stopping"/> is cancelled.</summary>
     protected abstract Task RunAsync();
 
     /// <summary>Waits for <see cref="Signal"/>, the end of the loop, or the timeout if there is one.</summary>

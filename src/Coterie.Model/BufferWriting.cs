@@ -3,7 +3,8 @@ using System.Buffers;
 namespace Coterie;
 
 /// <summary>
-/// What <c>Write</c> means in all of Coterie, in place of <see cref="BuffersExtensions"/>: the room is asked for at once. Asked for piece by piece, a buffer that grows copies what it has for each piece.
+/// Replaces the <c>Write</c> of <see cref="BuffersExtensions"/> throughout Coterie. It reserves all space at once, because a growing buffer
+/// would otherwise copy its contents for each chunk.
 /// </summary>
 public static class BufferWriting
 {

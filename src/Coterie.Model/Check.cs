@@ -4,9 +4,9 @@ using System.Runtime.CompilerServices;
 namespace Coterie.Model;
 
 /// <summary>
-/// Invariants, checked in Release too. <see cref="That"/> guards stored data, the ring and replication: when it fails the node
-/// stops, since being down is better than being wrong. <see cref="Request"/> guards one request and fails only that, so that one
-/// poisonous query cannot take down each coordinator in turn.
+/// Invariant checks that also run in Release builds. <see cref="That"/> guards stored data, the ring and replication: a failure stops the
+/// node, since being down is better than being wrong. <see cref="Request"/> fails only the current request, so that one poison query cannot
+/// take down each coordinator in turn.
 /// </summary>
 public static class Check
 {
@@ -19,7 +19,7 @@ public static class Check
         }
     }
 
-    /// <exception cref="BrokenRequestException">The condition is false: this request fails, the node lives.</exception>
+    /// <exception cref="BrokenRequestException">The condition is false: the request fails, but the node keeps running.</exception>
     public static void Request([DoesNotReturnIf(false)] bool condition, [CallerArgumentExpression(nameof(condition))] string what = "")
     {
         if (!condition)
@@ -29,8 +29,8 @@ public static class Check
     }
 }
 
-/// <summary>Something that must always be true is not. Whoever owns the node stops it.</summary>
+/// <summary>Thrown when an invariant is violated. The node's host must stop the node.</summary>
 public sealed class BrokenInvariantException(string what) : Exception($"Broken invariant: {what}");
 
-/// <summary>One request met something that must not be. It is answered with a server error and counted.</summary>
+/// <summary>Thrown when a check fails within one request. The client gets a server error, and the failure is counted.</summary>
 public sealed class BrokenRequestException(string what) : Exception($"Broken request: {what}");

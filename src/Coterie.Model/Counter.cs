@@ -1,6 +1,6 @@
 namespace Coterie.Model;
 
-/// <summary>Counts events since the start. Any thread may add to it, and any may read it at any time.</summary>
+/// <summary>A thread-safe counter of events since startup.</summary>
 public sealed class Counter
 {
     private long _value;

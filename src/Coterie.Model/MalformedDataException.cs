@@ -1,7 +1,7 @@
 namespace Coterie.Model;
 
 /// <summary>
-/// Bytes from a disk, a peer or a client are not what they claim to be. The only exception a decoder in this project throws on bad
-/// input; the edge that owns the input turns it into an error answer, a closed connection or a refused store.
+/// Thrown when bytes from disk, a peer or a client are invalid. It is the only exception that this project's decoders throw on bad input.
+/// The code that received the input turns it into an error reply, a closed connection or a refused store.
 /// </summary>
 public class MalformedDataException(string message) : Exception(message);

@@ -1,7 +1,7 @@
 namespace Coterie.Model;
 
 /// <summary>
-/// Well formed, and larger than is allowed. A client is told that its request is invalid, not that it broke the protocol: drivers give up a
-/// connection, and then the node, for the latter.
+/// Thrown for well-formed input that exceeds a limit. The client gets an Invalid error, not a protocol error, which would make drivers drop
+/// the connection and then the node.
 /// </summary>
 public sealed class OverLimitException(string message) : MalformedDataException(message);

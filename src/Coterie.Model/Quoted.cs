@@ -1,6 +1,6 @@
 namespace Coterie.Model;
 
-/// <summary>What somebody sent, in a message about it: it may be of any length and of any characters, so a message shows its beginning, on one line.</summary>
+/// <summary>Makes untrusted text fit on one line of an error message: truncates it and replaces control characters.</summary>
 public static class Quoted
 {
     private const int Shown = 64;

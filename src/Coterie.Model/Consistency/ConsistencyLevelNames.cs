@@ -1,6 +1,6 @@
 namespace Coterie.Model.Consistency;
 
-/// <summary>The levels as CQL writes them: <c>LOCAL_QUORUM</c>.</summary>
+/// <summary>Parses and formats the CQL names of consistency levels, such as <c>LOCAL_QUORUM</c>.</summary>
 public static class ConsistencyLevelNames
 {
     private static readonly SortedDictionary<string, ConsistencyLevel> Levels = new(StringComparer.OrdinalIgnoreCase)
@@ -18,10 +18,10 @@ public static class ConsistencyLevelNames
         ["LOCAL_SERIAL"] = ConsistencyLevel.LocalSerial,
     };
 
-    /// <summary>How many levels there are. Their numbers begin at 0 and leave none out.</summary>
+    /// <summary>The number of levels. Their numeric values are contiguous from 0.</summary>
     public static int Count => Levels.Count;
 
-    /// <summary>All names, as a list in a sentence.</summary>
+    /// <summary>All names, separated by commas.</summary>
     public static string All { get; } = string.Join(", ", Levels.Keys);
 
     public static bool TryParse(string text, out ConsistencyLevel level) => Levels.TryGetValue(text, out level);

@@ -1,14 +1,14 @@
 namespace Coterie.Model.Consistency;
 
-/// <summary>The arithmetic of quorums: which <see cref="ReplicaRequirement"/> a consistency level names.</summary>
+/// <summary>Quorum arithmetic: maps a consistency level to a <see cref="ReplicaRequirement"/>.</summary>
 public static class ReplicaCounts
 {
-    /// <summary>A majority: ⌊n/2⌋ + 1. Any two of them have a replica in common.</summary>
+    /// <summary>The size of a majority: ⌊n/2⌋ + 1. Any two majorities share a replica.</summary>
     public static int Majority(int replicas) => (replicas / 2) + 1;
 
     /// <param name="replicasByDatacenter">The keyspace's replication factor in each data centre.</param>
-    /// <param name="localDatacenter">The coordinator's.</param>
-    /// <exception cref="ArgumentException">SERIAL and LOCAL_SERIAL, which are refused before they come here.</exception>
+    /// <param name="localDatacenter">The coordinator's data centre.</param>
+    /// <exception cref="ArgumentException">The level is SERIAL or LOCAL_SERIAL, which callers must handle first.</exception>
     public static ReplicaRequirement For(ConsistencyLevel level, IReadOnlyDictionary<string, int> replicasByDatacenter, string localDatacenter) => level switch
     {
         ConsistencyLevel.Any => new(RequirementScope.Anywhere, 1, HintSuffices: true),
@@ -23,7 +23,7 @@ public static class ReplicaCounts
         _ => throw new ArgumentException($"{level} does not name a number of replicas.", nameof(level)),
     };
 
-    /// <summary>Replicas in a data centre; none where the keyspace has none, so that a local level cannot be met there.</summary>
+    /// <summary>The replication factor in a data centre; 0 if it has no replicas, so that a LOCAL level cannot be met there.</summary>
     private static int In(IReadOnlyDictionary<string, int> replicasByDatacenter, string datacenter) =>
         replicasByDatacenter.TryGetValue(datacenter, out var replicas) ? replicas : 0;
 

@@ -1,17 +1,17 @@
 namespace Coterie.Model.Consistency;
 
-/// <summary>
-/// How many replicas must answer: a count, and where. The coordinator's cores know only this; consistency levels are names for it.
-/// </summary>
+/// <summary>How many replicas must reply, and where. The coordinator's state machines use this in place of consistency levels.</summary>
 /// <param name="Scope">Which replicas count.</param>
-/// <param name="Count">How many of them; for <see cref="RequirementScope.EachDatacenter"/> it is not used: a majority of each counts.</param>
+/// <param name="Count">
+/// The number of replicas required. Unused for <see cref="RequirementScope.EachDatacenter"/>, which needs a majority in each.
+/// </param>
 /// <param name="HintSuffices">True only for ANY: a durable hint is enough.</param>
 public readonly record struct ReplicaRequirement(RequirementScope Scope, int Count, bool HintSuffices = false)
 {
-    /// <summary>What <see cref="Count"/> is, where the number of copies has changed since.</summary>
+    /// <summary>The rule behind <see cref="Count"/>, used to recompute it if the replication factor has changed.</summary>
     public ReplicaShare Share { get; init; }
 
-    /// <summary>How many must answer of a number of copies.</summary>
+    /// <summary>Returns how many replies are required for the given replication factor.</summary>
     public int In(int replicas) => Share switch
     {
         ReplicaShare.Majority => ReplicaCounts.Majority(replicas),
@@ -20,10 +20,10 @@ public readonly record struct ReplicaRequirement(RequirementScope Scope, int Cou
     };
 }
 
-/// <summary>Which part of the replicas a requirement means.</summary>
+/// <summary>How a requirement scales with the replication factor.</summary>
 public enum ReplicaShare : byte
 {
-    /// <summary>So many, whatever the number of copies.</summary>
+    /// <summary>A fixed count, independent of the replication factor.</summary>
     Count = 0,
 
     Majority = 1,
@@ -33,7 +33,7 @@ public enum ReplicaShare : byte
 
 public enum RequirementScope : byte
 {
-    /// <summary>Replicas anywhere count.</summary>
+    /// <summary>Replicas in any data centre count.</summary>
     Anywhere = 0,
 
     /// <summary>Only replicas in the coordinator's data centre count (LOCAL_ONE, LOCAL_QUORUM).</summary>

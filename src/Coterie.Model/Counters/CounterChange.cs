@@ -5,18 +5,18 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Counters;
 
-/// <summary>One change of one counter by one replica: its raised sum, and an element for each increment with an id.</summary>
+/// <summary>One replica's update of one counter: its new sum, plus an element for each increment that has a request id.</summary>
 /// <param name="own">The key of the replica's sum.</param>
 internal sealed class CounterChange(ReadOnlyMemory<byte> own, WriteTimestamp stamp)
 {
     private readonly SortedDictionary<byte[], long> _ids = new(ByteOrder.Instance);
 
-    /// <summary>The timestamps of the tombstones of folded ids.</summary>
+    /// <summary>The tombstone timestamps of request ids that were already folded into a sum.</summary>
     private readonly SortedDictionary<byte[], WriteTimestamp> _folded = new(ByteOrder.Instance);
     private long _sum;
     private bool _hasSum;
 
-    /// <param name="row">As the replica has it; empty: it has none.</param>
+    /// <param name="row">The replica's stored row; empty if it has none.</param>
     /// <param name="hasIds">Whether any of the increments has an id.</param>
     public void Begin(ReadOnlySpan<byte> row, ColumnId column, bool hasIds)
     {
@@ -55,7 +55,7 @@ internal sealed class CounterChange(ReadOnlyMemory<byte> own, WriteTimestamp sta
 
     public void AddById(byte[] element, long amount) => _ids[element] = unchecked(_ids.GetValueOrDefault(element) + amount);
 
-    /// <summary>Writes the elements in key order. A retry of a folded id gets the timestamp of its tombstone, which wins the tie.</summary>
+    /// <summary>Writes the elements in key order. A retried, already folded id gets its tombstone's timestamp and loses the tie.</summary>
     public void Write(scoped ref RowWriter writer)
     {
         if (_hasSum)

@@ -6,9 +6,8 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Counters;
 
 /// <summary>
-/// One of the elements of which a counter column consists: what one replica has counted, under its counting identity, or what a client has added by an id of its own, which is the same however often it
-/// is written. The value of the column is the sum of those that are alive.
-/// Format: docs/formats.md.
+/// An element of a counter column: either one replica's sum, keyed by its counting identity, or one increment, keyed by the client's
+/// request id so that retries are idempotent. The counter's value is the sum of its live elements. Format: docs/formats.md.
 /// </summary>
 public static class CounterElement
 {
@@ -19,17 +18,20 @@ public static class CounterElement
     private const byte OfId = 1;
     private const byte OfFoldedIds = 2;
 
-    /// <summary>The key of the sum of folded ids (<see cref="IdFold"/>). Up to 0.9.0, each replica had such a sum, with its identity in place of the zeros.</summary>
+    /// <summary>
+    /// The key of the sum of folded ids (<see cref="IdFold"/>). Versions up to 0.9.0 keep one such sum per replica, with its identity in
+    /// place of the zeros.
+    /// </summary>
     public static ReadOnlySpan<byte> KeyOfFoldedIds => [OfFoldedIds, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
     public static byte[] KeyOf(CountingId id) => [OfReplica, .. id.Value.ToByteArray(bigEndian: true)];
 
-    /// <param name="id">Of a client's request.</param>
+    /// <param name="id">The client's request id.</param>
     public static byte[] KeyOf(Guid id) => [OfId, .. id.ToByteArray(bigEndian: true)];
 
     public static bool IsOfId(ReadOnlySpan<byte> key) => key.Length == KeyBytes && key[0] == OfId;
 
-    /// <exception cref="MalformedDataException">Not 8 bytes.</exception>
+    /// <exception cref="MalformedDataException">The value is not 8 bytes long.</exception>
     public static long Read(ReadOnlySpan<byte> value) => value.Length == sizeof(long)
         ? BinaryPrimitives.ReadInt64BigEndian(value)
         : throw new MalformedDataException($"a part of a counter has {value.Length} bytes");

@@ -9,11 +9,11 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Counters;
 
 /// <summary>
-/// What clients add to the counters of one partition, gathered; and the mutation that it becomes: the sums that a replica had, each raised by all that was added to it. Pure.
-/// What has a client's id becomes an element of its own, and is added to a sum when nobody asks for it again.
+/// Collects increments to one partition's counters and turns them into a mutation that updates the replica's sums. Pure. An increment with
+/// a request id gets its own element, which is folded into a sum once retries are no longer expected.
 /// </summary>
 /// <remarks>
-/// An increment travels as a mutation that is never stored: each counter column has elements, whose keys only tell them apart, and whose values are added.
+/// Increments are sent as a mutation that is never stored. Its element values are the amounts to add; the keys only distinguish them.
 /// </remarks>
 public sealed class CounterIncrements
 {
@@ -23,7 +23,7 @@ public sealed class CounterIncrements
     private bool _isSorted = true;
 
     /// <summary>Checks that a mutation has increments and nothing else.</summary>
-    /// <exception cref="MalformedDataException">It has not.</exception>
+    /// <exception cref="MalformedDataException">The mutation contains something other than increments.</exception>
     public static void Validate(ReadOnlySpan<byte> mutation)
     {
         MutationReader.Validate(mutation);
@@ -51,8 +51,10 @@ public sealed class CounterIncrements
         }
     }
 
-    /// <param name="mutation">Valid, of the partition of those before, and kept as it is until this is cleared.</param>
-    /// <param name="id">The client's; null: none.</param>
+    /// <param name="mutation">
+    /// A valid mutation of the same partition as earlier ones. It must stay unchanged until <c>Clear</c> is called.
+    /// </param>
+    /// <param name="id">The client's request id, or null.</param>
     public void Add(ReadOnlyMemory<byte> mutation, Guid? id = null)
     {
         var element = id is { } given ? CounterElement.KeyOf(given) : [];
@@ -82,8 +84,8 @@ public sealed class CounterIncrements
         _isSorted = true;
     }
 
-    /// <summary>The rows that are counted in, as the replica has them.</summary>
-    /// <param name="mutation">Any of those that were added.</param>
+    /// <summary>Builds the command that reads the replica's current state of the affected rows.</summary>
+    /// <param name="mutation">Any one of the added mutations; it identifies the partition.</param>
     public ReadCommand Read(ReadOnlySpan<byte> mutation, long nowSeconds)
     {
         Sort();
@@ -115,11 +117,11 @@ public sealed class CounterIncrements
         };
     }
 
-    /// <summary>Writes the mutation that raises a replica's sums.</summary>
-    /// <param name="known">What the replica has of the partition; null: nothing.</param>
-    /// <param name="own">The key of its sums (<see cref="CounterElement.KeyOf(CountingId)"/>).</param>
-    /// <param name="stamp">Later than all of its elements so far, and than every deletion that it knows: <see cref="Floor"/>.</param>
-    /// <param name="mutation">Any of those that were added.</param>
+    /// <summary>Writes the mutation that adds the increments to the replica's sums.</summary>
+    /// <param name="known">The replica's stored rows of the partition; null if it has none.</param>
+    /// <param name="own">The element key of the replica's sums (<see cref="CounterElement.KeyOf(CountingId)"/>).</param>
+    /// <param name="stamp">Must be later than the replica's own elements and all known deletions; see <see cref="Floor"/>.</param>
+    /// <param name="mutation">Any one of the added mutations; it identifies the partition.</param>
     public void Write(PartitionRows? known, ReadOnlyMemory<byte> own, WriteTimestamp stamp, FormationTime formed, ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
     {
         Sort();
@@ -138,7 +140,7 @@ public sealed class CounterIncrements
         writer.Finish();
     }
 
-    /// <summary>The latest of what a new sum must be later than, or it would be lost: the replica's own elements, and deletions.</summary>
+    /// <summary>The newest timestamp of the replica's own elements and of deletions. A new sum must be later, or it is lost.</summary>
     public static WriteTimestamp Floor(PartitionRows? known, ReadOnlySpan<byte> element)
     {
         if (known is null)
@@ -184,7 +186,7 @@ public sealed class CounterIncrements
         return floor;
     }
 
-    /// <summary>Whether a row has no room for another increment with an id.</summary>
+    /// <summary>Whether the row has reached the limit on increments with request ids.</summary>
     public static bool IsFullOfIds(ReadOnlySpan<byte> row)
     {
         var ids = 0;
@@ -197,7 +199,7 @@ public sealed class CounterIncrements
         return ids >= Limits.CounterIdsMax;
     }
 
-    /// <summary>Rows are in the order of their keys, and so are the increments.</summary>
+    /// <summary>Finds the stored row for a key by scanning forward: rows and increments are both sorted by key.</summary>
     private static ReadOnlySpan<byte> RowOf(PartitionRows? known, ReadOnlySpan<byte> entryKey, ref int place)
     {
         if ((EntryKind)entryKey[0] == EntryKind.Static)
@@ -217,7 +219,7 @@ public sealed class CounterIncrements
         return default;
     }
 
-    /// <returns>Where the next row's increments begin.</returns>
+    /// <returns>The index of the next row's first increment.</returns>
     private int WriteRow(int first, ReadOnlySpan<byte> known, CounterChange change, IBufferWriter<byte> destination)
     {
         var writer = new RowWriter(destination);
@@ -248,7 +250,7 @@ public sealed class CounterIncrements
         return i;
     }
 
-    /// <summary>Of several requests with one id, which ask for the same, one counts. They stand together.</summary>
+    /// <summary>Finds the first request with this id; retries with the same id are adjacent and are not counted.</summary>
     private int FirstWith(byte[] element, int from, int at)
     {
         while (at > from && _increments[at - 1].Element.AsSpan().SequenceEqual(element))
@@ -274,8 +276,8 @@ public sealed class CounterIncrements
         }
     }
 
-    /// <param name="Element">Of the client's id; empty: it has none.</param>
-    /// <param name="Request">With which it came.</param>
+    /// <param name="Element">The element key for the client's request id; empty if there is no id.</param>
+    /// <param name="Request">The sequence number of the request that carried the increment.</param>
     private readonly record struct Increment(ReadOnlyMemory<byte> EntryKey, ColumnId Column, byte[] Element, int Request, long Amount) : IComparable<Increment>
     {
         public int CompareTo(Increment other)

@@ -7,27 +7,34 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Counters;
 
-/// <summary>Folds old increments with ids into one sum for each counter, and deletes their elements. Pure. See docs/decisions/0019-counters.md.</summary>
+/// <summary>
+/// Compacts a counter: folds old increments that have request ids into one sum and deletes their elements. Pure. See
+/// docs/decisions/0019-counters.md.
+/// </summary>
 /// <remarks>
-/// The result must be written by Paxos, on the row that it was computed from: two folds of one id would count it twice.
-/// A replica that has the sum must also have the tombstones of all ids in it. It may have missed earlier folds, so each one repeats the tombstones that are not yet swept.
+/// The result must be written with Paxos, conditional on the row that it was computed from: folding an id twice would count it twice. A
+/// replica that has the sum must also have the tombstones of all ids in it. It may have missed earlier folds, so each fold repeats the
+/// tombstones that are not yet swept.
 /// </remarks>
 /// <param name="Place">This node's index among the replicas.</param>
 /// <param name="Replicas">The number of replicas.</param>
 /// <param name="Before">Only ids that were written before this time are folded.</param>
 public readonly record struct IdFold(int Place, int Replicas, WriteTimestamp Before)
 {
-    /// <summary>A fold waits for this many ids, because it costs a Paxos round and repeats the tombstones.</summary>
+    /// <summary>The minimum number of ids per fold, because a fold costs a Paxos round and repeats the tombstones.</summary>
     internal const int IdsLeast = 16;
 
-    /// <summary>The index of the replica that folds an id. This shares the work, and keeps clear of nodes of 0.9.0, which fold their own share without Paxos.</summary>
+    /// <summary>
+    /// The index of the replica that folds an id. This spreads the work and avoids conflicts with 0.9.0 nodes, which fold their share
+    /// without Paxos.
+    /// </summary>
     /// <param name="element">The key of the id's element.</param>
     public static int OwnerOf(ReadOnlySpan<byte> element, int replicas) => (int)(XxHash3.HashToUInt64(element) % (ulong)replicas);
 
-    /// <summary>Whether any counter of the row has enough old ids.</summary>
+    /// <summary>Whether any counter in the row has enough old request ids to fold.</summary>
     public bool IsDue(ReadOnlySpan<byte> row) => DueColumns(row).Count > 0;
 
-    /// <summary>Writes the row that folds the old ids. False: there are too few, and nothing was written.</summary>
+    /// <summary>Writes the row that folds the old ids. Returns false and writes nothing if there are too few.</summary>
     public bool TryWrite(ReadOnlySpan<byte> row, DateTimeOffset now, IBufferWriter<byte> destination)
     {
         var columns = DueColumns(row);
@@ -49,7 +56,7 @@ public readonly record struct IdFold(int Place, int Replicas, WriteTimestamp Bef
         return true;
     }
 
-    /// <summary>The sum's timestamp is that of its newest part, not the current time. So a DELETE that races with the fold still removes it.</summary>
+    /// <summary>The sum gets its newest part's timestamp, not the current time, so a racing DELETE still removes it.</summary>
     private void WriteColumn(ReadOnlySpan<byte> row, ColumnId column, scoped in Cell tombstone, scoped ref RowWriter writer)
     {
         var (sum, newest) = (0L, WriteTimestamp.None);

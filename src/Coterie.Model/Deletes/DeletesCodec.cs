@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Deletes;
 
-/// <summary>Cuts and a horizon as they are stored and as they travel: count of members, their incarnations, the cuts of their pairs, the horizon.</summary>
+/// <summary>Serializes tombstone GC state: member count, incarnations, each replica pair's cut, and the horizon.</summary>
 public static class DeletesCodec
 {
     public static void Write(PairCuts cuts, FormationTime horizon, IBufferWriter<byte> destination)
@@ -24,8 +24,8 @@ public static class DeletesCodec
         destination.WriteInt64(horizon.Milliseconds);
     }
 
-    /// <param name="members">How many the group has.</param>
-    /// <exception cref="MalformedDataException">Not such cuts, or of another number of members.</exception>
+    /// <param name="members">The number of replicas in the group.</param>
+    /// <exception cref="MalformedDataException">The data is invalid or has a different member count.</exception>
     public static (PairCuts Cuts, FormationTime Horizon) Read(ref ByteReader reader, int members)
     {
         var count = reader.ReadVariable();

@@ -3,20 +3,20 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Deletes;
 
 /// <summary>
-/// The arithmetic of safe deletes for one table: how old a mutation may be when it arrives, and how far behind an exchange its cut lies.
-/// Pure; docs/decisions/0003-safe-deletes.md has the argument.
+/// The time bounds for safe tombstone GC in one table: the maximum age of an arriving mutation, and how far a repair exchange's cut (the
+/// time up to which two replicas have the same deletions) lags behind its start. Pure. See docs/decisions/0003-safe-deletes.md.
 /// </summary>
 /// <remarks>
-/// Clocks of nodes that talk to each other differ by at most <c>skewMax</c>. A healthy coordinator may be that far behind, so its fresh
-/// mutations must be within the age; and whatever was formed, on any clock, before a deletion that is formed before a cut must be too old
-/// for every floor and every clock: coordinator against coordinator is one skew, replica against driver another.
+/// Clocks of connected nodes differ by at most <c>skewMax</c>. A healthy coordinator may be that far behind, so the maximum age includes
+/// one skew. A mutation created, by any clock, before a deletion that precedes a cut must be too old for every floor and every clock. That
+/// takes two more skews: one between coordinators, and one between a replica and the node that drives the exchange.
 /// </remarks>
 public readonly record struct DeletionRules
 {
-    /// <summary>What is on its way must be able to arrive, whatever a table's option says.</summary>
+    /// <summary>The minimum grace period, whatever the table's option says, so that writes in flight can arrive.</summary>
     public static TimeSpan GraceMin => TimeSpan.FromMinutes(1);
 
-    /// <summary>Cuts rise in steps of this part of how far they lie behind.</summary>
+    /// <summary>A cut is rounded down to a multiple of its lag divided by this number.</summary>
     private const int StepsBehind = 4;
 
     private readonly long _skewMaxMilliseconds;
@@ -28,15 +28,15 @@ public readonly record struct DeletionRules
         AgeMaxMilliseconds = (long)(grace < GraceMin ? GraceMin : grace).TotalMilliseconds + _skewMaxMilliseconds;
     }
 
-    /// <summary>A mutation formed longer ago than this, by the receiver's clock, is refused.</summary>
+    /// <summary>A mutation older than this, by the receiver's clock, is rejected.</summary>
     public long AgeMaxMilliseconds { get; }
 
-    /// <summary>The floor that both sides set when an exchange begins, in formation time.</summary>
+    /// <summary>The floor (oldest accepted mutation creation time) that both replicas set when a repair exchange begins.</summary>
     public FormationTime FloorOf(FormationTime begun) => new(Math.Max(0, begun.Milliseconds - AgeMaxMilliseconds));
 
     /// <summary>
-    /// The cut of the pair when that exchange has ended. It rises in steps, since each sweep reads what is not old enough, too: one with every exchange would read a row that expires many times
-    /// before it goes.
+    /// The replica pair's cut once the repair exchange has finished. It rises in steps, because a sweep also reads rows that are too recent
+    /// to remove: sweeping after every exchange would read an expiring row many times.
     /// </summary>
     public FormationTime CutOf(FormationTime begun)
     {

@@ -4,13 +4,13 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Deletes;
 
 /// <summary>
-/// The cut of each pair of a group's replicas, by their places in the group, and the incarnation of each. Cuts only rise, so the greater of two
-/// opinions is true and merging is a join; the least of all is the horizon. A group of one has one pair, with itself. Immutable.
+/// For each pair of replicas in a group, the cut: the time up to which repair has given both the same deletions. Also holds each replica's
+/// incarnation. Cuts only rise, so merging takes the maximum; the lowest cut is the horizon. A single replica pairs with itself. Immutable.
 /// </summary>
 /// <remarks>
-/// A replica that has lost writes has lost deletions with them. It may be given what they shadowed by a peer that never had them; and a deletion that it
-/// passed on to one peer before may now reach the others by nobody, after that peer's exchanges with them. So it begins a new incarnation, and all cuts of the
-/// group that were made before count for nothing.
+/// A replica that has lost writes has also lost deletions. A peer that never had those deletions may send it the shadowed data. And a
+/// deletion that it passed to just one peer may never reach the others, if that peer's exchanges with them came earlier. So the replica
+/// starts a new incarnation, which voids all earlier cuts of the group.
 /// Invariant: <c>_cuts</c> has the pairs (0,1), (0,2), …, (1,2), … in that order, all made with the incarnations in <c>_incarnations</c>.
 /// </remarks>
 public sealed class PairCuts : IEquatable<PairCuts>
@@ -27,7 +27,7 @@ public sealed class PairCuts : IEquatable<PairCuts>
 
     public int Members => _incarnations.Length;
 
-    /// <summary>Deletions formed before it are on every replica, or were swept there, and nothing that they shadow can arrive any more.</summary>
+    /// <summary>Deletions created before this are on every replica or were swept there; no shadowed data can still arrive.</summary>
     public FormationTime Horizon { get; }
 
     public static PairCuts None(int members)
@@ -36,7 +36,9 @@ public sealed class PairCuts : IEquatable<PairCuts>
         return new PairCuts([.. Enumerable.Repeat(0L, members)], [.. Enumerable.Repeat(0L, PairsOf(members))]);
     }
 
-    /// <exception cref="MalformedDataException">No members, or too many; not as many cuts as they have pairs; a number below zero.</exception>
+    /// <exception cref="MalformedDataException">
+    /// The member count is out of range or does not match the cuts, or a value is negative.
+    /// </exception>
     public static PairCuts From(ImmutableArray<long> incarnations, ImmutableArray<long> cuts)
     {
         if (incarnations.Length is 0 or > Limits.NodesMax || cuts.Length != PairsOf(incarnations.Length) || cuts.Any(cut => cut < 0) || incarnations.Any(one => one < 0))
@@ -55,14 +57,14 @@ public sealed class PairCuts : IEquatable<PairCuts>
 
     public FormationTime Of(int left, int right) => new(_cuts[Index(left, right)]);
 
-    /// <summary>The pair's exchange has ended, with all that it sent durable on both sides.</summary>
+    /// <summary>Raises a pair's cut after its repair exchange has finished and all data sent is durable on both sides.</summary>
     public PairCuts Raise(int left, int right, FormationTime cut)
     {
         var index = Index(left, right);
         return cut.Milliseconds <= _cuts[index] ? this : new PairCuts(_incarnations, _cuts.SetItem(index, cut.Milliseconds));
     }
 
-    /// <summary>The member has lost writes, and all cuts fall. Nothing changes if it has this incarnation or a later one.</summary>
+    /// <summary>Starts a new incarnation for a member that lost writes, resetting all cuts. No-op unless it is newer.</summary>
     public PairCuts Reborn(int member, long incarnation) =>
         incarnation <= _incarnations[member] ? this : Merge(new PairCuts(_incarnations.SetItem(member, incarnation), [.. new long[_cuts.Length]]));
 
@@ -76,7 +78,7 @@ public sealed class PairCuts : IEquatable<PairCuts>
         return Equals(merged) ? this : merged;
     }
 
-    /// <summary>The pair that holds the horizon back: the first of those with the least cut.</summary>
+    /// <summary>The replica pair that holds back the horizon: the first pair with the lowest cut.</summary>
     public (int Left, int Right) Slowest()
     {
         for (var left = 0; left < Members; left++)

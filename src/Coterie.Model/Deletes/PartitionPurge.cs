@@ -6,15 +6,15 @@ using Coterie.Model.Rows;
 namespace Coterie.Model.Deletes;
 
 /// <summary>
-/// What a horizon allows to be swept out of one partition, entry by entry, so that a partition may be larger than memory: first it is
-/// shown the header and the range tombstones, then it judges rows, in any order and as many at a time as one likes; when all rows have been
-/// swept it judges the header and the range tombstones themselves. Pure; one owner at a time, reused after <see cref="Begin"/>.
+/// Purges tombstones from one partition entry by entry, so the partition may be larger than memory. Pass the header and range tombstones
+/// first, then the rows in any order and batch size. After all rows are swept, it decides on the range tombstones and the header. Pure and
+/// not thread-safe; reusable after <see cref="Begin"/>.
 /// </summary>
 /// <remarks>
-/// A deletion of the partition or of a range goes last: while it is there, what it shadows is invisible; after it, visible again. Only
-/// those go that were shown at the start, because only of those the rows are known to have been swept. A row that comes under such a
-/// deletion meanwhile was formed after the horizon, so it was written after the delete, however old its timestamp.
-/// Readers use the first two steps alone: what they leave out of an answer is what a sweep would leave out of the store.
+/// Partition and range deletions are removed last, since removing them makes shadowed rows visible again. Only those passed at the start
+/// are removed, because only their rows are known to be swept. A row that arrives under such a deletion meanwhile was created after the
+/// horizon, so it was written after the delete, however old its timestamp.
+/// Reads use only the first two steps, so they omit exactly what a sweep would remove.
 /// </remarks>
 public sealed class PartitionPurge
 {
@@ -25,10 +25,10 @@ public sealed class PartitionPurge
     private Deletion _partition = Deletion.None;
     private bool _headerSaysRanges;
 
-    /// <summary>The deletion of the partition, none if there is none.</summary>
+    /// <summary>The partition-level deletion, or <c>Deletion.None</c>.</summary>
     public Deletion Partition => _partition;
 
-    /// <summary>Whether the header or a range tombstone that was shown can be swept, once no row is left that it shadows.</summary>
+    /// <summary>Whether the header or a range tombstone seen so far can be swept once the rows that it shadows are gone.</summary>
     public bool HasPurgeable { get; private set; }
 
     /// <summary>The header says that there are range tombstones.</summary>
@@ -52,7 +52,7 @@ public sealed class PartitionPurge
         HasPurgeable |= RowPurge.IsPurgeable(_partition, _limit);
     }
 
-    /// <summary>A range tombstone. Shown after the header. Those not shown shadow nothing here and are not swept.</summary>
+    /// <summary>Registers a range tombstone, after the header. Unregistered ones shadow nothing here and are not swept.</summary>
     /// <exception cref="MalformedDataException">Key or row is not decodable.</exception>
     public void Range(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
     {
@@ -68,13 +68,13 @@ public sealed class PartitionPurge
         HasPurgeable |= isShadowed || RowPurge.IsPurgeable(deletion, _limit);
     }
 
-    /// <summary>The latest deletion over a row, or over the static row, which ranges do not cover.</summary>
+    /// <summary>The latest partition or range deletion that covers a row. Range tombstones do not cover the static row.</summary>
     public Deletion Over(ReadOnlySpan<byte> entryKey) => _ranges.Count == 0 || entryKey[0] != (byte)EntryKind.Row
         ? _partition
         : Deletion.Later(_partition, (_index ??= new RangeDeletionIndex(_ranges)).At(entryKey));
 
-    /// <summary>A row or the static row. On <see cref="PurgeAction.Replace"/> what is left of it is appended.</summary>
-    /// <param name="oldestLeft"><see cref="RowPurge.OldestPurgeable"/> of what is left.</param>
+    /// <summary>Purges a row or the static row. On <see cref="PurgeAction.Replace"/>, the remainder is appended.</summary>
+    /// <param name="oldestLeft"><see cref="RowPurge.OldestPurgeable"/> of the remaining row.</param>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public PurgeAction Row(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, IBufferWriter<byte> destination, out long oldestLeft)
     {
@@ -103,8 +103,8 @@ public sealed class PartitionPurge
     }
 
     /// <summary>
-    /// After all rows: a range tombstone as it is now. Removed if it is the one that was shown and the horizon allows it, or the partition's deletion
-    /// shadows it.
+    /// Decides on a range tombstone's current value, after all rows. It is removed if the partition deletion shadows it, or if it is
+    /// purgeable and unchanged since it was registered.
     /// </summary>
     public PurgeAction LastRange(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
     {
@@ -117,11 +117,11 @@ public sealed class PartitionPurge
         return RowPurge.IsPurgeable(deletion, _limit) && WasShown(entryKey, deletion) ? PurgeAction.Remove : PurgeAction.Keep;
     }
 
-    /// <summary>After all range tombstones: the header as it is now. On <see cref="PurgeAction.Replace"/> what is left of it is appended.</summary>
-    /// <param name="anyRangeLeft">Whether any range tombstone stays.</param>
+    /// <summary>Purges the header, after all ranges. On <see cref="PurgeAction.Replace"/>, the remainder is appended.</summary>
+    /// <param name="anyRangeLeft">Whether any range tombstone remains.</param>
     public PurgeAction LastHeader(ReadOnlySpan<byte> row, bool anyRangeLeft, IBufferWriter<byte> destination)
     {
-        // Another deletion than the one that the rows were swept under: it stays until they have been swept under it.
+        // If the partition deletion has changed since the rows were swept, keep it until they are swept under the new one.
         var limit = new RowReader(row).RowDeletion == _partition ? _limit : default;
         var scratch = new ArrayBufferWriter<byte>(row.Length + 1);
         if (!RowPurge.Apply(row, Deletion.None, limit, anyRangeLeft, scratch))
@@ -140,7 +140,7 @@ public sealed class PartitionPurge
 
     private bool WasShown(ReadOnlySpan<byte> entryKey, Deletion deletion)
     {
-        // Range tombstones are kept and shown in the order of their keys.
+        // Binary search: range tombstones are stored and registered in key order.
         int low = 0, high = _ranges.Count;
         while (low < high)
         {
@@ -159,14 +159,14 @@ public sealed class PartitionPurge
     }
 }
 
-/// <summary>What becomes of one entry at a horizon.</summary>
+/// <summary>What a purge does with one entry.</summary>
 public enum PurgeAction : byte
 {
     Keep = 0,
 
-    /// <summary>Something of it is swept; what is left stands in its place.</summary>
+    /// <summary>Part of the entry is purged, and the remainder replaces it.</summary>
     Replace = 1,
 
-    /// <summary>Nothing is left of it.</summary>
+    /// <summary>The whole entry is purged.</summary>
     Remove = 2,
 }

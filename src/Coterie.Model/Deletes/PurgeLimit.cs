@@ -2,15 +2,15 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Deletes;
 
-/// <summary>How far a sweep may go: what was formed, or has expired, before a horizon, and has no later timestamp than the newest.</summary>
+/// <summary>Limits a sweep to tombstones created, or cells expired, before the horizon, with timestamps up to <c>Newest</c>.</summary>
 /// <param name="Newest">
-/// Where a log gives writes their order, as far as it is applied: what is older than this will not be written any more. Elsewhere horizons see to that, and it is
-/// the greatest there is.
+/// If a log orders the writes, the timestamp up to which it is applied: no older write can follow. Otherwise the maximum timestamp, since
+/// the horizon gives that guarantee.
 /// </param>
 public readonly record struct PurgeLimit(FormationTime Horizon, WriteTimestamp Newest)
 {
     public static implicit operator PurgeLimit(FormationTime horizon) => FromFormationTime(horizon);
 
-    /// <summary>Of any timestamp.</summary>
+    /// <summary>Creates a limit with no bound on write timestamps.</summary>
     public static PurgeLimit FromFormationTime(FormationTime horizon) => new(horizon, new WriteTimestamp(long.MaxValue));
 }

@@ -4,25 +4,25 @@ using Coterie.Model.Rows;
 namespace Coterie.Model.Deletes;
 
 /// <summary>
-/// What a limit allows to be swept out of one row: deletions and tombstones formed before its horizon, and expiring cells that expired before it.
-/// What they shadow within the row is gone already, by the merge. The result is canonical: rows with equal states before have equal states after.
+/// Purges one row: removes deletions and tombstones created before the horizon, and cells that expired before it. The merge has already
+/// removed the data that they shadow within the row. The result is canonical: equal inputs give equal outputs.
 /// </summary>
 public static class RowPurge
 {
     /// <summary>
-    /// Appends what is left of the row at the limit. False if nothing is (nothing is appended). A header's flag of ranges stays; whether there are
-    /// any is not for one row to say.
+    /// Appends the purged row. Returns false and appends nothing if no data remains. A header's range tombstone flag is kept, since one row
+    /// cannot show whether any exist.
     /// </summary>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static bool Apply(ReadOnlySpan<byte> row, PurgeLimit limit, IBufferWriter<byte> destination) =>
         Apply(row, Deletion.None, limit, keepsRanges: true, destination);
 
-    /// <summary>The same of a row under the deletion of its partition or of a range: what that shadows goes too, whatever the limit.</summary>
+    /// <summary>Purges a row under a partition or range deletion, whose shadowed data is removed regardless of the limit.</summary>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static bool Apply(ReadOnlySpan<byte> row, Deletion outer, PurgeLimit limit, IBufferWriter<byte> destination) =>
         Apply(row, outer, limit, keepsRanges: true, destination);
 
-    /// <param name="keepsRanges">Keep a header's flag of ranges.</param>
+    /// <param name="keepsRanges">Whether to keep a header's range tombstone flag.</param>
     internal static bool Apply(ReadOnlySpan<byte> row, Deletion outer, PurgeLimit limit, bool keepsRanges, IBufferWriter<byte> destination)
     {
         var reader = new RowReader(row);
@@ -64,8 +64,8 @@ public static class RowPurge
     }
 
     /// <summary>
-    /// The least formation or expiry, in milliseconds, of all that can ever be swept out of the row: there is something to sweep exactly at
-    /// horizons above it, whatever its timestamp. <see cref="long.MaxValue"/> if there is nothing.
+    /// The earliest tombstone creation time or cell expiry in the row, in milliseconds; <see cref="long.MaxValue"/> if there is none. Write
+    /// timestamps aside, the row has purgeable data exactly at horizons above this value.
     /// </summary>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static long OldestPurgeable(ReadOnlySpan<byte> row)
@@ -96,7 +96,7 @@ public static class RowPurge
 
     private static Deletion Kept(Deletion deletion, PurgeLimit limit) => IsPurgeable(deletion, limit) ? Deletion.None : deletion;
 
-    /// <summary>An expiry that no clock will reach is never swept: the product is kept within 64 bits.</summary>
+    /// <summary>The time in ms after which the cell is purgeable. An expiry that would overflow 64 bits is never purged.</summary>
     private static long PurgeableFrom(in Cell cell) => cell.Kind switch
     {
         CellKind.Tombstone => cell.Formed.Milliseconds,

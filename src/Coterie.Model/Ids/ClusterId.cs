@@ -1,6 +1,6 @@
 namespace Coterie.Model.Ids;
 
-/// <summary>The random identity that formation gives a cluster. Every handshake between nodes checks it; all zero before formation.</summary>
+/// <summary>A cluster's random id, assigned at bootstrap and all zeros before it. Every handshake between nodes checks it.</summary>
 public readonly record struct ClusterId(Guid Value)
 {
     public static ClusterId None => default;

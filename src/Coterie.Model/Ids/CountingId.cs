@@ -1,8 +1,8 @@
 namespace Coterie.Model.Ids;
 
 /// <summary>
-/// Under which a replica counts. Whoever has it knows every sum that was acknowledged under it: a replica that may have lost writes takes another one, and never goes on from a sum that it has half
-/// forgotten.
+/// The id under which a replica sums its counter increments. Its owner has every sum acknowledged under it: a replica that may have lost
+/// writes takes a new id, so it never continues from a stale sum.
 /// </summary>
 public readonly record struct CountingId(Guid Value)
 {

@@ -1,6 +1,6 @@
 namespace Coterie.Model.Ids;
 
-/// <summary>The version of the cluster metadata: the number of entries of its log that have been applied. 0 is before formation.</summary>
+/// <summary>The version of the cluster metadata: the number of applied log entries. It is 0 before bootstrap.</summary>
 public readonly record struct Epoch(long Value) : IComparable<Epoch>
 {
     public static Epoch Zero => default;

@@ -3,13 +3,13 @@ using System.IO.Hashing;
 namespace Coterie.Model.Ids;
 
 /// <summary>
-/// The name of a group of replicas that agree by Raft: made from the identities of the nodes that it began with, so that every node names it alike, and one group
-/// serves all leader-based keyspaces whose rows are kept by the same nodes. It stays when other nodes take their places.
+/// The id of a Raft group, hashed from its initial node ids so that every node computes the same value. One group serves all leader-based
+/// keyspaces with the same replicas. The id stays the same when members are replaced.
 /// </summary>
 public readonly record struct GroupId(ulong Value) : IComparable<GroupId>
 {
-    /// <summary>The group that these nodes are, in whatever order.</summary>
-    /// <param name="since">When it began; null: as long as no group has ever changed its nodes.</param>
+    /// <summary>Computes the id of the Raft group with these nodes, in any order.</summary>
+    /// <param name="since">The epoch at which the group was created; null as long as no group has ever changed its members.</param>
     public static GroupId Of(IEnumerable<NodeId> nodes, Epoch? since = null)
     {
         Span<byte> id = stackalloc byte[16];
@@ -29,9 +29,9 @@ public readonly record struct GroupId(ulong Value) : IComparable<GroupId>
         return new GroupId(hash.GetCurrentHashAsUInt64());
     }
 
-    /// <summary>A group that takes over some of this one's ranges.</summary>
-    /// <param name="since">Of the entry that divides it.</param>
-    /// <param name="part">From 1 on.</param>
+    /// <summary>Computes the id of a Raft group that is split from this one and takes over some of its ranges.</summary>
+    /// <param name="since">The epoch of the metadata entry that splits the group.</param>
+    /// <param name="part">The number of the part, starting at 1.</param>
     public GroupId Part(Epoch since, int part)
     {
         Span<byte> name = stackalloc byte[(2 * sizeof(long)) + sizeof(int)];

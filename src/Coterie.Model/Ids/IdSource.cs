@@ -1,6 +1,6 @@
 namespace Coterie.Model.Ids;
 
-/// <summary>Where new identities come from. Handed in, so that a simulated cluster repeats itself under a seed.</summary>
+/// <summary>Generates new ids. It is injected so that a simulated cluster is reproducible from a seed.</summary>
 public abstract class IdSource
 {
     /// <summary>A random (version 4) UUID.</summary>

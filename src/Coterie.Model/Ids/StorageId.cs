@@ -1,8 +1,8 @@
 namespace Coterie.Model.Ids;
 
 /// <summary>
-/// What a table's data is filed under in the storage engine and in every message. TRUNCATE and DROP give the table a new one,
-/// so that a late write dies with the old. Never reused: the metadata log hands them out in increasing order.
+/// Identifies a table's data in the storage engine and in messages. TRUNCATE and DROP retire the id, so a late write is discarded with the
+/// old data. Never reused: the metadata log assigns ids in increasing order.
 /// </summary>
 public readonly record struct StorageId(uint Value)
 {

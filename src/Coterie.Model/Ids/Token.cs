@@ -8,13 +8,13 @@ public readonly record struct Token(long Value) : IComparable<Token>
 {
     public static Token Minimum => new(long.MinValue);
 
-    /// <summary>Where the first <paramref name="parts"/> of <paramref name="total"/> equal parts of the ring end.</summary>
+    /// <summary>The token at the fraction <paramref name="parts"/> / <paramref name="total"/> of the ring.</summary>
     public static Token Border(long parts, long total) => new((long)(long.MinValue + ((Int128)ulong.MaxValue * parts / total)));
 
     public int CompareTo(Token other) => Value.CompareTo(other.Value);
 
-    /// <summary>The index of the range that has this token: the first that ends at it or later. The number of ranges, if all end before it.</summary>
-    /// <param name="ranges">In the order of their ends.</param>
+    /// <summary>Returns the index of the first range that ends at or after this token, or the number of ranges if there is none.</summary>
+    /// <param name="ranges">The ranges, sorted by end token.</param>
     public int FindRange<T>(ReadOnlySpan<T> ranges, Func<T, Token> endOf)
     {
         var (low, high) = (0, ranges.Length);

@@ -2,15 +2,15 @@ using System.Text;
 
 namespace Coterie.Model.Items;
 
-/// <summary>Attributes by name: an item of DynamoDB, its key, or a map inside one. Immutable.</summary>
-/// <param name="attributes">The item owns it from here on.</param>
+/// <summary>An immutable map of attributes by name: a DynamoDB item, its key, or a nested map.</summary>
+/// <param name="attributes">The item takes ownership of this dictionary.</param>
 public sealed class Item(Dictionary<string, ItemValue> attributes) : IEquatable<Item>
 {
     public static Item Empty { get; } = new([]);
 
     public int Count => attributes.Count;
 
-    /// <summary>In bytes, with the names, as DynamoDB counts it for its limits.</summary>
+    /// <summary>The size in bytes, including attribute names, as DynamoDB counts it for its limits.</summary>
     public int Size
     {
         get
@@ -25,17 +25,17 @@ public sealed class Item(Dictionary<string, ItemValue> attributes) : IEquatable<
         }
     }
 
-    /// <summary>Of its deepest value.</summary>
+    /// <summary>The nesting depth of the deepest value.</summary>
     public int Depth => Count == 0 ? 0 : attributes.Values.Max(static value => value.Depth);
 
     public IReadOnlyDictionary<string, ItemValue> Attributes => attributes;
 
-    /// <summary>Null: it has no such attribute.</summary>
+    /// <summary>Null if the item has no such attribute.</summary>
     public ItemValue? this[string name] => attributes.GetValueOrDefault(name);
 
     public Dictionary<string, ItemValue>.Enumerator GetEnumerator() => attributes.GetEnumerator();
 
-    /// <summary>To make another item of.</summary>
+    /// <summary>Returns a mutable copy of the attributes, for building another item.</summary>
     public Dictionary<string, ItemValue> Copy() => new(attributes);
 
     public Item Where(Func<string, bool> isKept) => new(attributes.Where(attribute => isKept(attribute.Key)).ToDictionary());

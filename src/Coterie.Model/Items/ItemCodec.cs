@@ -7,7 +7,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Items;
 
-/// <summary>The bytes of the one cell that holds an item. The key is in the row's key, and not in the cell. Format: docs/formats.md.</summary>
+/// <summary>Serializes an item into a single cell. Key attributes are stored in the row key instead. Format: docs/formats.md.</summary>
 public static class ItemCodec
 {
     private const byte Format = 1;
@@ -18,10 +18,10 @@ public static class ItemCodec
     private const byte AllFlags = ItemFlag | HoldFlag | HoldWritesFlag | HoldItemFlag;
     private const int DigitsBytesMax = 16;
 
-    /// <summary>Above what a request may bring: a stored item that is deeper is damaged.</summary>
+    /// <summary>Higher than the limit for requests, so a deeper stored item must be corrupt.</summary>
     private const int DepthMax = 2 * Limits.ItemDepthMax;
 
-    /// <param name="key">These attributes are left out.</param>
+    /// <param name="key">The key attributes, which are omitted from the cell.</param>
     public static void Write(IBufferWriter<byte> destination, StoredItem stored, Item key)
     {
         var hold = stored.Hold;
@@ -52,9 +52,9 @@ public static class ItemCodec
         }
     }
 
-    /// <param name="cell">Text and binary values go on pointing into it.</param>
-    /// <param name="key">These attributes are added.</param>
-    /// <exception cref="MalformedDataException">Not such a cell.</exception>
+    /// <param name="cell">The cell's bytes. The returned text and binary values reference this memory.</param>
+    /// <param name="key">The key attributes, which are added to the item.</param>
+    /// <exception cref="MalformedDataException">The cell is not a valid item.</exception>
     public static StoredItem Read(ReadOnlyMemory<byte> cell, Item key)
     {
         var reader = new ByteReader(cell.Span);

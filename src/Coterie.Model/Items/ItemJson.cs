@@ -9,7 +9,7 @@ public static class ItemJson
 {
     private static readonly JsonEncodedText[] Names = [default, .. Enum.GetNames<ItemKind>().Select(static name => JsonEncodedText.Encode(name))];
 
-    /// <summary>The text is no part of a web page, so letters beyond ASCII stay as they are.</summary>
+    /// <summary>Leaves non-ASCII characters unescaped, since the output is not embedded in HTML.</summary>
     public static JsonWriterOptions Options { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 
     public static byte[] ToUtf8(Item item)

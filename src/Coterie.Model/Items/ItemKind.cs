@@ -1,6 +1,6 @@
 namespace Coterie.Model.Items;
 
-/// <summary>The types of DynamoDB's values, by the names that they have in its JSON. Part of the format of items: numbers are never reused.</summary>
+/// <summary>DynamoDB's value types, named as in its JSON. The numbers are part of the stored item format and are never reused.</summary>
 public enum ItemKind : byte
 {
     /// <summary>Text.</summary>
@@ -30,16 +30,16 @@ public static class ItemKinds
 
     extension(ItemKind kind)
     {
-        /// <summary>Values of it have an order, and can be keys and elements of sets.</summary>
+        /// <summary>Whether values of this type are ordered and can be keys or set elements.</summary>
         public bool IsScalar => kind is ItemKind.S or ItemKind.N or ItemKind.B;
 
         public bool IsSet => kind is ItemKind.SS or ItemKind.NS or ItemKind.BS;
 
-        /// <summary>Of a set.</summary>
+        /// <summary>The element type of a set type.</summary>
         public ItemKind Element => kind - ToSet;
     }
 
-    /// <summary>Null: no type has this name.</summary>
+    /// <summary>Returns null if no type has this name.</summary>
     public static ItemKind? Parse(ReadOnlySpan<char> name) => name switch
     {
         "S" => ItemKind.S,

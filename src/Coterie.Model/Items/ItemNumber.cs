@@ -5,7 +5,8 @@ using System.Numerics;
 namespace Coterie.Model.Items;
 
 /// <summary>
-/// A number of DynamoDB: up to 38 significant digits, from 1e-130 to just below 1e126, or zero. It is <see cref="Digits"/> × 10^<see cref="Exponent"/>, and the digits end in no zero, so each number has one form.
+/// A DynamoDB number: zero, or up to 38 significant digits from 1e-130 to just below 1e126. The value is <see cref="Digits"/> ×
+/// 10^<see cref="Exponent"/>. The digits have no trailing zeros, so each number has one representation.
 /// </summary>
 public readonly record struct ItemNumber : IComparable<ItemNumber>
 {
@@ -16,7 +17,7 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
     private const int SizeMax = 21;
     private const int ScaleBytes = sizeof(int);
 
-    /// <summary>Far beyond any valid number, and far below what would overflow.</summary>
+    /// <summary>Clamps a parsed exponent: far above any valid value, and far below overflow.</summary>
     private const long ExponentCap = 1L << 40;
 
     private static readonly Int128[] Powers = [.. Enumerable.Range(0, DigitsMax + 1).Select(static power => (Int128)BigInteger.Pow(10, power))];
@@ -27,15 +28,18 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
 
     public int Exponent { get; }
 
-    /// <summary>How many significant digits it has; one for zero.</summary>
+    /// <summary>The number of significant digits; 1 for zero.</summary>
     public int Precision => Array.BinarySearch(Powers, Int128.Abs(Digits)) is var place && place >= 0 ? place + 1 : Math.Max(1, ~place);
 
-    /// <summary>In bytes, as DynamoDB counts it: one for the exponent, one for each pair of digits from the decimal point outwards, and one for a minus, as far as there is room.</summary>
+    /// <summary>
+    /// The size as DynamoDB counts it, up to 21 bytes: one for the exponent, one per digit pair (aligned at the decimal point), one for a
+    /// minus sign.
+    /// </summary>
     public int Size => Digits == 0 ? 1 : Math.Min(SizeMax, 1 + ((Precision + (Exponent & 1) + 1) / 2) + (Digits < 0 ? 1 : 0));
 
     public static ItemNumber Of(long value) => Of(value, 0);
 
-    /// <exception cref="OverflowException">It has too many digits, or is out of range.</exception>
+    /// <exception cref="OverflowException">The number has too many digits or is out of range.</exception>
     public static ItemNumber Of(BigInteger digits, long exponent)
     {
         if (digits.IsZero)
@@ -51,9 +55,9 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
         return BigInteger.Abs(digits) < (BigInteger)Powers[DigitsMax] ? InRange((Int128)digits, exponent) : throw TooManyDigits();
     }
 
-    /// <summary>Reads a decimal number, with or without an exponent. Its time is linear in the text, and nothing is computed with a number that is out of range.</summary>
-    /// <exception cref="FormatException">It is no number.</exception>
-    /// <exception cref="OverflowException">It has too many digits, or is out of range.</exception>
+    /// <summary>Parses a decimal number with an optional exponent, in linear time. It does no arithmetic on out-of-range numbers.</summary>
+    /// <exception cref="FormatException">The text is not a number.</exception>
+    /// <exception cref="OverflowException">The number has too many digits or is out of range.</exception>
     public static ItemNumber Parse(ReadOnlySpan<char> text)
     {
         var isNegative = TakeSign(ref text);
@@ -87,11 +91,14 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
         return digits == 0 ? default : InRange(isNegative ? -digits : digits, exponent);
     }
 
-    /// <summary>From the bytes of a CQL <c>decimal</c> that <see cref="ToDecimal"/> made.</summary>
+    /// <summary>Decodes a CQL <c>decimal</c> produced by <see cref="ToDecimal"/>.</summary>
     public static ItemNumber FromDecimal(ReadOnlySpan<byte> value) =>
         Of(new BigInteger(value[ScaleBytes..], isBigEndian: true), -(long)BinaryPrimitives.ReadInt32BigEndian(value));
 
-    /// <summary>The bytes of a CQL <c>decimal</c>, of the least scale that is not negative. CQL keeps 1.0 and 1.00 apart; equal numbers here get equal bytes.</summary>
+    /// <summary>
+    /// Encodes as a CQL <c>decimal</c> with the smallest non-negative scale. CQL distinguishes 1.0 from 1.00; here equal numbers get equal
+    /// bytes.
+    /// </summary>
     public byte[] ToDecimal()
     {
         var unscaled = Scaled(Math.Min(Exponent, 0));
@@ -101,10 +108,10 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
         return bytes;
     }
 
-    /// <summary>Without its fraction; null: it is too large.</summary>
+    /// <summary>Truncates to an integer; null if it does not fit in a <c>long</c>.</summary>
     public long? ToWhole() => (Exponent >= 0 ? Scaled(0) : (BigInteger)Digits / BigInteger.Pow(10, -Exponent)) is var whole && BigInteger.Abs(whole) <= long.MaxValue ? (long)whole : null;
 
-    /// <summary>Exact, never rounded.</summary>
+    /// <summary>Adds exactly, without rounding.</summary>
     /// <exception cref="OverflowException">The sum has too many digits, or is out of range.</exception>
     public ItemNumber Add(ItemNumber other)
     {
@@ -135,7 +142,7 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
 
     public static bool operator >=(ItemNumber left, ItemNumber right) => left.CompareTo(right) >= 0;
 
-    /// <summary>Without an exponent, as DynamoDB answers.</summary>
+    /// <summary>Formats the number without an exponent, as DynamoDB does.</summary>
     public override string ToString()
     {
         var digits = Int128.Abs(Digits).ToString(CultureInfo.InvariantCulture);

@@ -7,41 +7,41 @@ using Coterie.Model.Types;
 
 namespace Coterie.Model.Items;
 
-/// <summary>How DynamoDB's tables and indexes look as tables of CQL: their keyspaces, names and columns.</summary>
+/// <summary>Maps DynamoDB tables and indexes to CQL keyspaces, table names and columns.</summary>
 public static class ItemSchema
 {
-    /// <summary>Has the leader-based tables.</summary>
+    /// <summary>The keyspace of leader-based DynamoDB tables.</summary>
     public const string Keyspace = "dynamodb";
 
     public const string LeaderlessKeyspace = "dynamodb_leaderless";
 
-    /// <summary>Marks the table that has a keyspace's records of transactions and of logged batches. No client can give a table this name.</summary>
+    /// <summary>The name of the table for a keyspace's transaction and logged batch records. Clients cannot use it.</summary>
     public const string Transactions = "coterie:transactions";
 
-    /// <summary>The key in <c>system_schema.tables.extensions</c> by which tools tell a table of items. Its value is <see cref="NameOf"/>.</summary>
+    /// <summary>The key in <c>system_schema.tables.extensions</c> that marks a DynamoDB table. Its value is <see cref="NameOf"/>.</summary>
     public const string Extension = "dynamodb_table";
 
-    /// <summary>Leaves room in a name for what makes it unique.</summary>
+    /// <summary>Leaves room in a table name for a suffix that makes it unique.</summary>
     private const int StemLengthMax = 180;
 
     public static ImmutableArray<string> Keyspaces { get; } = [Keyspace, LeaderlessKeyspace];
 
     public static ColumnId ItemColumn { get; } = new(0);
 
-    /// <summary>Repeats when the item expires, for an index to find it by.</summary>
+    /// <summary>A copy of the item's expiry time, so that an index can find expired items.</summary>
     public static ColumnId ExpiryColumn { get; } = new(1);
 
-    /// <summary>The name itself where CQL allows it; else one that is made of it, and of its hash.</summary>
+    /// <summary>Returns the name if it is valid in CQL; otherwise a sanitized name with a hash suffix.</summary>
     public static string CqlName(string name)
     {
         var legal = string.Concat(name.Select(static letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_'));
         return legal == name && name.Length <= Limits.TableNameLengthMax ? name : $"{Stem(legal)}_{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(name)):x8}";
     }
 
-    /// <summary>The name by which DynamoDB's clients know a table. One that was restored or undropped under another name goes by that.</summary>
+    /// <summary>The table's name for DynamoDB clients. A table restored or undropped under another name uses the new name.</summary>
     public static string NameOf(TableSchema table) => table.Options.Items is ItemTable { Name: var name } && CqlName(name) == table.Name ? name : table.Name;
 
-    /// <summary>Whether it serves other tables only. Such a table is not backed up or dropped by itself.</summary>
+    /// <summary>Whether the table only supports other tables. Such a table is not backed up or dropped on its own.</summary>
     public static bool IsInternal(TableSchema table) => table.Options.Items is ItemEntries or ItemTable { Name: Transactions };
 
     public static TableSchema TableOf(string keyspace, Guid id, ItemKeySchema key, ItemTable items)
@@ -59,7 +59,7 @@ public static class ItemSchema
 
     public static ItemKeySchema KeyOf(TableSchema table) => new(AttributeOf(table.PartitionKey[0]), table.Clustering is [var range] ? AttributeOf(range) : null);
 
-    /// <summary>An entry is a key and nothing else: that of the index, that of the item, and the entry's <see cref="EntryMark.Basis"/>.</summary>
+    /// <summary>Builds an index's table, which has only key columns: index key, item key and <see cref="EntryMark.Basis"/>.</summary>
     internal static TableSchema EntriesOf(TableSchema table, ItemIndex index, string name, StorageId storageId)
     {
         string[] ofIndex = ["index_hash", "index_range"], ofItem = ["item_hash", "item_range"];

@@ -4,24 +4,24 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Model.Items;
 
-/// <summary>What a table is for DynamoDB's API. CQL may read such a table, and does not write it.</summary>
+/// <summary>A table's role in the DynamoDB API. CQL can read such a table but cannot write to it.</summary>
 public abstract record ItemRole
 {
-    /// <summary>The format level that brought it.</summary>
+    /// <summary>The format level that introduced DynamoDB tables.</summary>
     public static FormatLevel Since { get; } = new(8);
 }
 
-/// <summary>The table has items.</summary>
-/// <param name="Name">As DynamoDB's clients know it.</param>
+/// <summary>The settings of a table that stores DynamoDB items.</summary>
+/// <param name="Name">The table name that DynamoDB clients use.</param>
 public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
 {
-    /// <summary>Rises with each change, so that two changes at once do not undo each other.</summary>
+    /// <summary>Incremented on each change, so that concurrent changes do not overwrite each other.</summary>
     public int Version { get; init; }
 
-    /// <summary>In a leaderless keyspace: the replicas agree on every write.</summary>
+    /// <summary>In a leaderless keyspace, whether every write goes through Paxos.</summary>
     public bool IsAgreed { get; init; }
 
-    /// <summary>It cannot be deleted.</summary>
+    /// <summary>Whether deletion protection is enabled.</summary>
     public bool IsProtected { get; init; }
 
     public TableClass Class { get; init; }
@@ -30,41 +30,41 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
 
     public ImmutableArray<ItemIndex> Indexes { get; init; } = [];
 
-    /// <summary>Says when an item expires, in Unix seconds. Null: none does.</summary>
+    /// <summary>The TTL attribute, which holds an item's expiry time in Unix seconds. Null if TTL is off.</summary>
     public string? ExpiryAttribute { get; init; }
 
     public ImmutableSortedDictionary<string, string> Tags { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
-    /// <summary>Rises when existing items need something that they were written without: entries in a new index, or their time of expiry.</summary>
+    /// <summary>Incremented when existing items need a backfill: entries in a new index, or their expiry time.</summary>
     public int Generation { get; init; }
 
-    /// <summary>The generation that all items were brought up to. Its indexes can be read.</summary>
+    /// <summary>The latest generation whose backfill has finished. Its indexes can be read.</summary>
     public int Filled { get; init; }
 
-    /// <summary>The same once more, after all nodes had heard of that generation: until then one of them may have written an item without it.</summary>
+    /// <summary>The latest generation backfilled again after all nodes knew of it; until then, writes may have ignored it.</summary>
     public int Settled { get; init; }
 }
 
-/// <summary>The table has the entries of an index, and nothing that cannot be made again from the items.</summary>
-/// <param name="Table">The id of the table that has the items.</param>
-/// <param name="Generation">That of the index.</param>
+/// <summary>Marks a table that stores a secondary index's entries, all of which can be rebuilt from the items.</summary>
+/// <param name="Table">The id of the base table.</param>
+/// <param name="Generation">The generation of the index.</param>
 public sealed record ItemEntries(Guid Table, string Index, int Generation) : ItemRole;
 
 /// <summary>A secondary index.</summary>
-/// <param name="Projected">The attributes that it shows besides the keys; null: all.</param>
+/// <param name="Projected">The projected non-key attributes; null for all.</param>
 public sealed record ItemIndex(string Name, bool IsGlobal, ItemKeySchema Key, ImmutableArray<string>? Projected)
 {
-    /// <summary>Of an index whose entries are still to get their table.</summary>
+    /// <summary>The generation of an index whose entry table has not been created yet.</summary>
     public const int New = -1;
 
-    /// <summary>Of a global one.</summary>
+    /// <summary>The throughput settings of a global index.</summary>
     public Throughput Throughput { get; init; }
 
-    /// <summary>The table's generation in which its entries began.</summary>
+    /// <summary>The base table's generation in which this index was created.</summary>
     public int Generation { get; init; } = New;
 }
 
-/// <param name="Range">Null: there is no sort key.</param>
+/// <param name="Range">The sort key; null if there is none.</param>
 public sealed record ItemKeySchema(KeyAttribute Hash, KeyAttribute? Range)
 {
     public ImmutableArray<KeyAttribute> All { get; } = Range is null ? [Hash] : [Hash, Range];
@@ -75,7 +75,7 @@ public sealed record ItemKeySchema(KeyAttribute Hash, KeyAttribute? Range)
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Naming", "CA1711", Justification = "An attribute is what DynamoDB calls it.")]
 public sealed record KeyAttribute(string Name, ItemKind Kind);
 
-/// <summary>It sets prices in DynamoDB, and is only reported here.</summary>
+/// <summary>DynamoDB's table class. It affects pricing there, and is only reported here.</summary>
 public enum TableClass : byte
 {
     NotGiven,
@@ -83,15 +83,15 @@ public enum TableClass : byte
     InfrequentAccess,
 }
 
-/// <summary>The rates of a table or a global index. They are reported, and never enforced.</summary>
-/// <param name="Provisioned">Null: on demand.</param>
-/// <param name="Ceiling">On demand; a rate of zero in it was not given.</param>
-/// <param name="Warm">Null: what goes with <paramref name="Provisioned"/>.</param>
+/// <summary>The throughput settings of a table or global index. They are reported but never enforced.</summary>
+/// <param name="Provisioned">Null in on-demand mode.</param>
+/// <param name="Ceiling">The maximum throughput in on-demand mode; a rate of zero means not set.</param>
+/// <param name="Warm">The warm throughput; null to derive it from <paramref name="Provisioned"/>.</param>
 public readonly record struct Throughput(Capacity? Provisioned, Capacity? Ceiling = null, Capacity? Warm = null);
 
 public readonly record struct Capacity(long Reads, long Writes);
 
-/// <summary>Replaces what is known of a table of items. It has no effect if the table has changed since <see cref="ItemTable.Version"/> was read.</summary>
+/// <summary>Replaces a DynamoDB table's settings, unless the table has changed since <see cref="ItemTable.Version"/> was read.</summary>
 public sealed record ChangeItemTable(string Keyspace, string Name, Guid Id, ItemTable Next) : MetadataChange
 {
     public override FormatLevel LeastLevel => ItemRole.Since;

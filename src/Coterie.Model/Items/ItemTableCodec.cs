@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Items;
 
-/// <summary>The bytes of an <see cref="ItemRole"/> inside the metadata. Format: docs/formats.md.</summary>
+/// <summary>Serializes an <see cref="ItemRole"/> in the metadata. Format: docs/formats.md.</summary>
 internal static class ItemTableCodec
 {
     private const byte OfItems = 1;
@@ -91,7 +91,7 @@ internal static class ItemTableCodec
         Indexes = ReadAll(ref reader, Limits.ItemIndexesMax, ReadIndex),
     };
 
-    /// <summary>The class is in the same byte.</summary>
+    /// <summary>Reads the deletion protection flag and the table class, which share a byte.</summary>
     private static bool ReadProtected(ref ByteReader reader, out TableClass tableClass)
     {
         var both = reader.ReadByte();

@@ -7,18 +7,18 @@ using Coterie.Model.Schema;
 namespace Coterie.Model.Items;
 
 /// <summary>
-/// Applies to the metadata what concerns tables of items, and keeps what serves them in step: a table of entries for each index, and an index of the times of expiry. These follow from the
-/// tables after every change, so creating, dropping, undropping and restoring need know nothing of them. Pure and total.
+/// Applies metadata changes to DynamoDB tables, and maintains an entry table for each index and an index on expiry times. These are derived
+/// from the base tables after every change, so create, drop, undrop and restore can ignore them. Pure and total.
 /// </summary>
 internal static class ItemTransition
 {
-    /// <summary>The keyspace itself: the table has changed or gone meanwhile.</summary>
+    /// <summary>Returns the keyspace unchanged if the table was changed or dropped in the meantime.</summary>
     public static KeyspaceSchema Apply(KeyspaceSchema keyspace, ChangeItemTable change) =>
         keyspace.Tables.GetValueOrDefault(change.Name) is { Options.Items: ItemTable now } table && table.Id == change.Id && now.Version == change.Next.Version
             ? With(keyspace, table, change.Next with { Version = now.Version + 1 })
             : keyspace;
 
-    /// <summary>Why the change is not to be made; null: nothing here stands in its way.</summary>
+    /// <summary>Returns an error if the change would drop a table with deletion protection; otherwise null.</summary>
     public static string? Problem(ClusterMetadata metadata, MetadataChange change) => change switch
     {
         DropTable drop => Protection(metadata.Table(drop.Keyspace, drop.Name)),
@@ -26,14 +26,14 @@ internal static class ItemTransition
         _ => null,
     };
 
-    /// <summary>A name that a table of items has in both keyspaces. DynamoDB's clients know no keyspaces, so one would hide the other.</summary>
+    /// <summary>Finds a table name used in both DynamoDB keyspaces. Clients see no keyspaces, so one would hide the other.</summary>
     public static string? SharedName(ClusterMetadata metadata) => metadata.Keyspaces.GetValueOrDefault(ItemSchema.Keyspace)?.Shown
         .FirstOrDefault(table => table.Options.Items is ItemTable && metadata.Table(ItemSchema.LeaderlessKeyspace, table.Name)?.Options.Items is ItemTable)?.Name;
 
-    /// <param name="metadata">As the change has left it.</param>
+    /// <param name="metadata">The metadata after the change.</param>
     public static ClusterMetadata Follow(ClusterMetadata metadata, MetadataChange change)
     {
-        // A table that is created with its indexes has no item that lacks them.
+        // A table created together with its indexes needs no backfill.
         var born = (change is MadeBy made ? made.Change : change) is CreateTable create ? create.Table.Id : (Guid?)null;
         foreach (var keyspace in metadata.Keyspaces.Values)
         {
@@ -69,7 +69,7 @@ internal static class ItemTransition
         return spare.Count == 0 ? keyspace : keyspace with { Tables = keyspace.Tables.RemoveRange(spare.Select(static table => table.Name)) };
     }
 
-    /// <param name="lacking">The indexes that have no table of entries.</param>
+    /// <param name="lacking">The indexes that have no entry table yet.</param>
     private static KeyspaceSchema Complete(KeyspaceSchema keyspace, TableSchema table, ItemTable items, List<ItemIndex> lacking, bool isEmpty, Func<StorageId> nextId)
     {
         var expires = items.ExpiryAttribute is not null;

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Coterie.Model.Items;
 
-/// <summary>The value of an attribute. Immutable. <see cref="Kind"/> says which of the other properties has it.</summary>
+/// <summary>An immutable DynamoDB attribute value. <see cref="Kind"/> determines which property holds the content.</summary>
 public sealed class ItemValue : IEquatable<ItemValue>
 {
-    /// <summary>What DynamoDB counts for a list or a map, besides one byte for each element.</summary>
+    /// <summary>The size overhead that DynamoDB counts for a list or map, in addition to one byte per element.</summary>
     private const int DocumentBytes = 3;
 
     private readonly object? _content;
@@ -19,13 +19,13 @@ public sealed class ItemValue : IEquatable<ItemValue>
 
     public static ItemValue False { get; } = new(ItemKind.BOOL, false);
 
-    /// <summary>Of scalars of one kind. Text is in the order of its UTF-8.</summary>
+    /// <summary>Compares scalars of the same kind. Strings are ordered by their UTF-8 bytes.</summary>
     public static Comparer<ItemValue> Order { get; } = Comparer<ItemValue>.Create(static (left, right) =>
         left.Kind == ItemKind.N ? left.Number.CompareTo(right.Number) : left.Bytes.Span.SequenceCompareTo(right.Bytes.Span));
 
     public ItemKind Kind { get; }
 
-    /// <summary>Of binary, and the UTF-8 of text.</summary>
+    /// <summary>The bytes of a binary value, or the UTF-8 bytes of a string.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
 
     public string Text => Encoding.UTF8.GetString(Bytes.Span);
@@ -34,12 +34,12 @@ public sealed class ItemValue : IEquatable<ItemValue>
 
     public bool IsTrue => _content is true;
 
-    /// <summary>Of a list; or of a set, in <see cref="Order"/>.</summary>
+    /// <summary>The elements of a list, or of a set sorted by <see cref="Order"/>.</summary>
     public ImmutableArray<ItemValue> Elements => (ImmutableArray<ItemValue>)_content!;
 
     public Item Members => (Item)_content!;
 
-    /// <summary>In bytes, as DynamoDB counts it for its limits.</summary>
+    /// <summary>The size in bytes, as DynamoDB counts it for its limits.</summary>
     public int Size => Kind switch
     {
         ItemKind.S or ItemKind.B => Bytes.Length,
@@ -50,7 +50,7 @@ public sealed class ItemValue : IEquatable<ItemValue>
         _ => Elements.Sum(static element => element.Size),
     };
 
-    /// <summary>One for anything but a list or a map with something in it.</summary>
+    /// <summary>The nesting depth: 1 for everything except a non-empty list or map.</summary>
     public int Depth => 1 + Kind switch
     {
         ItemKind.M => Members.Depth,
@@ -68,18 +68,18 @@ public sealed class ItemValue : IEquatable<ItemValue>
 
     public static ItemValue Of(Item members) => new(ItemKind.M, members);
 
-    /// <param name="kind">Text or binary.</param>
+    /// <param name="kind"><c>S</c> (string) or <c>B</c> (binary).</param>
     public static ItemValue OfBytes(ItemKind kind, ReadOnlyMemory<byte> bytes) => new(kind, bytes: bytes);
 
     public static ItemValue OfList(ImmutableArray<ItemValue> elements) => new(ItemKind.L, elements);
 
-    /// <param name="elements">In any order; equal ones count once.</param>
+    /// <param name="elements">The elements in any order; duplicates are removed.</param>
     public static ItemValue OfSet(ItemKind kind, IEnumerable<ItemValue> elements) => new(kind, elements.Distinct().Order(Order).ToImmutableArray());
 
-    /// <summary>From the bytes that a key has in its CQL column.</summary>
+    /// <summary>Decodes a key attribute from the bytes of its CQL column.</summary>
     public static ItemValue FromColumn(ItemKind kind, ReadOnlyMemory<byte> bytes) => kind == ItemKind.N ? Of(ItemNumber.FromDecimal(bytes.Span)) : OfBytes(kind, bytes);
 
-    /// <summary>The bytes of a scalar in a CQL column.</summary>
+    /// <summary>Encodes a scalar as the value of a CQL column.</summary>
     public ReadOnlyMemory<byte> ToColumn() => Kind == ItemKind.N ? Number.ToDecimal() : Bytes;
 
     public bool Equals(ItemValue? other) => other is not null && Kind == other.Kind && Kind switch
@@ -100,6 +100,6 @@ public sealed class ItemValue : IEquatable<ItemValue>
         return hash.ToHashCode();
     }
 
-    /// <summary>Into a value that is known to be a set already.</summary>
+    /// <summary>Creates a list or set without sorting; a set's elements must already be sorted and distinct.</summary>
     internal static ItemValue OfOrdered(ItemKind kind, ImmutableArray<ItemValue> elements) => new(kind, elements);
 }

@@ -3,7 +3,10 @@ using System.Buffers.Binary;
 
 namespace Coterie.Model.Keys;
 
-/// <summary>A partition key of several columns: for each its length (2 bytes), its bytes and 0x00, as in Cassandra. That of one column is its bytes alone.</summary>
+/// <summary>
+/// Encodes a composite partition key as Cassandra does: for each column its length (2 bytes), its value and 0x00. A single-column key is
+/// just the value.
+/// </summary>
 public static class CompositeKey
 {
     /// <param name="part">At most 65,535 bytes.</param>

@@ -5,12 +5,12 @@ using Coterie.Model.Ids;
 namespace Coterie.Model.Keys;
 
 /// <summary>
-/// The engine's key of an entry: storage id (4 bytes, big endian), token (8 bytes, big endian, sign flipped), partition key (escaped),
-/// then the entry key. So a table is one range, a token range is one range, a partition is one range, and its entries are in order.
+/// The storage engine's key for an entry: storage id (4 bytes, big endian), token (8 bytes, big endian, sign flipped), partition key
+/// (escaped), entry key. So each table, token range and partition is a contiguous key range, with its entries in order.
 /// </summary>
 public static class DataKey
 {
-    /// <summary>Bytes of storage id and token.</summary>
+    /// <summary>The length of the storage id and token prefix.</summary>
     public const int TokenStartBytes = 12;
 
     /// <summary>The prefix of all entries of a partition. <paramref name="partitionKey"/> is Cassandra's serialized (routing) key.</summary>
@@ -20,7 +20,7 @@ public static class DataKey
         OrderedBytes.WriteEscaped(partitionKey, destination);
     }
 
-    /// <summary>The lower bound of all keys of a token: of a range scan's start.</summary>
+    /// <summary>Writes the lower bound of all keys with this token, where a range scan starts.</summary>
     public static void WriteTokenStart(StorageId table, Token token, IBufferWriter<byte> destination)
     {
         var span = destination.GetSpan(TokenStartBytes);
@@ -29,23 +29,23 @@ public static class DataKey
         destination.Advance(TokenStartBytes);
     }
 
-    /// <summary>The key of the row that the record with this key belongs to: its own, as long as every row is one record.</summary>
+    /// <summary>The key of the row that a storage record belongs to. Each row is one record, so this is the record's own key.</summary>
     public static ReadOnlySpan<byte> RowOf(ReadOnlySpan<byte> recordKey) => recordKey;
 
-    /// <summary>How long the prefix is that the keys of all entries of the partition begin with.</summary>
+    /// <summary>The length of the key prefix that all entries of the partition share.</summary>
     /// <exception cref="MalformedDataException">The bytes are not a key of a table's data.</exception>
     public static int PartitionLengthOf(ReadOnlySpan<byte> key) => key.Length < TokenStartBytes
         ? throw new MalformedDataException($"A data key of {key.Length} bytes is too short.")
         : TokenStartBytes + OrderedBytes.LengthOfEscaped(key[TokenStartBytes..]);
 
-    /// <summary>Of a key that is at least as long as its token start.</summary>
+    /// <summary>Reads the token from a key of at least <see cref="TokenStartBytes"/> bytes.</summary>
     public static Token TokenOf(ReadOnlySpan<byte> key) => new((long)(BinaryPrimitives.ReadUInt64BigEndian(key[4..]) ^ (1UL << 63)));
 
-    /// <summary>The same.</summary>
+    /// <summary>Reads the storage id from a key.</summary>
     public static StorageId TableOf(ReadOnlySpan<byte> key) => new(BinaryPrimitives.ReadUInt32BigEndian(key));
 
     /// <summary>Splits a key of a table's data. Returns where the entry key begins; the partition key is appended unescaped.</summary>
-    /// <exception cref="MalformedDataException">The bytes are not such a key.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid data key.</exception>
     public static int Read(ReadOnlySpan<byte> key, out StorageId table, out Token token, IBufferWriter<byte> partitionKey)
     {
         if (key.Length < TokenStartBytes)

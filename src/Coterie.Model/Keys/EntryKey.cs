@@ -10,16 +10,16 @@ namespace Coterie.Model.Keys;
 /// (0x40; 0x20 for an empty value, after which nothing follows) and its ordered encoding, all bits inverted where the column is descending.
 /// </summary>
 /// <remarks>
-/// A bound is a prefix of such values: as it stands it sorts before everything that begins with it, and with a last byte 0xFF, which is
-/// above every lead byte, after everything that begins with it. A range tombstone's key is its kind, the length of its start bound
-/// (4 bytes, big endian), its start bound, its end bound.
+/// A bound is a prefix of such values. On its own it sorts before all keys with that prefix; followed by 0xFF, which is above every lead
+/// byte, it sorts after them. A range tombstone's key is its kind, the length of its start bound (4 bytes, big endian), the start bound and
+/// the end bound.
 /// </remarks>
 public static class EntryKey
 {
     private const byte AfterAll = 0xFF;
     private const int LengthBytes = 4;
 
-    /// <summary>Where the start bound of a range tombstone begins in its key; its end bound ends the key.</summary>
+    /// <summary>The offset of the start bound in a range tombstone's key. The end bound follows it and ends the key.</summary>
     public const int RangeStartAt = 1 + LengthBytes;
 
     public static ReadOnlySpan<byte> Header => [(byte)EntryKind.Header];
@@ -44,8 +44,8 @@ public static class EntryKey
     }
 
     /// <summary>
-    /// Ends a bound: before or after every row whose key begins with what was written. Before needs no byte: a prefix is the least of
-    /// what begins with it, and so is a whole row key.
+    /// Ends a bound that lies before or after all rows with the prefix written so far. "Before" needs no extra byte, since a prefix (or a
+    /// whole row key) sorts before all keys that start with it.
     /// </summary>
     public static void EndBound(bool after, IBufferWriter<byte> destination)
     {
@@ -56,7 +56,7 @@ public static class EntryKey
     }
 
     /// <summary>Reads the clustering value at the front of <paramref name="rest"/> (after the kind byte), appends its wire bytes, returns the bytes read.</summary>
-    /// <exception cref="MalformedDataException">The bytes are not such an encoding.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid clustering value.</exception>
     public static int ReadClustering(ColumnSchema column, ReadOnlySpan<byte> rest, IBufferWriter<byte> destination)
     {
         if (!column.Descending)
@@ -76,7 +76,7 @@ public static class EntryKey
         }
     }
 
-    /// <summary>The key of a range tombstone over rows from <paramref name="start"/> to <paramref name="end"/>, bounds as described above.</summary>
+    /// <summary>Writes the key of a range tombstone from the bound <paramref name="start"/> to the bound <paramref name="end"/>.</summary>
     public static void WriteRangeTombstone(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, IBufferWriter<byte> destination)
     {
         var span = destination.GetSpan(1 + LengthBytes);
@@ -88,7 +88,7 @@ public static class EntryKey
     }
 
     /// <summary>The bounds of a range tombstone, each comparable to row keys by unsigned bytes: it covers start ≤ key &lt; end.</summary>
-    /// <exception cref="MalformedDataException">The bytes are not such a key.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid range tombstone key.</exception>
     public static void ReadRangeTombstone(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> start, out ReadOnlySpan<byte> end)
     {
         if (key.Length < 1 + LengthBytes || key[0] != (byte)EntryKind.RangeTombstone)

@@ -1,12 +1,12 @@
 namespace Coterie.Model.Keys;
 
 /// <summary>
-/// What an entry of a partition is: the first byte of its key within the partition, so that a partition is read in this order.
-/// Part of the disk and wire format.
+/// The kind of an entry in a partition. It is the first byte of the entry key, so entries are read in this order. Part of the disk and wire
+/// format.
 /// </summary>
 public enum EntryKind : byte
 {
-    /// <summary>The partition's deletion, and a flag that says that it has range tombstones. At most one; almost never there.</summary>
+    /// <summary>The partition deletion, and a flag for range tombstones. At most one per partition, and rarely present.</summary>
     Header = 0x10,
 
     /// <summary>The static row. At most one.</summary>

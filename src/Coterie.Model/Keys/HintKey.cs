@@ -4,8 +4,8 @@ using Coterie.Model.Ids;
 namespace Coterie.Model.Keys;
 
 /// <summary>
-/// Where hints and batches lie in their area: a byte for the kind, then for hints the target and a sequence, so that the hints of a target are one
-/// range in the order in which they were made; for batches the batch's id. Format: docs/formats.md.
+/// The storage keys of hints and logged batches: a kind byte, then a hint's target and sequence number, or a batch's id. So a target's
+/// hints form one key range, in creation order. Format: docs/formats.md.
 /// </summary>
 public static class HintKey
 {
@@ -15,7 +15,7 @@ public static class HintKey
     private const byte Hints = 1;
     private const byte Batches = 2;
 
-    /// <summary>The range of all hints, and that of all batches: from, and up to but without.</summary>
+    /// <summary>The inclusive lower bound of all hint keys. The upper bounds below are exclusive.</summary>
     public static ReadOnlySpan<byte> HintsLower => [Hints];
 
     public static ReadOnlySpan<byte> HintsUpper => [Batches];
@@ -37,7 +37,7 @@ public static class HintKey
         id.TryWriteBytes(key[1..], bigEndian: true, out _);
     }
 
-    /// <summary>False: not the key of a hint.</summary>
+    /// <summary>Returns false if this is not a hint key.</summary>
     public static bool TryReadHint(ReadOnlySpan<byte> key, out NodeId target, out ulong sequence)
     {
         var isHint = key.Length == HintBytes && key[0] == Hints;
@@ -46,7 +46,7 @@ public static class HintKey
         return isHint;
     }
 
-    /// <summary>False: not the key of a batch.</summary>
+    /// <summary>Returns false if this is not a batch key.</summary>
     public static bool TryReadBatch(ReadOnlySpan<byte> key, out Guid id)
     {
         var isBatch = key.Length == BatchBytes && key[0] == Batches;

@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Coterie.Model.Keys;
 
 /// <summary>
-/// Passes on what is written with all bits inverted: the order of descending columns. One a thread, borrowed and given back, so that
-/// writing a key allocates nothing.
+/// A buffer writer that inverts all bits, to encode descending columns. Each thread reuses one instance, so writing a key does not
+/// allocate.
 /// </summary>
 internal sealed class InvertingWriter : IBufferWriter<byte>, IDisposable
 {

@@ -4,19 +4,19 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Keys;
 
-/// <summary>The keys of one table's entries, in the engine's form, from <paramref name="Lower"/> up to, not including, <paramref name="Upper"/>.</summary>
+/// <summary>A table's storage keys from <paramref name="Lower"/> (inclusive) to <paramref name="Upper"/> (exclusive).</summary>
 public readonly record struct KeyRange(byte[] Lower, byte[] Upper)
 {
-    /// <summary>All of a table or an index.</summary>
+    /// <summary>The range of a whole table or index.</summary>
     public static KeyRange Of(StorageId storage) => OfTokens(storage, Token.Minimum, new Token(long.MaxValue));
 
-    /// <summary>All entries with tokens behind <paramref name="start"/>, up to and including <paramref name="end"/>.</summary>
+    /// <summary>The range of entries with tokens in (<paramref name="start"/>, <paramref name="end"/>].</summary>
     public static KeyRange OfTokens(StorageId table, Token start, Token end)
     {
         var destination = new ArrayBufferWriter<byte>(DataKey.TokenStartBytes);
         if (start == Token.Minimum)
         {
-            // From where the table's first leaf starts, so that it lies within as a whole: no key has that token.
+            // Start where the table's first Merkle tree leaf starts, so that the range contains all of it. No key has the minimum token.
             destination.WriteUInt32(table.Value);
         }
         else
@@ -38,7 +38,7 @@ public readonly record struct KeyRange(byte[] Lower, byte[] Upper)
         return new KeyRange(lower, destination.WrittenSpan.ToArray());
     }
 
-    /// <summary>The parts of the range, one more than there are bounds, which lie within it in order.</summary>
+    /// <summary>Splits the range at the given bounds, which must be sorted and lie inside it.</summary>
     public List<KeyRange> CutAt(IReadOnlyList<byte[]> bounds)
     {
         var parts = new List<KeyRange>(bounds.Count + 1);
@@ -53,7 +53,7 @@ public readonly record struct KeyRange(byte[] Lower, byte[] Upper)
         return parts;
     }
 
-    /// <summary>What the range has in common with the keys from <paramref name="start"/> up to <paramref name="end"/>, of which there is something.</summary>
+    /// <summary>The intersection with an overlapping range from <paramref name="start"/> to <paramref name="end"/>.</summary>
     public KeyRange Within(byte[] start, byte[] end) => new(
         Lower.AsSpan().SequenceCompareTo(start) >= 0 ? Lower : start,
         Upper.AsSpan().SequenceCompareTo(end) <= 0 ? Upper : end);
@@ -64,7 +64,7 @@ public readonly record struct KeyRange(byte[] Lower, byte[] Upper)
         destination.WriteBlock(Upper);
     }
 
-    /// <exception cref="MalformedDataException">Not a range of keys of one table, or too long.</exception>
+    /// <exception cref="MalformedDataException">The bounds are not a key range of this table, or are too long.</exception>
     public static KeyRange Read(ref ByteReader reader, StorageId table)
     {
         var lower = reader.ReadBlock(Limits.DataKeyBytesMax, "lower bound");

@@ -9,7 +9,10 @@ public static class OrderedBytes
     private const byte EscapedZero = 0xFF;
     private const byte End = 0x01;
 
-    /// <summary>Variable length: 0x00 is written as 0x00 0xFF, the end as 0x00 0x01; so a prefix sorts first and nothing is a prefix of another.</summary>
+    /// <summary>
+    /// Writes a variable-length value: 0x00 becomes 0x00 0xFF, and 0x00 0x01 ends it. So a prefix sorts first, and no encoding is a prefix
+    /// of another.
+    /// </summary>
     public static void WriteEscaped(ReadOnlySpan<byte> value, IBufferWriter<byte> destination)
     {
         while (true)
@@ -30,8 +33,8 @@ public static class OrderedBytes
         }
     }
 
-    /// <summary>How many bytes an escaped value takes, the terminator included.</summary>
-    /// <exception cref="MalformedDataException">A bad escape, or no end.</exception>
+    /// <summary>The length of an escaped value, including the terminator.</summary>
+    /// <exception cref="MalformedDataException">An escape is invalid, or the terminator is missing.</exception>
     public static int LengthOfEscaped(ReadOnlySpan<byte> source)
     {
         for (var at = 0; ; at += 2)
@@ -51,7 +54,7 @@ public static class OrderedBytes
     }
 
     /// <summary>Appends the unescaped value and returns the bytes read, the terminator included.</summary>
-    /// <exception cref="MalformedDataException">A bad escape, or no end.</exception>
+    /// <exception cref="MalformedDataException">An escape is invalid, or the terminator is missing.</exception>
     public static int ReadEscaped(ReadOnlySpan<byte> source, IBufferWriter<byte> destination)
     {
         var rest = source;

@@ -4,12 +4,12 @@ using Coterie.Model.Types;
 namespace Coterie.Model.Keys;
 
 /// <summary>
-/// A value inside a key: one lead byte, then the type's ordered encoding. Empty values are a lead byte alone, so that types of fixed size
-/// need no encoding for them, and they sort first. Lead bytes leave room below (end of a collection) and above (end of a bound).
+/// Encodes a value inside a key: a lead byte, then the type's order-preserving encoding. An empty value is just a lead byte, so it sorts
+/// first and fixed-size types need no encoding for it. Lower bytes are reserved to end a collection, and higher ones to end a bound.
 /// </summary>
 internal static class OrderedValue
 {
-    /// <summary>Ends the elements of a collection; below every lead byte, so that the shorter of two sorts first.</summary>
+    /// <summary>Terminates a collection. It is below every lead byte, so that a shorter collection sorts first.</summary>
     public const byte End = 0x00;
 
     private const byte Empty = 0x20;
@@ -24,7 +24,7 @@ internal static class OrderedValue
         }
     }
 
-    /// <exception cref="MalformedDataException">The bytes are not such an encoding.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid encoded value.</exception>
     public static int Read(CqlType type, ReadOnlySpan<byte> source, IBufferWriter<byte> destination)
     {
         switch (source.IsEmpty ? End : source[0])
@@ -38,6 +38,6 @@ internal static class OrderedValue
         }
     }
 
-    /// <summary>One value, one key: an empty text is a lead byte alone too.</summary>
+    /// <summary>Detects an escaped empty string, which is invalid: the only encoding of an empty value is a lead byte.</summary>
     private static bool IsEscapedEmpty(ReadOnlySpan<byte> source) => source.StartsWith((ReadOnlySpan<byte>)[0x00, 0x01]);
 }

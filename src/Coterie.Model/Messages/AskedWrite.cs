@@ -5,17 +5,19 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>
-/// What stands before a write that a coordinator may ask several leaders for, one after the other, and that is done once: by its id a leader finds it in its log.
-/// Format: docs/formats.md.
+/// The header of an idempotent write that a coordinator may retry at successive Raft leaders. A leader detects a duplicate by finding the
+/// id in its log. Format: docs/formats.md.
 /// </summary>
-/// <param name="Id">Of the write, the same each time.</param>
-/// <param name="Span">From when it was first asked of a member that may have done it, or else from now, until nobody waits any more.</param>
-/// <param name="IsAskedAgain">Who was asked before may have done it.</param>
+/// <param name="Id">The write's id, the same on every attempt.</param>
+/// <param name="Span">
+/// The time from the first attempt that may have succeeded (or from now, if there is none) until the request's deadline.
+/// </param>
+/// <param name="IsAskedAgain">Whether an earlier attempt may have succeeded.</param>
 public readonly record struct AskedWrite(Guid Id, TimeSpan Span, bool IsAskedAgain)
 {
     public const int Bytes = 16 + sizeof(int) + 1;
 
-    /// <param name="destination">Of <see cref="Bytes"/>.</param>
+    /// <param name="destination">A span of <see cref="Bytes"/> bytes.</param>
     public void Write(Span<byte> destination)
     {
         Id.TryWriteBytes(destination, bigEndian: true, out _);
@@ -23,7 +25,7 @@ public readonly record struct AskedWrite(Guid Id, TimeSpan Span, bool IsAskedAga
         destination[20] = IsAskedAgain ? (byte)1 : (byte)0;
     }
 
-    /// <exception cref="MalformedDataException">Too short, or no such thing.</exception>
+    /// <exception cref="MalformedDataException">The header is truncated or invalid.</exception>
     public static AskedWrite Read(ref ByteReader reader)
     {
         var id = new Guid(reader.ReadBytes(16), bigEndian: true);

@@ -6,17 +6,17 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>
-/// A logged batch over several partitions, as it is kept until all of it has been applied: who keeps it, and its mutations as they are first sent.
+/// A batchlog record, kept until a multi-partition logged batch is fully applied: the nodes that store it, and its mutations as first sent.
 /// Format: docs/formats.md.
 /// </summary>
 public sealed record BatchRecord(Guid Id, IReadOnlyList<NodeId> Holders, IReadOnlyList<ReadOnlyMemory<byte>> Mutations) : IWritable
 {
     private const byte Format = 1;
 
-    /// <summary>Most nodes that keep one batch.</summary>
+    /// <summary>The maximum number of nodes that store one batch.</summary>
     private const int HoldersMax = 8;
 
-    /// <summary>How long the encoded record is.</summary>
+    /// <summary>An upper bound on the size of the encoded record.</summary>
     public static int SizeOf(int holders, IReadOnlyList<ReadOnlyMemory<byte>> mutations)
     {
         var size = 1 + 16 + 1 + (16 * holders) + 5;
@@ -32,7 +32,7 @@ public sealed record BatchRecord(Guid Id, IReadOnlyList<NodeId> Holders, IReadOn
     {
         Check.Request(Holders.Count is > 0 and <= HoldersMax);
 
-        // Batches are large: room for all of it at once.
+        // Batches are large, so reserve all the space at once.
         destination.GetSpan(SizeOf(Holders.Count, Mutations));
         destination.WriteByte(Format);
         destination.Write(Id.ToByteArray(bigEndian: true));
@@ -49,7 +49,7 @@ public sealed record BatchRecord(Guid Id, IReadOnlyList<NodeId> Holders, IReadOn
         }
     }
 
-    /// <summary>Every mutation is checked whole.</summary>
+    /// <summary>Decodes a record and fully validates each mutation.</summary>
     /// <exception cref="MalformedDataException">Not a batch, or over a limit.</exception>
     public static BatchRecord Read(ReadOnlyMemory<byte> record)
     {
@@ -90,7 +90,7 @@ public sealed record BatchRecord(Guid Id, IReadOnlyList<NodeId> Holders, IReadOn
         return mutations.Count > 0 ? new BatchRecord(id, holders, mutations) : throw new MalformedDataException("a batch without mutations");
     }
 
-    /// <summary>The id alone, of a record that may be damaged behind it; for the key under which it is kept.</summary>
+    /// <summary>Reads only the batch id, for the storage key. The rest of the record may be corrupt.</summary>
     /// <exception cref="MalformedDataException">Too short.</exception>
     public static Guid IdOf(ReadOnlySpan<byte> record) =>
         record.Length >= 17 ? new Guid(record.Slice(1, 16), bigEndian: true) : throw new MalformedDataException($"batch of {record.Length} bytes");

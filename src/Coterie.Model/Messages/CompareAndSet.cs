@@ -6,19 +6,19 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>
-/// What a coordinator asks of a leader: to write, if rows still are what the coordinator has decided on; else, to say what they are. The leader knows nothing
-/// of the condition: it compares hashes, with nothing in between the comparison and the write's place in the log. (Compare-and-set: Herlihy, "Wait-free
-/// synchronization", TOPLAS 1991.) Format: docs/formats.md.
+/// A coordinator's request to a Raft leader: write if the rows are unchanged since the coordinator evaluated the condition; otherwise
+/// return them. The leader does not see the condition. It compares hashes, atomically with appending the write to the log.
+/// (Compare-and-set: Herlihy, "Wait-free synchronization", TOPLAS 1991.) Format: docs/formats.md.
 /// </summary>
 public static class CompareAndSet
 {
-    /// <summary>By what the hash stands for: the encoding, and since format level 1 the meaning.</summary>
+    /// <summary>The format byte when the hash covers the encoding. From level 1, the next one marks a hash of logical content.</summary>
     private const byte Format = 1;
     private const byte MeaningFormat = 2;
 
-    /// <param name="read">Which rows, of one partition; that of the mutation.</param>
-    /// <param name="expected">The hash (<see cref="ReadDigest.HashOf"/>) of what the read is expected to find.</param>
-    /// <param name="form">What it stands for.</param>
+    /// <param name="read">The rows to compare, in the mutation's partition.</param>
+    /// <param name="expected">The hash (<see cref="ReadDigest.HashOf"/>) of the expected read result.</param>
+    /// <param name="form">Whether the hash covers the encoding or the logical content.</param>
     public static void Write(IBufferWriter<byte> destination, ReadCommand read, UInt128 expected, DigestForm form, ReadOnlySpan<byte> mutation)
     {
         var command = new ArrayBufferWriter<byte>();
@@ -30,7 +30,7 @@ public static class CompareAndSet
         destination.Write(mutation);
     }
 
-    /// <exception cref="MalformedDataException">Not such a request; the read and the mutation are not looked into.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid. The embedded read and mutation are not validated.</exception>
     public static Parts Read(ReadOnlySpan<byte> body) => new(body);
 
     /// <summary>The hash of a read that finds nothing.</summary>
@@ -41,7 +41,7 @@ public static class CompareAndSet
         return ReadDigest.HashOf(nothing.WrittenSpan, form);
     }
 
-    /// <summary>The parts of one in place.</summary>
+    /// <summary>A zero-copy view of a request's fields.</summary>
     public readonly ref struct Parts
     {
         internal Parts(ReadOnlySpan<byte> body)
@@ -64,7 +64,7 @@ public static class CompareAndSet
 
         public UInt128 Expected { get; }
 
-        /// <summary>What <see cref="Expected"/> stands for.</summary>
+        /// <summary>Whether <see cref="Expected"/> hashes the encoding or the logical content.</summary>
         public DigestForm Form { get; }
 
         public ReadOnlySpan<byte> Read { get; }

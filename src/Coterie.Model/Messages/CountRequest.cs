@@ -4,8 +4,11 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>Asks a replica to count: what is added, as <see cref="Counters.CounterIncrements"/> have it, and how many replicas must have the new sums. Format: docs/formats.md.</summary>
-/// <param name="Id">Of the client, who may ask again with it; null: none.</param>
+/// <summary>
+/// A counter update sent to a replica: how many replicas must store the new sums, followed by the <see cref="Counters.CounterIncrements"/>.
+/// Format: docs/formats.md.
+/// </summary>
+/// <param name="Id">The client's request id, which makes retries idempotent; null if there is none.</param>
 public readonly record struct CountRequest(ReplicaRequirement Requirement, Guid? Id)
 {
     private const byte Plain = 1;
@@ -13,7 +16,7 @@ public readonly record struct CountRequest(ReplicaRequirement Requirement, Guid?
     private const int ShareShift = 4;
     private const int ScopeMask = (1 << ShareShift) - 1;
 
-    /// <summary>Bytes before the increments.</summary>
+    /// <summary>The length of the header that precedes the increments.</summary>
     public int HeadBytes => 1 + 1 + sizeof(ushort) + (Id is null ? 0 : 16);
 
     public void Write(ReadOnlySpan<byte> increments, IBufferWriter<byte> destination)
@@ -29,8 +32,8 @@ public readonly record struct CountRequest(ReplicaRequirement Requirement, Guid?
         destination.Write(increments);
     }
 
-    /// <returns>What is required; the increments follow.</returns>
-    /// <exception cref="MalformedDataException">Not such a request.</exception>
+    /// <returns>The request header; the increments follow it in the body.</returns>
+    /// <exception cref="MalformedDataException">The request is invalid.</exception>
     public static CountRequest Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

@@ -9,22 +9,25 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>
-/// Begins an exchange at a replica of a group, which from then on refuses what is older than the exchange allows, and tells what it knows of cuts; or ends it.
-/// See docs/decisions/0003-safe-deletes.md.
+/// Begins or ends an anti-entropy exchange at a replica. On begin, the replica starts rejecting mutations older than the exchange allows,
+/// and replies with the cuts that it knows. See docs/decisions/0003-safe-deletes.md.
 /// </summary>
-/// <param name="Table">Storage id.</param>
-/// <param name="Nodes">The group: its replicas in order of their ids.</param>
+/// <param name="Table">The table's storage id.</param>
+/// <param name="Nodes">The replicas of the group, sorted by id.</param>
 /// <param name="Peer">The other replica of the exchange.</param>
-/// <param name="Begun">When it began, by the driver's clock.</param>
-/// <param name="Cuts">What the other knows, to be learned; null: nothing yet.</param>
-/// <param name="Horizon">The other's.</param>
+/// <param name="Begun">The start time, by the clock of the node that drives the exchange.</param>
+/// <param name="Cuts">The peer's cuts, for the receiver to merge; null if they are not known yet.</param>
+/// <param name="Horizon">The peer's tombstone GC horizon.</param>
 public sealed record ExchangeRequest(
     StorageId Table, ImmutableArray<NodeId> Nodes, NodeId Peer, FormationTime Begun, PairCuts? Cuts, FormationTime Horizon) : IWritable
 {
-    /// <summary>Beside the number of nodes: their names are not the group's, which follows them. From format level 7 on.</summary>
+    /// <summary>A flag in the node count: an explicit group id follows the node ids. Since format level 7.</summary>
     private const uint IsNamed = 1 << 16;
 
-    /// <summary>The group's: of the same nodes there may be several, which have kept their ranges for different times (<see cref="Tenure"/>).</summary>
+    /// <summary>
+    /// The replica group's id. The same nodes may form several groups, if they have held ranges since different times
+    /// (<see cref="Tenure"/>).
+    /// </summary>
     public UInt128 Group { get; init; } = Tenure.NameOf(Nodes);
 
     public void Write(IBufferWriter<byte> destination)
@@ -50,7 +53,7 @@ public sealed record ExchangeRequest(
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a request.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid.</exception>
     public static ExchangeRequest Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -84,12 +87,12 @@ public sealed record ExchangeRequest(
     }
 }
 
-/// <summary>The reply to the beginning of an exchange.</summary>
-/// <param name="IsSwept">False: what the horizon allows to be swept is not yet; there is nothing to compare until it is.</param>
-/// <param name="IsIncomplete">It has lost writes and has not had them back from all others.</param>
-/// <param name="IsTooSoon">This exchange must not end: it brings back what it can, and gives no cut.</param>
-/// <param name="Cuts">What the replica knows.</param>
-/// <param name="Horizon">Its horizon.</param>
+/// <summary>A replica's reply to the request that begins an exchange.</summary>
+/// <param name="IsSwept">False if the replica has not yet swept up to the horizon; comparison must wait until it has.</param>
+/// <param name="IsIncomplete">Whether the replica has lost writes and has not yet been repaired from all other replicas.</param>
+/// <param name="IsTooSoon">Whether this exchange must not count as complete: it repairs what it can, but yields no cut.</param>
+/// <param name="Cuts">The cuts of all replica pairs, as this replica knows them.</param>
+/// <param name="Horizon">The replica's tombstone GC horizon.</param>
 public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSoon, PairCuts Cuts, FormationTime Horizon) : IWritable
 {
     private const byte SweptFlag = 1;
@@ -102,7 +105,7 @@ public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSo
         DeletesCodec.Write(Cuts, Horizon, destination);
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply, or of a group of another size.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid, or is for a group of a different size.</exception>
     public static ExchangeReply Read(ReadOnlySpan<byte> body, int members)
     {
         var reader = new ByteReader(body);

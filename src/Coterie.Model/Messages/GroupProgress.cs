@@ -3,11 +3,11 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>How far a member of a group is. Format: docs/formats.md.</summary>
-/// <param name="Term">That it has heard of.</param>
-/// <param name="Leads">It leads in that term, as far as it knows, and knows what is committed.</param>
-/// <param name="Committed">Index of the last entry that it knows to be committed.</param>
-/// <param name="Applied">Everything up to this index is in its tables.</param>
+/// <summary>The replication progress of a Raft group member. Format: docs/formats.md.</summary>
+/// <param name="Term">The latest term that the member knows.</param>
+/// <param name="Leads">Whether the member believes that it leads in this term and knows the commit index.</param>
+/// <param name="Committed">The member's commit index.</param>
+/// <param name="Applied">The index up to which entries are applied to the member's tables.</param>
 public readonly record struct GroupProgress(long Term, bool Leads, long Committed, long Applied) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -18,7 +18,7 @@ public readonly record struct GroupProgress(long Term, bool Leads, long Committe
         destination.WriteInt64(Applied);
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid.</exception>
     public static GroupProgress Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

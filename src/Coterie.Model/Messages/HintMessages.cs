@@ -4,9 +4,9 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>Asks for hints of a target from a place on, or, with no target, what there is of each.</summary>
-/// <param name="Target">Null: a summary.</param>
-/// <param name="From">The first sequence wanted.</param>
+/// <summary>Requests a target's hints from a sequence number on or, without a target, a summary of all targets.</summary>
+/// <param name="Target">Null to request the summary.</param>
+/// <param name="From">The first sequence number to return.</param>
 public readonly record struct HintReadRequest(NodeId? Target, ulong From) : IWritable
 {
     public static HintReadRequest Summary => default;
@@ -20,7 +20,7 @@ public readonly record struct HintReadRequest(NodeId? Target, ulong From) : IWri
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a request.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid.</exception>
     public static HintReadRequest Read(ReadOnlySpan<byte> body)
     {
         if (body.IsEmpty)
@@ -36,7 +36,7 @@ public readonly record struct HintReadRequest(NodeId? Target, ulong From) : IWri
     }
 }
 
-/// <summary>Asks that the hints of a target up to a place, and that included, be forgotten.</summary>
+/// <summary>Requests deletion of a target's hints up to and including a sequence number.</summary>
 public readonly record struct HintForgetRequest(NodeId Target, ulong UpTo) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -45,7 +45,7 @@ public readonly record struct HintForgetRequest(NodeId Target, ulong UpTo) : IWr
         destination.WriteUInt64(UpTo);
     }
 
-    /// <exception cref="MalformedDataException">Not such a request.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid.</exception>
     public static HintForgetRequest Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -55,11 +55,11 @@ public readonly record struct HintForgetRequest(NodeId Target, ulong UpTo) : IWr
     }
 }
 
-/// <summary>A hint as it was read: its place, and the stored record, which may be damaged.</summary>
+/// <summary>A hint read from storage: its sequence number and its record, which may be corrupt.</summary>
 public readonly record struct StoredHint(ulong Sequence, ReadOnlyMemory<byte> Record);
 
 /// <summary>Hints from the head of a target's queue.</summary>
-/// <param name="IsDamaged">Behind these the disk could not be read: nothing more of this target can be.</param>
+/// <param name="IsDamaged">Whether the disk was unreadable after these hints, so no more can be read for this target.</param>
 public sealed record HintChunk(IReadOnlyList<StoredHint> Hints, bool IsDamaged) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -72,7 +72,7 @@ public sealed record HintChunk(IReadOnlyList<StoredHint> Hints, bool IsDamaged) 
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such an answer.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid.</exception>
     public static HintChunk Read(ReadOnlyMemory<byte> body)
     {
         var reader = new ByteReader(body.Span);
@@ -89,11 +89,11 @@ public sealed record HintChunk(IReadOnlyList<StoredHint> Hints, bool IsDamaged) 
     }
 }
 
-/// <summary>What is stored for one target: how many hints of how many bytes (with their keys), the last one's place, and when the oldest was formed.</summary>
+/// <summary>Statistics of one target's hints: count, bytes (including keys), last sequence number and oldest creation time.</summary>
 /// <param name="OldestFormed">Milliseconds since the Unix epoch.</param>
 public readonly record struct HintsOfTarget(NodeId Target, long Count, long Bytes, ulong Last, long OldestFormed);
 
-/// <summary>What is stored for all targets.</summary>
+/// <summary>Statistics of the stored hints of all targets.</summary>
 public sealed record HintSummary(IReadOnlyList<HintsOfTarget> Targets) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -108,7 +108,7 @@ public sealed record HintSummary(IReadOnlyList<HintsOfTarget> Targets) : IWritab
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such an answer.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid.</exception>
     public static HintSummary Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

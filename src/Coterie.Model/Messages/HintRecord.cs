@@ -7,12 +7,12 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>
-/// A mutation that a replica has missed, as it is stored: a format byte, then the mutation as it was first sent, with the time at which it was
-/// formed. What is asked of the store is that with the target and the place before it.
+/// A stored hint: a format byte, then the missed mutation as first sent, with its original creation time. A request to store a hint
+/// prefixes this with the target and the sequence number.
 /// </summary>
 public readonly ref struct HintRecord
 {
-    /// <summary>What a hint takes besides its mutation: the format, and its key.</summary>
+    /// <summary>The bytes that a hint needs besides its mutation: the format byte and the key.</summary>
     public const int OverheadBytes = 1 + HintKey.HintBytes;
 
     private const byte Format = 1;
@@ -29,7 +29,7 @@ public readonly ref struct HintRecord
 
     public ulong Sequence { get; }
 
-    /// <summary>The value under <see cref="HintKey"/>.</summary>
+    /// <summary>The value stored under the <see cref="HintKey"/>.</summary>
     public ReadOnlySpan<byte> Stored { get; }
 
     /// <summary>Writes the request to store a hint.</summary>
@@ -51,7 +51,7 @@ public readonly ref struct HintRecord
         return new HintRecord(target, sequence, request[HeadBytes..]);
     }
 
-    /// <summary>The mutation of a stored hint, checked whole: what a replica would not take is not sent to one.</summary>
+    /// <summary>Returns a stored hint's mutation, fully validated so that a replica is never sent one that it would reject.</summary>
     /// <exception cref="MalformedDataException">The record is damaged, or of another format.</exception>
     public static ReadOnlySpan<byte> MutationOf(ReadOnlySpan<byte> stored)
     {

@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>Tells a replica of a token the horizon that another replica of it has.</summary>
+/// <summary>Notifies a token's replica of another replica's tombstone GC horizon.</summary>
 public readonly record struct HorizonNotice(StorageId Table, Token Token, FormationTime Horizon) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -15,7 +15,7 @@ public readonly record struct HorizonNotice(StorageId Table, Token Token, Format
         destination.WriteInt64(Horizon.Milliseconds);
     }
 
-    /// <exception cref="MalformedDataException">Not such a notice.</exception>
+    /// <exception cref="MalformedDataException">The notice is invalid.</exception>
     public static HorizonNotice Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

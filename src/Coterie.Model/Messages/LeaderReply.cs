@@ -4,39 +4,41 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>What a member of a group says to a request that is for its leader. Part of the wire format: numbers are never reused.</summary>
+/// <summary>A Raft group member's response to a request meant for the leader. Part of the wire format: numbers are never reused.</summary>
 public enum LeaderVerdict : byte
 {
-    /// <summary>The write is committed; the read may begin, here.</summary>
+    /// <summary>The write is committed, or the read may proceed on this node.</summary>
     Done = 0,
 
-    /// <summary>This member does not lead. Nothing was done.</summary>
+    /// <summary>This member is not the leader. Nothing was done.</summary>
     NotLeader = 1,
 
-    /// <summary>No room. Nothing was done.</summary>
+    /// <summary>The leader is overloaded. Nothing was done.</summary>
     Busy = 2,
 
-    /// <summary>Another leader's entry took the place of this one: it was not applied and never will be.</summary>
+    /// <summary>Another leader's entry overwrote this one, so it was not applied and never will be.</summary>
     Displaced = 3,
 
-    /// <summary>The table, or the group, is not here any more.</summary>
+    /// <summary>The table or the Raft group does not exist on this node any more.</summary>
     Stale = 4,
 
-    /// <summary>The rows are not as expected. Nothing was done; the rows are in the reply.</summary>
+    /// <summary>The compare-and-set found different rows, which the reply contains. Nothing was done.</summary>
     Unequal = 5,
 
     /// <summary>The rows to compare cannot be read. Nothing was done.</summary>
     Failed = 6,
 
-    /// <summary>It was asked for before, and this leader has not been there long enough to know whether it was done.</summary>
+    /// <summary>The request is a retry, and this leader is too new to know whether an earlier attempt succeeded.</summary>
     Unknown = 7,
 
-    /// <summary>Another group keeps the partition by now. Nothing was done. From format level 7 on.</summary>
+    /// <summary>The partition has moved to another Raft group. Nothing was done. Since format level 7.</summary>
     Moved = 8,
 }
 
-/// <param name="Leader">Who leads, as far as the member knows.</param>
-/// <param name="Rows">With <see cref="LeaderVerdict.Unequal"/>: an encoded <see cref="Reads.ReadResponse"/>, as the leader had it when nothing was on its way.</param>
+/// <param name="Leader">The current leader, if the member knows it.</param>
+/// <param name="Rows">
+/// For <see cref="LeaderVerdict.Unequal"/>: the leader's rows as an encoded <see cref="Reads.ReadResponse"/>, read with no write in flight.
+/// </param>
 public readonly record struct LeaderReply(LeaderVerdict Verdict, NodeId? Leader = null, ReadOnlyMemory<byte> Rows = default) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -52,7 +54,7 @@ public readonly record struct LeaderReply(LeaderVerdict Verdict, NodeId? Leader 
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid.</exception>
     public static LeaderReply Read(ReadOnlyMemory<byte> body)
     {
         var reader = new ByteReader(body.Span);

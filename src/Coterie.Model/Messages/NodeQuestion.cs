@@ -4,9 +4,9 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>One node asks another what an operator would ask it: for whoever asks any node about the whole cluster.</summary>
-/// <param name="Path">As at the admin address of the node that is asked.</param>
-/// <param name="Body">JSON, if something is to be begun by it; else empty.</param>
+/// <summary>An admin API request forwarded to another node, so that any node can report on the whole cluster.</summary>
+/// <param name="Path">The path in the target node's admin API.</param>
+/// <param name="Body">The JSON body if the request starts an operation; otherwise empty.</param>
 public readonly record struct NodeQuestion(string Path, ReadOnlyMemory<byte> Body)
 {
     public void Write(IBufferWriter<byte> destination)
@@ -15,7 +15,7 @@ public readonly record struct NodeQuestion(string Path, ReadOnlyMemory<byte> Bod
         destination.WriteBlock(Body.Span);
     }
 
-    /// <exception cref="MalformedDataException">Not such a question.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid.</exception>
     public static NodeQuestion Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -26,9 +26,9 @@ public readonly record struct NodeQuestion(string Path, ReadOnlyMemory<byte> Bod
     }
 }
 
-/// <summary>What the node answered.</summary>
-/// <param name="Status">Of HTTP.</param>
-/// <param name="ContentType">Of HTTP, too.</param>
+/// <summary>A node's reply to a forwarded admin request.</summary>
+/// <param name="Status">The HTTP status code.</param>
+/// <param name="ContentType">The HTTP content type.</param>
 public readonly record struct NodeQuestionReply(int Status, string ContentType, string Text)
 {
     private const int ContentTypeBytesMax = 256;
@@ -40,7 +40,7 @@ public readonly record struct NodeQuestionReply(int Status, string ContentType, 
         destination.WriteBlock(Encoding.UTF8.GetBytes(Text));
     }
 
-    /// <exception cref="MalformedDataException">Not such an answer.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid.</exception>
     public static NodeQuestionReply Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

@@ -6,12 +6,12 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>What a replica tells of one entry, so that two can be compared without being sent.</summary>
-/// <param name="Key">In the engine's form.</param>
-/// <param name="Digest">Salted for this exchange: <see cref="EntryHash.Short"/>.</param>
-/// <param name="Newest">The newest timestamp in it, microseconds: which of two goes first.</param>
-/// <param name="IsRecent">Written here a moment ago.</param>
-/// <param name="HasOldTombstone">It holds a tombstone, or an expired cell, from before the cut of the exchange.</param>
+/// <summary>A replica's summary of one entry, so that replicas can compare entries without sending them.</summary>
+/// <param name="Key">The storage engine key.</param>
+/// <param name="Digest">The entry's hash, salted for this exchange (<see cref="EntryHash.Short"/>).</param>
+/// <param name="Newest">The entry's newest timestamp in microseconds, which decides which side's version is sent first.</param>
+/// <param name="IsRecent">Whether the entry was just written on this replica.</param>
+/// <param name="HasOldTombstone">Whether the entry has a tombstone or expired cell from before the exchange's cut.</param>
 public readonly record struct RowSummary(byte[] Key, ulong Digest, long Newest, bool IsRecent, bool HasOldTombstone) : IWritable
 {
     private const byte RecentFlag = 1;
@@ -43,12 +43,10 @@ public readonly record struct RowSummary(byte[] Key, ulong Digest, long Newest, 
     }
 }
 
-/// <summary>
-/// The reply to a request for the rows of a range: all of them, or, if they are more than one answer holds, where the range is to be cut.
-/// </summary>
-/// <param name="CutAt">Null: complete.</param>
-/// <param name="Rows">In order of keys.</param>
-/// <param name="RowsRead">Entries read from the store to answer.</param>
+/// <summary>The summaries of all rows in a range or, if they do not fit in one reply, the key at which to split the range.</summary>
+/// <param name="CutAt">The key at which to split the range; null if the reply is complete.</param>
+/// <param name="Rows">The summaries, in key order.</param>
+/// <param name="RowsRead">The number of entries read from the store for this reply.</param>
 public sealed record RowSummaries(byte[]? CutAt, IReadOnlyList<RowSummary> Rows, long RowsRead) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -62,7 +60,7 @@ public sealed record RowSummaries(byte[]? CutAt, IReadOnlyList<RowSummary> Rows,
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply to a request for this range.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid or does not match the range.</exception>
     public static RowSummaries Read(ReadOnlySpan<byte> body, KeyRange range)
     {
         var reader = new ByteReader(body);
@@ -71,8 +69,8 @@ public sealed record RowSummaries(byte[]? CutAt, IReadOnlyList<RowSummary> Rows,
         return summaries;
     }
 
-    /// <summary>The part of a longer reply that is one.</summary>
-    /// <exception cref="MalformedDataException">Not such a reply to a request for this range.</exception>
+    /// <summary>Reads summaries that are embedded in a longer reply.</summary>
+    /// <exception cref="MalformedDataException">The reply is invalid or does not match the range.</exception>
     public static RowSummaries Read(ref ByteReader reader, KeyRange range)
     {
         var rowsRead = reader.ReadInt64();
@@ -96,13 +94,13 @@ public sealed record RowSummaries(byte[]? CutAt, IReadOnlyList<RowSummary> Rows,
             rows.Add(row);
         }
 
-        // A conditional of two spans would make an absent cut an empty one.
+        // A conditional expression over spans would turn a null split key into an empty one.
         byte[]? cut = cutAt.IsEmpty ? null : cutAt.ToArray();
         return new RowSummaries(cut, rows, rowsRead);
     }
 }
 
-/// <summary>Names the digests of one side's rows of a range.</summary>
+/// <summary>Sends one replica's row digests for a range, so that the other replica can compute the difference.</summary>
 public sealed record RowDifferenceRequest(TreeRequestHead Head, KeyRange Range, ulong[] Digests) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -116,7 +114,7 @@ public sealed record RowDifferenceRequest(TreeRequestHead Head, KeyRange Range, 
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a request.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid.</exception>
     public static RowDifferenceRequest Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -135,9 +133,9 @@ public sealed record RowDifferenceRequest(TreeRequestHead Head, KeyRange Range, 
     }
 }
 
-/// <summary>The reply: what the two sides do not both have.</summary>
-/// <param name="Unknown">Indexes into the digests asked about, rising: those of no row of the other side.</param>
-/// <param name="Others">The other side's rows that are not among them.</param>
+/// <summary>The reply to a row difference request: the rows that only one of the two replicas has.</summary>
+/// <param name="Unknown">Ascending indexes of the request's digests that match none of the replying replica's rows.</param>
+/// <param name="Others">The replying replica's rows whose digests were not in the request.</param>
 public sealed record RowDifference(IReadOnlyList<int> Unknown, RowSummaries Others) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -150,7 +148,7 @@ public sealed record RowDifference(IReadOnlyList<int> Unknown, RowSummaries Othe
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply to a request for this range with so many digests.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid, or does not match the range or the digest count.</exception>
     public static RowDifference Read(ReadOnlySpan<byte> body, KeyRange range, int digests)
     {
         var reader = new ByteReader(body);
@@ -181,7 +179,7 @@ public sealed record RowDifference(IReadOnlyList<int> Unknown, RowSummaries Othe
 }
 
 /// <summary>
-/// Entries on their way from one replica to another: key and row as they are stored. A repair carries the horizon of its source in front.
+/// Encodes entries sent between replicas, each as its stored key and row. A repair message prefixes them with its source's horizon.
 /// </summary>
 public static class EntryList
 {
@@ -191,8 +189,8 @@ public static class EntryList
         destination.WriteBlock(row);
     }
 
-    /// <summary>False at the end.</summary>
-    /// <exception cref="MalformedDataException">What follows is not an entry.</exception>
+    /// <summary>Returns false at the end of the list.</summary>
+    /// <exception cref="MalformedDataException">The next bytes are not a valid entry.</exception>
     public static bool TryRead(ref ByteReader reader, out ReadOnlySpan<byte> key, out ReadOnlySpan<byte> row)
     {
         key = row = default;
@@ -207,10 +205,10 @@ public static class EntryList
     }
 }
 
-/// <summary>Asks for the rows with some keys.</summary>
+/// <summary>Requests the rows with the given keys.</summary>
 public sealed record RowFetchRequest(TreeRequestHead Head, IReadOnlyList<byte[]> Keys) : IWritable
 {
-    /// <summary>Of the keys from an index on, those that one request may name: at least one.</summary>
+    /// <summary>Returns as many keys as fit in one request, at least one, starting at the given index.</summary>
     public static List<byte[]> Some(IReadOnlyList<byte[]> keys, int from)
     {
         var some = new List<byte[]>();
@@ -234,7 +232,7 @@ public sealed record RowFetchRequest(TreeRequestHead Head, IReadOnlyList<byte[]>
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a request, or a key of another table.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid, or has a key of another table.</exception>
     public static RowFetchRequest Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

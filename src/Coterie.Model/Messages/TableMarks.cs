@@ -4,11 +4,11 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>
-/// What a node says of all its tables at once: for each that nobody has written to for a moment, a number that is another after every write. Two replicas that were equal are equal
-/// still while these numbers stay the same, and need not be compared.
+/// A node's change marks: for each table without recent writes, a number that changes with every write. Two replicas that were equal need
+/// no new comparison while their marks stay the same.
 /// </summary>
-/// <param name="Start">Another after every start of the node: numbers of two starts have nothing to do with each other.</param>
-/// <param name="Tables">By storage id.</param>
+/// <param name="Start">Changes on every node start. Marks from different starts are not comparable.</param>
+/// <param name="Tables">The marks by storage id.</param>
 public sealed record TableMarks(long Start, IReadOnlyDictionary<uint, long> Tables) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -22,7 +22,7 @@ public sealed record TableMarks(long Start, IReadOnlyDictionary<uint, long> Tabl
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such marks.</exception>
+    /// <exception cref="MalformedDataException">The message is invalid.</exception>
     public static TableMarks Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);

@@ -7,16 +7,17 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>
-/// What every request about a tree begins with: the table, the cut that the exchange will give its pair of replicas, and the salt of its short
-/// digests (docs/decisions/0003-safe-deletes.md).
+/// The header of every Merkle tree request: the table, the cut that the exchange will give its replica pair, and the salt for short digests
+/// (docs/decisions/0003-safe-deletes.md).
 /// </summary>
-/// <param name="Table">Storage id.</param>
-/// <param name="Cut">Formation time, milliseconds.</param>
-/// <param name="Salt">Anew for every exchange.</param>
+/// <param name="Table">The table's storage id.</param>
+/// <param name="Cut">The cut, as a mutation creation time in milliseconds.</param>
+/// <param name="Salt">A new value for each exchange.</param>
 /// <param name="WithRecent">
-/// Do not say what was written a moment ago: one of the two has lost writes, and what is on its way to it may be all that is left of a quorum.
+/// Treat recent writes like any others, without flagging them. Set when one replica has lost writes, since a write in flight may be all
+/// that remains of a quorum.
 /// </param>
-/// <param name="Form">What the hashes stand for.</param>
+/// <param name="Form">Whether the hashes cover the encoding or the logical content.</param>
 public readonly record struct TreeRequestHead(StorageId Table, long Cut, ulong Salt, bool WithRecent, DigestForm Form) : IWritable
 {
     private const byte WithRecentFlag = 1;
@@ -30,7 +31,7 @@ public readonly record struct TreeRequestHead(StorageId Table, long Cut, ulong S
         destination.WriteByte((byte)((WithRecent ? WithRecentFlag : 0) | (Form == DigestForm.Meaning ? MeaningFlag : 0)));
     }
 
-    /// <exception cref="MalformedDataException">Too short, or with flags that are not known.</exception>
+    /// <exception cref="MalformedDataException">The header is truncated or has unknown flags.</exception>
     public static TreeRequestHead Read(ref ByteReader reader)
     {
         var (table, cut, salt, flags) = (new StorageId(reader.ReadUInt32()), reader.ReadInt64(), reader.ReadUInt64(), reader.ReadByte());
@@ -40,7 +41,7 @@ public readonly record struct TreeRequestHead(StorageId Table, long Cut, ulong S
     }
 }
 
-/// <summary>Asks about one range: where it is best cut, which rows it has, or for these rows.</summary>
+/// <summary>A request about one key range: for its split points, its row summaries or its rows.</summary>
 public sealed record TreeRangeRequest(TreeRequestHead Head, KeyRange Range) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -49,7 +50,7 @@ public sealed record TreeRangeRequest(TreeRequestHead Head, KeyRange Range) : IW
         Range.Write(destination);
     }
 
-    /// <exception cref="MalformedDataException">Not such a request.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid.</exception>
     public static TreeRangeRequest Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -60,7 +61,7 @@ public sealed record TreeRangeRequest(TreeRequestHead Head, KeyRange Range) : IW
     }
 }
 
-/// <summary>Asks for the hashes of ranges.</summary>
+/// <summary>Requests the Merkle tree hashes of key ranges.</summary>
 public sealed record TreeHashRequest(TreeRequestHead Head, IReadOnlyList<KeyRange> Ranges) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -73,7 +74,7 @@ public sealed record TreeHashRequest(TreeRequestHead Head, IReadOnlyList<KeyRang
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a request.</exception>
+    /// <exception cref="MalformedDataException">The request is invalid.</exception>
     public static TreeHashRequest Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
@@ -95,10 +96,12 @@ public sealed record TreeHashRequest(TreeRequestHead Head, IReadOnlyList<KeyRang
     }
 }
 
-/// <summary>What a replica knows of a range.</summary>
-/// <param name="IsKnown">False: too many leaves of it have changed to be read for one answer; cut it.</param>
+/// <summary>A replica's hash of a key range.</summary>
+/// <param name="IsKnown">
+/// False if too many Merkle tree leaves have changed to rehash for one reply; the caller must split the range.
+/// </param>
 /// <param name="Hash">The sum of the entries' hashes.</param>
-/// <param name="Count">Entries.</param>
+/// <param name="Count">The number of entries.</param>
 /// <param name="HasRecent">Some of the entries were written a moment ago.</param>
 public readonly record struct RangeHash(bool IsKnown, UInt128 Hash, long Count, bool HasRecent)
 {
@@ -108,8 +111,8 @@ public readonly record struct RangeHash(bool IsKnown, UInt128 Hash, long Count, 
 }
 
 /// <summary>The reply to a request for hashes.</summary>
-/// <param name="Hashes">One for each range asked for.</param>
-/// <param name="RowsRead">Entries read from the store to answer.</param>
+/// <param name="Hashes">One hash per requested range.</param>
+/// <param name="RowsRead">The number of entries read from the store for this reply.</param>
 public sealed record RangeHashes(IReadOnlyList<RangeHash> Hashes, long RowsRead) : IWritable
 {
     private const byte UnknownState = 0;
@@ -131,7 +134,7 @@ public sealed record RangeHashes(IReadOnlyList<RangeHash> Hashes, long RowsRead)
         }
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply, or of another number of ranges than asked for.</exception>
+    /// <exception cref="MalformedDataException">The reply is invalid, or has the wrong number of ranges.</exception>
     public static RangeHashes Read(ReadOnlySpan<byte> body, int ranges)
     {
         var reader = new ByteReader(body);
@@ -162,8 +165,8 @@ public sealed record RangeHashes(IReadOnlyList<RangeHash> Hashes, long RowsRead)
     }
 }
 
-/// <summary>The reply to a request to cut a range.</summary>
-/// <param name="Bounds">Within it, in order; none if it is one leaf.</param>
+/// <summary>The reply to a request to split a range.</summary>
+/// <param name="Bounds">The split points, in order and inside the range; empty if the range is a single leaf.</param>
 public sealed record RangeBounds(IReadOnlyList<byte[]> Bounds) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -175,7 +178,7 @@ public sealed record RangeBounds(IReadOnlyList<byte[]> Bounds) : IWritable
         }
     }
 
-    /// <exception cref="MalformedDataException">Not bounds in order within the range.</exception>
+    /// <exception cref="MalformedDataException">The bounds are out of order or outside the range.</exception>
     public static RangeBounds Read(ReadOnlySpan<byte> body, KeyRange range)
     {
         var reader = new ByteReader(body);

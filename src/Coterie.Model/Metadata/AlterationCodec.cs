@@ -3,7 +3,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>The bytes of ALTER TABLE inside a metadata change.</summary>
+/// <summary>Serializes the metadata change for ALTER TABLE.</summary>
 internal static class AlterationCodec
 {
     private const int NameBytesMax = 65_536;

@@ -1,6 +1,6 @@
 namespace Coterie.Model.Metadata;
 
-/// <summary>Why the metadata did not change as asked. Drivers see AlreadyExists as its own error code.</summary>
+/// <summary>Why a metadata change was refused. The "exists" cases map to the AlreadyExists error code of drivers.</summary>
 public enum ChangeRefusal : byte
 {
     None = 0,
@@ -13,7 +13,7 @@ public enum ChangeRefusal : byte
 }
 
 /// <summary>
-/// What applying a change gives. A refused change still takes its epoch (the entry was decided), with the value otherwise as before;
-/// so does one that had nothing to do (IF NOT EXISTS on what exists), where <see cref="Changed"/> is false.
+/// The result of applying a metadata change. A refused change still advances the epoch, since its entry was decided, but changes nothing
+/// else. So does a no-op, such as IF NOT EXISTS on an existing table; <see cref="Changed"/> is then false.
 /// </summary>
 public sealed record ChangeOutcome(ClusterMetadata Metadata, bool Changed, ChangeRefusal Refusal, string Message);

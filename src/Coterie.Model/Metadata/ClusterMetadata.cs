@@ -11,8 +11,8 @@ using Coterie.Model.Schema;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// Everything that all nodes must agree on, as one immutable value: who they are, which tokens they own, the schema. Changed only by
-/// applying the next entry of the metadata log, which makes the next epoch; equal epochs mean equal values.
+/// The immutable state that all nodes agree on: members, tokens and schema. Applying the next metadata log entry produces the next epoch,
+/// so equal epochs mean equal values.
 /// </summary>
 public sealed record ClusterMetadata
 {
@@ -27,13 +27,13 @@ public sealed record ClusterMetadata
 
     public string ClusterName { get; init; } = "";
 
-    /// <summary>The members, in the order of <see cref="NodeId"/>. Empty before formation.</summary>
+    /// <summary>The members, sorted by <see cref="NodeId"/>. Empty before bootstrap.</summary>
     public ImmutableSortedDictionary<NodeId, NodeInfo> Nodes { get; init; } = ImmutableSortedDictionary<NodeId, NodeInfo>.Empty;
 
-    /// <summary>Who votes on the next entry; at most <see cref="Limits.VotersMax"/>. Before formation: the first of the initial list.</summary>
+    /// <summary>The Paxos voters for the next entry, up to <see cref="Limits.VotersMax"/>. At bootstrap, the first nodes listed.</summary>
     public ImmutableArray<IPEndPoint> Voters { get; init; } = [];
 
-    /// <summary>What users see. Whoever keeps, moves or compares rows goes by <see cref="Stored"/>.</summary>
+    /// <summary>The keyspaces visible to users. Code that stores, moves or compares rows uses <see cref="Stored"/> instead.</summary>
     public ImmutableSortedDictionary<string, KeyspaceSchema> Keyspaces
     {
         get;
@@ -46,7 +46,7 @@ public sealed record ClusterMetadata
     }
     = ImmutableSortedDictionary.Create<string, KeyspaceSchema>(StringComparer.Ordinal);
 
-    /// <summary>Keyspaces that were dropped and can come back, by the names that they have meanwhile (<see cref="Model.Metadata.Drops.DroppedNames"/>). None before format level 7.</summary>
+    /// <summary>Restorable dropped keyspaces by dropped name (<see cref="Drops.DroppedNames"/>). Empty before format level 7.</summary>
     public ImmutableSortedDictionary<string, KeyspaceSchema> DroppedKeyspaces
     {
         get;
@@ -59,18 +59,18 @@ public sealed record ClusterMetadata
     = ImmutableSortedDictionary.Create<string, KeyspaceSchema>(StringComparer.Ordinal);
 
     /// <summary>
-    /// All keyspaces and tables whose rows are kept: those that users see, and those that were dropped and can come back. For replicas there is no difference: the rows are compared, moved and given to new nodes.
-    /// Only requests of clients are not for them.
+    /// All keyspaces and tables that have stored rows, including dropped ones that can be restored. Replicas repair, move and stream them
+    /// all alike; only client requests exclude the dropped ones.
     /// </summary>
     public ImmutableSortedDictionary<string, KeyspaceSchema> Stored => _stored ??= StoredOf(Keyspaces, DroppedKeyspaces);
 
-    /// <summary>Who may connect, and do what. Empty before format level 6.</summary>
+    /// <summary>The roles and their permissions, by name. Empty before format level 6.</summary>
     public ImmutableSortedDictionary<string, Role> Roles { get; init; } = ImmutableSortedDictionary.Create<string, Role>(StringComparer.Ordinal);
 
-    /// <summary>What moves between the members, or has moved. At rest before format level 7.</summary>
+    /// <summary>The state of current and past range moves. Always at rest before format level 7.</summary>
     public RingState Ring { get; init; } = RingState.AtRest;
 
-    /// <summary>Which forms the members store and send. Only rises.</summary>
+    /// <summary>The version of the formats that members store and send. It never decreases.</summary>
     public FormatLevel FormatLevel
     {
         get;
@@ -81,22 +81,22 @@ public sealed record ClusterMetadata
         }
     }
 
-    /// <summary>What digests of rows stand for between the members.</summary>
+    /// <summary>How members compute row digests: from the encoding or from the logical content.</summary>
     public DigestForm DigestForm => DigestForms.Of(FormatLevel);
 
-    /// <summary>What drivers see as <c>schema_version</c>, and compare between nodes until it agrees. Worked out when it is first asked for.</summary>
+    /// <summary>The <c>schema_version</c> that drivers compare between nodes for schema agreement. Computed on first use.</summary>
     public Guid SchemaVersion => (_schemaVersion ??= new StrongBox<Guid>(SchemaDigest.Of(Keyspaces, FormatLevel))).Value;
 
-    /// <summary>The next storage id to hand out. Only rises.</summary>
+    /// <summary>The next storage id to assign. It never decreases.</summary>
     public uint NextStorageId { get; init; } = 1;
 
     public bool IsFormed => !Nodes.IsEmpty;
 
-    /// <summary>The member that an operator names (<see cref="NodeNames"/>); null: none, or several.</summary>
+    /// <summary>Finds a member by id or address (<see cref="NodeNames"/>); null if there is no unique match.</summary>
     public NodeInfo? MemberNamed(string name) =>
         NodeNames.Find(Nodes.Values, name, static node => node.Id.ToString(), static node => [node.CqlAddress, node.PeerAddress, node.AdminAddress]);
 
-    /// <summary>Who listens for peers at this address, or is a voter by it; null: no member.</summary>
+    /// <summary>The member with this peer address, which also identifies voters; null if there is none.</summary>
     public NodeId? MemberAt(IPEndPoint peerAddress)
     {
         foreach (var node in Nodes.Values)

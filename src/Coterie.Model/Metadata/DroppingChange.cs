@@ -3,10 +3,10 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>A change that takes rows away from their users.</summary>
+/// <summary>A metadata change that removes data from users' view, such as DROP or TRUNCATE.</summary>
 public abstract record DroppingChange : MetadataChange
 {
-    /// <summary>When it was proposed, in whole milliseconds. Null before format level 7.</summary>
+    /// <summary>When the change was proposed, in whole milliseconds. Null before format level 7.</summary>
     public DateTimeOffset? DroppedAt { get; init; }
 
     public override FormatLevel LeastLevel => DroppedAt is null ? FormatLevel.Zero : MembershipChange.Since;
@@ -16,7 +16,8 @@ public abstract record DroppingChange : MetadataChange
 }
 
 /// <summary>
-/// The table <paramref name="By"/> takes the place of <paramref name="Name"/>, and its name; if there is one, that is dropped in the same entry. Permissions on the name stay; those on the other one go with it.
+/// Renames the table <paramref name="By"/> to <paramref name="Name"/>, atomically dropping any table of that name. Grants on the target
+/// name are kept; grants on the old name are removed.
 /// </summary>
 public sealed record ReplaceTable(string Keyspace, string Name, string By) : DroppingChange
 {

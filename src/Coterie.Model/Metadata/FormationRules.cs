@@ -1,6 +1,6 @@
 namespace Coterie.Model.Metadata;
 
-/// <summary>What the first entry of the metadata log must be. Returns the problem in words, or null.</summary>
+/// <summary>Validates the bootstrap entry of the metadata log. Returns an error message, or null.</summary>
 internal static class FormationRules
 {
     public static string? Problem(FormCluster form)

@@ -7,7 +7,9 @@ namespace Coterie.Model.Metadata;
 /// <summary>Creates and drops the indexes of tables. Pure.</summary>
 internal static class IndexChanges
 {
-    /// <returns>The table with the index, which has the storage id that it came with; the table itself and no problem: there is nothing to do.</returns>
+    /// <returns>
+    /// The table with the index added, keeping the given storage id. The same table and no error if there is nothing to do.
+    /// </returns>
     public static (TableSchema Changed, string? Problem) Create(KeyspaceSchema keyspace, TableSchema table, CreateIndex create)
     {
         var index = create.Index;
@@ -32,10 +34,10 @@ internal static class IndexChanges
         return problem is null ? (table.WithIndexes(table.Indexes.Add(index.Name, index)), null) : (table, problem);
     }
 
-    /// <summary>The table that has the index; null: there is none.</summary>
+    /// <summary>The table that has the named index; null if there is none.</summary>
     public static TableSchema? Find(KeyspaceSchema keyspace, string index) => keyspace.Tables.Values.FirstOrDefault(table => table.Indexes.ContainsKey(index));
 
-    /// <summary>The one that an index has to which none was given.</summary>
+    /// <summary>Generates a unique default name for an index.</summary>
     public static string NameOf(KeyspaceSchema keyspace, TableSchema table, ColumnSchema column)
     {
         var letters = string.Concat(column.Name.Where(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'));

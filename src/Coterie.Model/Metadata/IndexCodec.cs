@@ -6,7 +6,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>The bytes of indexes inside metadata and its changes.</summary>
+/// <summary>Serializes indexes in the metadata and in metadata changes.</summary>
 internal static class IndexCodec
 {
     private const int TextBytesMax = 65_536;

@@ -9,33 +9,33 @@ using Coterie.Model.Types;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// One entry of the metadata log: a small change, decided by consensus, applied by a pure function to the value before it.
-/// A change says what the user asked for, never what follows from it, so it is decided again when another entry came first.
+/// One entry of the metadata log: a small change, decided by consensus and applied by a pure function. It records the user's request, not
+/// its effects, so it can be proposed again if another entry wins the slot.
 /// </summary>
 public abstract record MetadataChange
 {
-    /// <summary>The format level that brought it: below it members of an older program may be there, which cannot read it.</summary>
+    /// <summary>The format level that introduced this change. Below it, the cluster may have older nodes that cannot read it.</summary>
     public virtual FormatLevel LeastLevel => FormatLevel.Zero;
 
-    /// <summary>The change as it is proposed: applying it must give the same everywhere, so it brings the time that it needs.</summary>
-    /// <param name="level">Of the cluster: members of an older program must be able to read the change.</param>
+    /// <summary>Prepares the change for proposal by embedding the current time, so that every node applies it identically.</summary>
+    /// <param name="level">The cluster's format level; older nodes must be able to read the result.</param>
     public virtual MetadataChange At(DateTimeOffset now, FormatLevel level) => this;
 }
 
-/// <summary>The first entry: nodes, even tokens, a random cluster id.</summary>
+/// <summary>The first log entry, which bootstraps the cluster: its nodes, evenly spaced tokens and a random cluster id.</summary>
 public sealed record FormCluster(ClusterId ClusterId, string ClusterName, ImmutableArray<NodeInfo> Nodes) : MetadataChange
 {
-    /// <summary>The greatest that all of the nodes read.</summary>
+    /// <summary>The highest format level that all of the nodes can read.</summary>
     public FormatLevel FormatLevel { get; init; }
 }
 
-/// <summary>From this entry on the forms of a greater level are stored and sent. It is proposed when every member reads them; there is no way back.</summary>
+/// <summary>Raises the cluster's format level. It is proposed once every member can read that level, and cannot be undone.</summary>
 public sealed record RaiseFormatLevel(FormatLevel Level) : MetadataChange;
 
-/// <summary>A member is at other addresses than before: it was stopped, and started with these. Its place among the voters goes with it. From format level 2 on.</summary>
+/// <summary>Records that a member has restarted with new addresses. If it is a voter, it remains one. Since format level 2.</summary>
 public sealed record ChangeAddresses(NodeId Node, IPEndPoint PeerAddress, IPEndPoint CqlAddress, IPEndPoint AdminAddress) : MetadataChange
 {
-    /// <summary>The format level that brought it. Members of an older program cannot read it.</summary>
+    /// <summary>The format level that introduced this change. Older nodes cannot read it.</summary>
     public static FormatLevel Since { get; } = new(2);
 
     public override FormatLevel LeastLevel => Since;
@@ -43,32 +43,32 @@ public sealed record ChangeAddresses(NodeId Node, IPEndPoint PeerAddress, IPEndP
 
 public sealed record CreateKeyspace(KeyspaceSchema Keyspace, bool IfNotExists) : MetadataChange;
 
-/// <summary>Null: that is left as it is. A keyspace with tables keeps its consistency.</summary>
+/// <summary>ALTER KEYSPACE. A null option is left unchanged. The consistency of a keyspace with tables cannot be changed.</summary>
 public sealed record AlterKeyspace(string Name, bool IfExists, ReplicationStrategy? Replication, bool? DurableWrites, KeyspaceConsistency? Consistency) : MetadataChange;
 
 public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;
 
-/// <summary>The storage id inside <see cref="Table"/> is ignored: applying the entry gives it the next one.</summary>
+/// <summary>CREATE TABLE. The storage id in <see cref="Table"/> is ignored: applying the entry assigns the next one.</summary>
 public sealed record CreateTable(TableSchema Table, bool IfNotExists) : MetadataChange
 {
     public override FormatLevel LeastLevel => Table.Options.Items is not null ? ItemRole.Since : Table.Columns.Select(static column => column.Type.LeastLevel).DefaultIfEmpty().Max();
 }
 
-/// <summary>Changes the columns or the options of a table. What is stored stays as it is.</summary>
+/// <summary>Changes a table's columns or options. Stored data is not rewritten.</summary>
 public sealed record AlterTable(string Keyspace, string Name, bool IfExists, TableAlteration Alteration) : MetadataChange
 {
-    /// <summary>The format level that brought it, and with it the columns that were dropped.</summary>
+    /// <summary>The format level that introduced ALTER TABLE and the record of dropped columns.</summary>
     public static FormatLevel Since { get; } = new(4);
 
     public override FormatLevel LeastLevel => Alteration is AddColumns add ? add.Columns.Select(static column => column.Type.LeastLevel).Append(Since).Max() : Since;
 
-    /// <summary>From level 9, a time that the statement gives keeps its microseconds.</summary>
+    /// <summary>Sets the drop time of dropped columns. From format level 9, a time given in the statement keeps its microseconds.</summary>
     public override MetadataChange At(DateTimeOffset now, FormatLevel level) => Alteration is DropColumns drop && (drop.DroppedAt is null || level < new FormatLevel(9))
         ? this with { Alteration = drop with { DroppedAt = DateTimeOffset.FromUnixTimeMilliseconds((drop.DroppedAt ?? now).ToUnixTimeMilliseconds()) } }
         : this;
 }
 
-/// <summary>The storage id of the index is ignored: applying the entry gives it the next one. So is an empty name: it is made of the table's and the column's.</summary>
+/// <summary>CREATE INDEX. Applying it assigns the storage id and, if the name is empty, derives one from the table and column.</summary>
 public sealed record CreateIndex(string Keyspace, string Table, IndexSchema Index, bool IfNotExists) : MetadataChange
 {
     public override FormatLevel LeastLevel => AlterTable.Since;
@@ -79,13 +79,13 @@ public sealed record DropIndex(string Keyspace, string Name, bool IfExists) : Me
     public override FormatLevel LeastLevel => AlterTable.Since;
 }
 
-/// <summary>Makes a user-defined type.</summary>
+/// <summary>Creates a user-defined type.</summary>
 public sealed record CreateType(UserType Type, bool IfNotExists) : MetadataChange
 {
     public override FormatLevel LeastLevel => AlterTable.Since;
 }
 
-/// <summary>Adds a field to a user-defined type or renames some, and with it in all tables and types that use it. What is stored stays as it is.</summary>
+/// <summary>Adds or renames fields of a user-defined type, in all tables and types that use it. Stored data is not rewritten.</summary>
 public sealed record AlterType(string Keyspace, string Name, bool IfExists, TypeAlteration Alteration) : MetadataChange
 {
     public override FormatLevel LeastLevel => AlterTable.Since;
@@ -98,5 +98,5 @@ public sealed record DropType(string Keyspace, string Name, bool IfExists) : Met
 
 public sealed record DropTable(string Keyspace, string Name, bool IfExists) : DroppingChange;
 
-/// <summary>Gives the table a new storage id: what was written before, or arrives late, is under the old one.</summary>
+/// <summary>TRUNCATE. Gives the table a new storage id; earlier and late-arriving writes stay under the old one.</summary>
 public sealed record TruncateTable(string Keyspace, string Name) : DroppingChange;

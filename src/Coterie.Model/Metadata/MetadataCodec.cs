@@ -13,24 +13,24 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// The bytes of changes and of whole metadata, on disk and between nodes. Canonical: equal values have equal bytes, and only those bytes
-/// are read back. The first byte is the version; a new kind of change belongs to the format level that brought it, and is not proposed below it. Described in
-/// <c>docs/formats.md</c>; golden bytes are held by tests.
+/// Serializes metadata changes and whole metadata for disk and network. The encoding is canonical: equal values have equal bytes, and no
+/// other encoding is accepted. The first byte is the version. A kind of change is never proposed below the format level that introduced it.
+/// See <c>docs/formats.md</c>; golden tests pin the bytes.
 /// </summary>
 public static class MetadataCodec
 {
     private const byte Version = 1;
 
-    /// <summary>Of whole metadata with a format level other than 0.</summary>
+    /// <summary>The encoding version of whole metadata from format level 1: adds the level.</summary>
     private const byte VersionWithLevel = 2;
 
-    /// <summary>The same from format level 4 on: with the columns that were dropped, and user-defined types.</summary>
+    /// <summary>The encoding version from format level 4: adds dropped columns and user-defined types.</summary>
     private const byte VersionWithAlterations = 3;
 
-    /// <summary>The same from format level 6 on: with roles at the end.</summary>
+    /// <summary>The encoding version from format level 6: adds roles at the end.</summary>
     private const byte VersionWithRoles = 4;
 
-    /// <summary>The same from format level 7 on: with the ring and the dropped keyspaces behind them.</summary>
+    /// <summary>The encoding version from format level 7: adds the ring state and dropped keyspaces after the roles.</summary>
     private const byte VersionWithRing = 5;
     private const int NameBytesMax = 65_536;
     private const int LeastNodeBytes = 45;
@@ -191,10 +191,10 @@ public static class MetadataCodec
         return writer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Whether these bytes, if they are a change's, are of one of roles.</summary>
+    /// <summary>Whether an encoded metadata change is a role change.</summary>
     internal static bool IsOfRoles(ReadOnlySpan<byte> change) => change.Length > 1 && change[1] == (byte)ChangeKind.ChangeRoles;
 
-    /// <exception cref="MalformedDataException">Not the bytes of a change, or of a version or kind that this node does not know.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid change, or have an unknown version or kind.</exception>
     public static MetadataChange DecodeChange(ReadOnlySpan<byte> source)
     {
         var reader = Open(source, Limits.MetadataChangeBytesMax, "metadata change");
@@ -286,7 +286,7 @@ public static class MetadataCodec
         return writer.WrittenSpan.ToArray();
     }
 
-    /// <exception cref="MalformedDataException">Not the bytes of cluster metadata, or of a version that this node does not know.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not valid cluster metadata, or have an unknown version.</exception>
     public static ClusterMetadata DecodeMetadata(ReadOnlySpan<byte> source)
     {
         var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithRing);
@@ -317,7 +317,7 @@ public static class MetadataCodec
             : throw new MalformedDataException($"cluster metadata: version {source[0]} is not that of format level {metadata.FormatLevel}");
     }
 
-    /// <summary>One node, as it stands inside metadata, and inside Hello before there is any.</summary>
+    /// <summary>Writes one node's description, as used in the metadata and, before bootstrap, in the Hello message.</summary>
     public static void WriteNode(IBufferWriter<byte> writer, NodeInfo node)
     {
         writer.WriteGuid(node.Id.Value);
@@ -333,7 +333,7 @@ public static class MetadataCodec
         }
     }
 
-    /// <exception cref="MalformedDataException">Not the bytes of a node.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid node description.</exception>
     public static NodeInfo ReadNode(ref ByteReader reader)
     {
         var id = new NodeId(reader.ReadGuid());
@@ -352,7 +352,11 @@ public static class MetadataCodec
     }
 
     private static byte VersionAt(FormatLevel level) =>
-        level >= MembershipChange.Since ? VersionWithRing : level >= RoleChange.Since ? VersionWithRoles : level >= AlterTable.Since ? VersionWithAlterations : level > FormatLevel.Zero ? VersionWithLevel : Version;
+        level >= MembershipChange.Since ? VersionWithRing
+            : level >= RoleChange.Since ? VersionWithRoles
+            : level >= AlterTable.Since ? VersionWithAlterations
+            : level > FormatLevel.Zero ? VersionWithLevel
+            : Version;
 
     private static ByteReader Open(ReadOnlySpan<byte> source, int most, string what, byte newest = Version)
     {

@@ -7,10 +7,10 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// The fields that only metadata has: counted text and bytes, addresses, lists. Every length and count is checked against what is there before anything is
-/// allocated, and only the one form that is written is read, so that equal values have equal bytes.
+/// Reads and writes the field types of the metadata: length-prefixed text and bytes, addresses and lists. Lengths and counts are checked
+/// against the remaining input before allocating. Only the canonical form is accepted, so equal values have equal bytes.
 /// </summary>
-/// <remarks>All that read throw <see cref="MalformedDataException"/> on what is not such bytes, and nothing else.</remarks>
+/// <remarks>On invalid input, the read methods throw only <see cref="MalformedDataException"/>.</remarks>
 public static class MetadataFields
 {
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -24,7 +24,7 @@ public static class MetadataFields
 
     public static int ReadInt32(this ref ByteReader reader) => unchecked((int)reader.ReadUInt32());
 
-    /// <summary>Milliseconds. From level 9, a time between two is written as its negated microseconds.</summary>
+    /// <summary>Writes a time in milliseconds or, from format level 9, a finer time as negated microseconds.</summary>
     public static void WriteFineTime(this IBufferWriter<byte> writer, DateTimeOffset time) =>
         writer.WriteInt64(time.Microseconds() % 1_000 == 0 ? time.ToUnixTimeMilliseconds() : -time.Microseconds());
 
@@ -36,7 +36,7 @@ public static class MetadataFields
             : reader.ReadTime();
     }
 
-    /// <summary>Whole milliseconds.</summary>
+    /// <summary>Reads a time in whole Unix milliseconds.</summary>
     public static DateTimeOffset ReadTime(this ref ByteReader reader)
     {
         var milliseconds = reader.ReadInt64();
@@ -47,7 +47,7 @@ public static class MetadataFields
 
     public static Guid ReadGuid(this ref ByteReader reader) => new(reader.ReadBytes(16), bigEndian: true);
 
-    /// <summary>A length of 4 bytes and so many. The span is part of the source: valid as long as that is.</summary>
+    /// <summary>Reads bytes with a 4-byte length prefix. The returned span points into the source.</summary>
     public static ReadOnlySpan<byte> ReadCounted(this ref ByteReader reader, int most, string what)
     {
         var length = reader.ReadInt32();
@@ -69,7 +69,7 @@ public static class MetadataFields
         }
     }
 
-    /// <summary>A count of things of which each takes at least <paramref name="leastBytesEach"/> bytes of what remains.</summary>
+    /// <summary>Reads an element count, checking that <paramref name="leastBytesEach"/> bytes remain per element.</summary>
     public static int ReadCount(this ref ByteReader reader, int most, int leastBytesEach, string what)
     {
         var count = reader.ReadInt32();
@@ -113,7 +113,7 @@ public static class MetadataFields
         destination.Advance(System.Text.Encoding.UTF8.GetBytes(value, destination.GetSpan(length)));
     }
 
-    /// <summary>The length of the address (4 or 16), the address, the port.</summary>
+    /// <summary>Writes the address length (4 or 16), the address and the port.</summary>
     public static void WriteEndPoint(this IBufferWriter<byte> destination, IPEndPoint value)
     {
         var address = value.Address.GetAddressBytes();

@@ -9,8 +9,8 @@ using Coterie.Model.Schema;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// Applies one entry of the metadata log. Pure and total: the entry is decided, so whatever it says, every node must come to the same
-/// value and none may fail on it. What cannot be done is refused with a reason; the epoch passes all the same.
+/// Applies one metadata log entry. Pure and total: the entry is already decided, so every node must reach the same result and none may
+/// throw. An invalid change is refused with a reason, but the epoch still advances.
 /// </summary>
 public static class MetadataTransition
 {
@@ -43,11 +43,12 @@ public static class MetadataTransition
             outcome = outcome with { Metadata = GroupCopies.Settled(outcome.Metadata) };
         }
 
-        // More than that no node would read at its next start. Since a level, so that members of an older program come to the same.
+        // No node could load larger metadata at its next start. The check depends on the format level, so that older nodes get the same
+        // result.
         var isTooLarge = outcome.Changed && metadata.FormatLevel >= AlterTable.Since && MetadataCodec.Encode(outcome.Metadata).Length > Limits.MetadataBytesMax;
         if (isTooLarge && DroppedThing.AllOf(outcome.Metadata) is { Count: > 0 } dropped)
         {
-            // What users see goes before what they do not.
+            // Live schema takes priority: discard the dropped objects to make room.
             outcome = outcome with { Metadata = DropTransition.Forget(outcome.Metadata, dropped.Select(static thing => thing.Name)) };
             isTooLarge = MetadataCodec.Encode(outcome.Metadata).Length > Limits.MetadataBytesMax;
         }
@@ -84,7 +85,7 @@ public static class MetadataTransition
         _ => Refused(next, ChangeRefusal.Invalid, $"Unknown metadata change {change.GetType().Name}"),
     };
 
-    /// <summary>The indexes of items are tables, and count as such.</summary>
+    /// <summary>Updates the tables behind DynamoDB indexes, which count toward the table limit.</summary>
     private static ChangeOutcome WithItemTables(ClusterMetadata before, ClusterMetadata changed, MetadataChange change)
     {
         var followed = ItemTransition.Follow(changed, change);
@@ -167,7 +168,7 @@ public static class MetadataTransition
             return Refused(metadata, ChangeRefusal.LimitReached, $"The cluster has {Limits.KeyspacesMax} keyspaces already, the most allowed");
         }
 
-        // A keyspace comes without tables: they have storage ids, which only their own entries give out.
+        // A new keyspace has no tables, because only a table's own log entry can assign its storage id.
         return Done(WithKeyspace(metadata, keyspace with { Tables = keyspace.Tables.Clear() }));
     }
 
@@ -198,7 +199,8 @@ public static class MetadataTransition
             return Refused(
                 metadata,
                 ChangeRefusal.Invalid,
-                $"The {kept} of keyspace '{keyspace.Name}' cannot be altered: it has tables ({keyspace.Tables.Count}), whose rows would stay where they are and as they are. Create another keyspace and copy them");
+                $"The {kept} of keyspace '{keyspace.Name}' cannot be altered: it has tables ({keyspace.Tables.Count}), "
+                + "whose rows would stay where they are and as they are. Create another keyspace and copy them");
         }
 
         if (SchemaRules.ReplicationProblem(metadata, asked) is { } problem)
@@ -238,7 +240,8 @@ public static class MetadataTransition
         }
 
         table = TypeChanges.Current(keyspace, table);
-        if ((SchemaNames.TableProblem(table.Name, metadata.FormatLevel) ?? SchemaRules.TableProblem(table) ?? SchemaRules.CounterProblem(keyspace, table) ?? TypeChanges.UnknownType(keyspace, table)) is { } problem)
+        if ((SchemaNames.TableProblem(table.Name, metadata.FormatLevel) ?? SchemaRules.TableProblem(table)
+            ?? SchemaRules.CounterProblem(keyspace, table) ?? TypeChanges.UnknownType(keyspace, table)) is { } problem)
         {
             return Refused(metadata, ChangeRefusal.Invalid, problem);
         }
@@ -340,7 +343,7 @@ public static class MetadataTransition
 
     private static ChangeOutcome WithNewStorageId(ClusterMetadata metadata, KeyspaceSchema keyspace, TableSchema table)
     {
-        // Ids are never reused, so they can run out, after four thousand million tables.
+        // Ids are never reused, so they run out after about four billion tables.
         if (metadata.NextStorageId >= uint.MaxValue - table.Indexes.Count)
         {
             return NoStorageIds(metadata);

@@ -4,7 +4,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>One member of the cluster, as the metadata has it: who and where it is, and which tokens it owns.</summary>
+/// <summary>A cluster member in the metadata: its id, addresses, location and tokens.</summary>
 public sealed record NodeInfo(
     NodeId Id,
     IPEndPoint PeerAddress,

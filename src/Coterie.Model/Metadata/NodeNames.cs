@@ -2,10 +2,10 @@ using System.Net;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>Nodes as operators name them.</summary>
+/// <summary>Resolves the node names that operators type.</summary>
 public static class NodeNames
 {
-    /// <summary>The node that is meant by its id, or by one of its addresses, with or without the port; null: none, or several, since nodes may share an address.</summary>
+    /// <summary>Finds a node by id or address, with or without a port. Null if no match is unique: nodes may share an IP.</summary>
     public static T? Find<T>(IEnumerable<T> nodes, string name, Func<T, string> idOf, Func<T, IEnumerable<IPEndPoint>> addressesOf)
         where T : class
     {

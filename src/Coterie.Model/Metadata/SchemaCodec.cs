@@ -8,7 +8,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>The bytes of keyspaces and tables inside metadata. Types are written by their CQL names, dictionaries in ordinal order of keys.</summary>
+/// <summary>Serializes keyspaces and tables. Types are written by CQL name, and dictionaries in ordinal key order.</summary>
 internal static class SchemaCodec
 {
     private const byte Simple = 0;
@@ -22,21 +22,25 @@ internal static class SchemaCodec
     private const byte ReplicationFlag = 4;
     private const byte DroppedTablesFlag = 8;
 
-    /// <summary>In the byte of a table's timestamps, since level 8: what it is for DynamoDB's API stands behind the options.</summary>
+    /// <summary>A flag in a table's timestamp source byte, since format level 8: its DynamoDB settings follow the options.</summary>
     private const byte ItemsFlag = 0x80;
     private const int LeastColumnBytes = 12;
     private const int LeastTableBytes = 48;
     private const int LeastDroppedBytes = 19;
     private const int LeastDroppedTableBytes = LeastTableBytes + 17;
 
-    /// <param name="canAlter">Since level 4: what was dropped stands behind each table, and the user-defined types behind all of them. Since level 7 also the replication to come and the dropped tables, where there are any.</param>
+    /// <param name="canAlter">
+    /// True from format level 4: dropped columns follow each table, and user-defined types follow the tables. From level 7, any pending
+    /// replication and dropped tables are written too.
+    /// </param>
     public static void WriteKeyspace(IBufferWriter<byte> writer, KeyspaceSchema keyspace, bool withStorageIds = true, bool canAlter = false)
     {
         writer.WriteString(keyspace.Name);
         WriteReplication(writer, keyspace.Replication);
         var toCome = canAlter ? keyspace.ToCome : null;
         var hasDropped = canAlter && !keyspace.Dropped.IsEmpty;
-        writer.WriteByte((byte)((keyspace.DurableWrites ? DurableWritesFlag : 0) | (keyspace.IsLeaderBased ? LeaderBasedFlag : 0) | (toCome is null ? 0 : ReplicationFlag) | (hasDropped ? DroppedTablesFlag : 0)));
+        writer.WriteByte((byte)((keyspace.DurableWrites ? DurableWritesFlag : 0) | (keyspace.IsLeaderBased ? LeaderBasedFlag : 0)
+            | (toCome is null ? 0 : ReplicationFlag) | (hasDropped ? DroppedTablesFlag : 0)));
         if (toCome is not null)
         {
             WriteReplication(writer, toCome);
@@ -95,7 +99,7 @@ internal static class SchemaCodec
         };
     }
 
-    /// <summary>Which options are given, then those that fit a flag, then the replication.</summary>
+    /// <summary>Writes ALTER KEYSPACE: a mask of the options given, the values of the flag options, then the replication.</summary>
     public static void WriteAlteration(IBufferWriter<byte> writer, AlterKeyspace alter)
     {
         writer.WriteBoolean(alter.IfExists);
@@ -138,7 +142,7 @@ internal static class SchemaCodec
             writer.WriteString(column.Type.Definition);
             writer.WriteBoolean(column.Descending);
 
-            // A key column is known by its position, any other by its id.
+            // A key column is identified by its position, any other column by its id.
             writer.WriteUInt16(column.IsKey ? checked((ushort)column.Position) : column.Id.Value);
         }
 
@@ -161,13 +165,13 @@ internal static class SchemaCodec
             columns[i] = column;
         }
 
-        // The table sorts its columns; bytes in another order would not be what it is written as.
+        // The table sorts its columns, so any other order is not the canonical encoding.
         var table = new TableSchema(keyspace, name, id, storageId, [.. columns], ReadOptions(ref reader));
         Require(table.Columns.AsSpan().SequenceEqual(columns), "columns out of order");
         return table;
     }
 
-    /// <summary>What tables have since they can be altered.</summary>
+    /// <summary>Writes the table fields added in format level 4: dropped columns and indexes.</summary>
     private static void WriteAltered(IBufferWriter<byte> writer, TableSchema table)
     {
         WriteDropped(writer, table);

@@ -8,18 +8,18 @@ using Coterie.Model.Schema;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// The version of the schema that drivers compare between nodes until it agrees. It is worked out, not agreed on, so equal schemas must give equal versions on
-/// every member. TRUNCATE changes no schema, so storage ids are left out.
+/// Computes the schema version that drivers compare between nodes for schema agreement. Each node computes it locally, so equal schemas
+/// must give equal versions. Storage ids are left out, since TRUNCATE does not change the schema.
 /// </summary>
 /// <remarks>
-/// From level 1 on it is a digest of what the schema means: every property by its name, and none that has its default. A later program that knows more
-/// properties then comes to the same version for the same schema. At level 0 it is a hash of the encoded bytes, as released.
+/// From format level 1, it hashes each non-default property by name, so a newer build with more properties gets the same version for the
+/// same schema. At level 0 it hashes the encoded bytes, for compatibility.
 /// </remarks>
 public static class SchemaDigest
 {
     private static readonly KeyspaceSchema DefaultKeyspace = new("", new SimpleStrategy(1));
 
-    /// <returns>A UUID of version 8: custom.</returns>
+    /// <returns>A version 8 (custom) UUID.</returns>
     public static Guid Of(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces, FormatLevel level)
     {
         var hash = level == FormatLevel.Zero ? OfBytes(keyspaces) : OfMeaning(keyspaces);
@@ -124,7 +124,7 @@ public static class SchemaDigest
         }
     }
 
-    /// <summary>Properties in a fixed order, each text with its length, so that no two schemas run into one.</summary>
+    /// <summary>Hashes properties in a fixed order. Strings are length-prefixed, so different schemas never give the same input.</summary>
     private sealed class PropertyHash
     {
         private readonly XxHash128 _hash = new();

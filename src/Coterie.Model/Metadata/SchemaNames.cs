@@ -2,12 +2,15 @@ using Coterie.Model.Formats;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>Which names keyspaces, tables, types and indexes may have: letters, digits and underscores, but for types, as in Cassandra. Each rule returns the problem in words, or null.</summary>
+/// <summary>
+/// Validates schema names. As in Cassandra, all but type names are limited to letters, digits and underscores. Each rule returns an error
+/// message, or null.
+/// </summary>
 public static class SchemaNames
 {
     public static string? KeyspaceProblem(string name) => Problem("Keyspace", name, Limits.SchemaNameLengthMax);
 
-    /// <param name="level">Members of older programs would refuse a longer name.</param>
+    /// <param name="level">The cluster's format level, which sets the length limit: older nodes would reject a longer name.</param>
     public static string? TableProblem(string name, FormatLevel level) =>
         Problem("Table", name, level >= AlterTable.Since ? Limits.TableNameLengthMax : Limits.SchemaNameLengthMax);
 

@@ -4,14 +4,14 @@ using Coterie.Model.Types;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// What a keyspace or a table must be to enter the metadata. The CQL binder says most of it earlier and nearer to the text; this is the
-/// last check, on what every node will apply. Each rule returns the problem in words, or null.
+/// Validates keyspaces and tables before they enter the metadata. The CQL binder catches most errors earlier; this is the final check on
+/// the change that every node applies. Each rule returns an error message, or null.
 /// </summary>
 internal static class SchemaRules
 {
     private const string SystemPrefix = "system_";
 
-    /// <summary>The keyspaces that each node makes up for itself are not in the metadata, and nobody may take their names.</summary>
+    /// <summary>Whether the name is reserved for system keyspaces, which nodes generate locally, outside the metadata.</summary>
     public static bool IsSystem(string keyspace) => keyspace == "system" || keyspace.StartsWith(SystemPrefix, StringComparison.Ordinal);
 
     public static string? ReplicationProblem(ClusterMetadata metadata, ReplicationStrategy replication) => replication switch
@@ -57,13 +57,14 @@ internal static class SchemaRules
         return table.Columns.Select(ColumnProblem).FirstOrDefault(problem => problem is not null);
     }
 
-    /// <summary>Each replica counts for itself, and a leader-based keyspace has replicas that write nothing by themselves.</summary>
+    /// <summary>Rejects counters in a leader-based keyspace: each replica must write its own sum, which Raft replicas cannot do.</summary>
     public static string? CounterProblem(KeyspaceSchema keyspace, TableSchema table) => table.IsCounter && keyspace.IsLeaderBased
         ? $"Counters need a leaderless keyspace, and {keyspace.Name} is leader-based"
         : null;
 
     private static string? CounterProblem(TableSchema table) =>
-        table.Columns.FirstOrDefault(static column => !column.IsKey && !column.IsCounter) is { } other ? $"Cannot have a non counter column (\"{Quoted.Of(other.Name)}\") in counter table '{table.Name}'"
+        table.Columns.FirstOrDefault(static column => !column.IsKey && !column.IsCounter) is { } other
+            ? $"Cannot have a non counter column (\"{Quoted.Of(other.Name)}\") in counter table '{table.Name}'"
         : table.Options.DefaultTimeToLiveSeconds > 0 ? "Cannot set default_time_to_live on a table with counters"
         : !table.Indexes.IsEmpty ? "Secondary indexes on counter tables aren't supported"
         : null;
@@ -97,7 +98,7 @@ internal static class SchemaRules
         : factor > Limits.ReplicationFactorMax ? $"The replication factor '{name}' is {factor}; it can be {Limits.ReplicationFactorMax} at most"
         : null;
 
-    /// <summary>Types that use each other grow fast.</summary>
+    /// <summary>Limits the length of a type's full definition, which grows quickly with nested user-defined types.</summary>
     public static string? TypeProblem(CqlType type) => type.DefinitionLength <= Limits.TypeDefinitionLengthMax
         ? null
         : $"The type {type.CqlName}, with all types that it uses, would take {type.DefinitionLength} characters, more than {Limits.TypeDefinitionLengthMax}";

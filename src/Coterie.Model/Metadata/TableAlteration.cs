@@ -7,23 +7,23 @@ namespace Coterie.Model.Metadata;
 /// <summary>One clause of ALTER TABLE.</summary>
 public abstract record TableAlteration;
 
-/// <param name="IfNotExists">Those that are there are left out, whatever their types.</param>
+/// <param name="IfNotExists">Whether to skip columns that already exist, regardless of their types.</param>
 public sealed record AddColumns(ImmutableArray<AddedColumn> Columns, bool IfNotExists) : TableAlteration;
 
 public sealed record AddedColumn(string Name, CqlType Type, bool IsStatic);
 
-/// <param name="IfExists">Those that are not there are left out.</param>
-/// <param name="DroppedAt">When they were dropped, for who asks later; null until it is proposed: then.</param>
+/// <param name="IfExists">Whether to skip columns that do not exist.</param>
+/// <param name="DroppedAt">The drop time to record. If null, it is set to the current time when the change is proposed.</param>
 public sealed record DropColumns(ImmutableArray<string> Names, bool IfExists, DateTimeOffset? DroppedAt) : TableAlteration;
 
-/// <summary>Of columns of the primary key, one after the other.</summary>
+/// <summary>Renames primary key columns, one after the other.</summary>
 public sealed record RenameColumns(ImmutableArray<(string From, string To)> Names) : TableAlteration;
 
-/// <param name="Values">What is not given has its default here, and stays what it is.</param>
-/// <param name="Given">Of <see cref="TableOptions.Extra"/> those that are in it are given.</param>
+/// <param name="Values">The new values. Options that were not given have their defaults here, and are left unchanged.</param>
+/// <param name="Given">The options that the statement sets. Every entry in <see cref="TableOptions.Extra"/> also counts as given.</param>
 public sealed record SetTableOptions(TableOptions Values, GivenOptions Given) : TableAlteration;
 
-/// <summary>Which options of a table a statement names. Part of the format of the metadata: numbers are never reused.</summary>
+/// <summary>The table options that a statement sets. Part of the metadata format: numbers are never reused.</summary>
 [Flags]
 public enum GivenOptions : byte
 {

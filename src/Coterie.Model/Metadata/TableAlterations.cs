@@ -8,7 +8,7 @@ namespace Coterie.Model.Metadata;
 /// <summary>Applies a clause of ALTER TABLE to a table. Pure and total, as <see cref="MetadataTransition"/> is.</summary>
 internal static class TableAlterations
 {
-    /// <returns>The table as it is then, which is the same where there was nothing to do; or why it cannot be done.</returns>
+    /// <returns>The altered table (the same instance if nothing changed), or an error message.</returns>
     public static (TableSchema Table, string? Problem) Apply(TableSchema table, TableAlteration alteration) => alteration switch
     {
         AddColumns add => Add(table, add),
@@ -18,7 +18,7 @@ internal static class TableAlterations
         _ => (table, $"Unknown alteration {alteration.GetType().Name}"),
     };
 
-    /// <summary>The options as they are when those that are given are set.</summary>
+    /// <summary>Returns the options with the given ones overwritten.</summary>
     public static TableOptions Merge(TableOptions options, SetTableOptions set)
     {
         var (values, given) = (set.Values, set.Given);
@@ -76,11 +76,13 @@ internal static class TableAlterations
         return columns.Count == table.Columns.Length ? (table, null) : (table.WithColumns(columns.ToImmutable(), table.Dropped), null);
     }
 
-    /// <summary>Clients may still have what they read when there was the column before: a name does not come back with other bytes.</summary>
+    /// <summary>Checks that a re-added column is compatible with the dropped one, since clients may still hold old values.</summary>
     private static string? ProblemOfReturn(AddedColumn column, ColumnKind kind, DroppedColumn before) =>
         before.Type.Equals(NativeType.Counter) ? $"Cannot re-add previously dropped counter column {Quoted.Of(column.Name)}"
         : kind != before.Kind ? $"Cannot re-add previously dropped column '{Quoted.Of(column.Name)}' of kind {kind}, incompatible with previous kind {before.Kind}"
-        : !ReadableTypes.Reads(column.Type, before.Type) ? $"Cannot add a column '{Quoted.Of(column.Name)}' of type {column.Type.CqlName}, incompatible with previously dropped column of type {before.Type.CqlName}"
+        : !ReadableTypes.Reads(column.Type, before.Type)
+            ? $"Cannot add a column '{Quoted.Of(column.Name)}' of type {column.Type.CqlName}, "
+                + $"incompatible with previously dropped column of type {before.Type.CqlName}"
         : null;
 
     private static (TableSchema, string?) Drop(TableSchema table, DropColumns drop)
@@ -146,7 +148,7 @@ internal static class TableAlterations
         return (table.WithColumns(columns, table.Dropped), null);
     }
 
-    /// <summary>One more than any column has or had: what was dropped keeps the greatest id of its name.</summary>
+    /// <summary>One more than the highest column id ever used. A dropped column's record keeps its name's highest id.</summary>
     private static int NextId(TableSchema table) => table.Columns.Where(static column => !column.IsKey).Select(static column => column.Id.Value)
         .Concat(table.Dropped.Values.Select(static column => column.Id.Value)).Select(static id => id + 1).DefaultIfEmpty(0).Max();
 }

@@ -6,7 +6,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>Puts one table of a keyspace in the place of another. Pure.</summary>
+/// <summary>Replaces one table of a keyspace with another. Pure.</summary>
 internal static class TableReplacement
 {
     public static (KeyspaceSchema Changed, string? Problem) Apply(KeyspaceSchema keyspace, ReplaceTable replace, FormatLevel level, Epoch epoch)
@@ -21,7 +21,7 @@ internal static class TableReplacement
             return (keyspace, null);
         }
 
-        // The name was given to a table before, or it is that of a new one.
+        // The target name either belongs to an existing table, or is new and must be validated.
         var replaced = keyspace.Tables.GetValueOrDefault(replace.Name);
         if (replaced is null && SchemaNames.TableProblem(replace.Name, level) is { } problem)
         {
@@ -32,7 +32,7 @@ internal static class TableReplacement
         return (replaced is null ? changed : DropTransition.Keep(changed, replaced, epoch, replace.DroppedAt), null);
     }
 
-    /// <summary>An index takes the name of the one in whose place it comes: DROP INDEX goes by it.</summary>
+    /// <summary>Renames the table. Each index takes the name of the index that it replaces, so DROP INDEX still finds it.</summary>
     private static TableSchema Renamed(TableSchema table, string name, TableSchema? replaced)
     {
         var indexes = ImmutableSortedDictionary.CreateBuilder<string, IndexSchema>(StringComparer.Ordinal);

@@ -6,10 +6,10 @@ namespace Coterie.Model.Metadata;
 /// <summary>One clause of ALTER TYPE.</summary>
 public abstract record TypeAlteration;
 
-/// <summary>Behind those that are there.</summary>
-/// <param name="IfNotExists">One that is there stays as it is, whatever its type.</param>
+/// <summary>Appends a field to a user-defined type.</summary>
+/// <param name="IfNotExists">Whether to leave an existing field of this name unchanged, regardless of its type.</param>
 public sealed record AddField(string Name, CqlType Type, bool IfNotExists) : TypeAlteration;
 
-/// <summary>One after the other.</summary>
-/// <param name="IfExists">Those that are not there are left out.</param>
+/// <summary>Renames fields of a user-defined type.</summary>
+/// <param name="IfExists">Whether to skip fields that do not exist.</param>
 public sealed record RenameFields(ImmutableArray<(string From, string To)> Names, bool IfExists) : TypeAlteration;

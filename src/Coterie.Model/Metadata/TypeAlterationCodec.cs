@@ -3,7 +3,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>The bytes of ALTER TYPE inside a metadata change.</summary>
+/// <summary>Serializes the metadata change for ALTER TYPE.</summary>
 internal static class TypeAlterationCodec
 {
     private const int NameBytesMax = 65_536;

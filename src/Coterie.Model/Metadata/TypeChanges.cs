@@ -4,12 +4,12 @@ using Coterie.Model.Types;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// Creates, alters and drops user-defined types of a keyspace. Pure. Every table and type holds the types that it uses, so each of them is changed with it; what a change brings was written when
-/// its types may have been others, and takes them as they are now.
+/// Creates, alters and drops a keyspace's user-defined types. Pure. Tables and types embed the types that they use, so all of them are
+/// updated together. Types embedded in a change may be outdated, and are replaced with the current definitions.
 /// </summary>
 internal static class TypeChanges
 {
-    /// <returns>The keyspace itself and no problem: there is nothing to do.</returns>
+    /// <returns>The updated keyspace or an error. The same keyspace and no error if there is nothing to do.</returns>
     public static (KeyspaceSchema Changed, string? Problem) Create(KeyspaceSchema keyspace, CreateType create)
     {
         var type = create.Type;
@@ -59,11 +59,12 @@ internal static class TypeChanges
             : (keyspace with { Types = keyspace.Types.Remove(drop.Name) }, null);
     }
 
-    /// <summary>The table with the keyspace's types as they are.</summary>
+    /// <summary>Returns the table with the keyspace's current type definitions.</summary>
     public static TableSchema Current(KeyspaceSchema keyspace, TableSchema table) => keyspace.Types.Values.Aggregate(table, static (current, type) => current.With(type));
 
-    /// <summary>In words; null: there are all types that the table uses.</summary>
-    public static string? UnknownType(KeyspaceSchema keyspace, TableSchema table) => table.Columns.Select(column => UnknownType(keyspace, column.Type)).FirstOrDefault(static problem => problem is not null);
+    /// <summary>Returns an error message if the table uses a type that does not exist; otherwise null.</summary>
+    public static string? UnknownType(KeyspaceSchema keyspace, TableSchema table) =>
+        table.Columns.Select(column => UnknownType(keyspace, column.Type)).FirstOrDefault(static problem => problem is not null);
 
     private static CqlType Current(KeyspaceSchema keyspace, CqlType type) => keyspace.Types.Values.Aggregate(type, static (current, one) => current.With(one));
 
@@ -82,7 +83,7 @@ internal static class TypeChanges
             return (type, $"Cannot add new field {Quoted.Of(add.Name)} of type {add.Type.CqlName} to user type {type.Name} as it would create a circular reference");
         }
 
-        // Its bytes say where a partition is, and they would be others.
+        // A new field would change the partition key's bytes, and so its token.
         if (keyspace.Tables.Values.FirstOrDefault(table => table.PartitionKey.Any(column => Uses(column.Type, type.Name))) is { } keyed)
         {
             return (type, $"Cannot add new field {Quoted.Of(add.Name)} to user type {type.Name} as it is used in the partition key of table {keyed.Name}");
@@ -106,7 +107,7 @@ internal static class TypeChanges
 
     private static (UserType Altered, string? Problem) Rename(UserType type, RenameFields rename)
     {
-        // All names are those before the statement, so that two fields can exchange theirs.
+        // Names refer to the fields as they were before the statement, so that two fields can swap names.
         var fields = type.Fields;
         foreach (var (from, to) in rename.Names)
         {

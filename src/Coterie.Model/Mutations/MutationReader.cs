@@ -6,7 +6,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Mutations;
 
-/// <summary>Walks an encoded mutation without allocating. <see cref="Validate"/> before anything of it is applied.</summary>
+/// <summary>Iterates over an encoded mutation without allocating. Call <see cref="Validate"/> before applying any of it.</summary>
 public ref struct MutationReader
 {
     private ByteReader _reader;
@@ -49,8 +49,8 @@ public ref struct MutationReader
 
     public ReadOnlySpan<byte> Row { get; private set; }
 
-    /// <summary>Moves to the next entry (the first, at the first call). False after the last, when nothing follows.</summary>
-    /// <exception cref="MalformedDataException">What follows is not an entry and not the end.</exception>
+    /// <summary>Moves to the next entry. Returns false after the last one.</summary>
+    /// <exception cref="MalformedDataException">The next bytes are neither an entry nor a valid end.</exception>
     public bool MoveNext()
     {
         if (_ended)
@@ -70,9 +70,9 @@ public ref struct MutationReader
         return true;
     }
 
-    /// <summary>Checks every entry key and every row, so that a merge can never meet an operand that it cannot read.</summary>
-    /// <param name="entriesMin">A mutation by itself has at least one.</param>
-    /// <exception cref="MalformedDataException">Something is wrong; the message says what.</exception>
+    /// <summary>Validates every entry key and row, so that a merge never meets an operand that it cannot decode.</summary>
+    /// <param name="entriesMin">The minimum number of entries. A standalone mutation needs at least one.</param>
+    /// <exception cref="MalformedDataException">The mutation is invalid.</exception>
     public static void Validate(ReadOnlySpan<byte> mutation, int entriesMin = 1)
     {
         var reader = new MutationReader(mutation);
@@ -100,7 +100,7 @@ public ref struct MutationReader
     }
 
     /// <summary>Checks that the bytes are the key of an entry within its partition.</summary>
-    /// <exception cref="MalformedDataException">They are not.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid entry key.</exception>
     public static void ValidateEntryKey(ReadOnlySpan<byte> key)
     {
         switch (key.IsEmpty ? 0 : (EntryKind)key[0])

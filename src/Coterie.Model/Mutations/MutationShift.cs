@@ -6,13 +6,13 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Mutations;
 
-/// <summary>A mutation as it was, but for the time of its writes.</summary>
+/// <summary>Copies a mutation with all of its write timestamps shifted.</summary>
 public static class MutationShift
 {
-    /// <param name="mutation">Valid (<see cref="MutationReader.Validate"/>).</param>
-    /// <param name="newest">What its newest timestamp becomes; the others keep their distance from it.</param>
-    /// <param name="lists">The table's columns that are lists, whose new elements get another place with their timestamp.</param>
-    /// <exception cref="MalformedDataException">Its timestamps are so far from each other, or from the new one, that one would leave the range of 64 bits.</exception>
+    /// <param name="mutation">A mutation that has passed <see cref="MutationReader.Validate"/>.</param>
+    /// <param name="newest">The new value of the newest timestamp; the others shift by the same amount.</param>
+    /// <param name="lists">The table's list columns, whose new elements are repositioned along with their timestamps.</param>
+    /// <exception cref="MalformedDataException">A shifted timestamp would overflow 64 bits.</exception>
     public static void Write(ReadOnlySpan<byte> mutation, WriteTimestamp newest, IReadOnlySet<ColumnId> lists, IBufferWriter<byte> destination)
     {
         try
@@ -25,10 +25,10 @@ public static class MutationShift
         }
     }
 
-    /// <param name="mutation">Valid.</param>
-    /// <param name="microseconds">Added to each timestamp.</param>
-    /// <param name="lists">As above.</param>
-    /// <exception cref="OverflowException">One would leave the range of 64 bits.</exception>
+    /// <param name="mutation">A validated mutation.</param>
+    /// <param name="microseconds">The offset added to each timestamp.</param>
+    /// <param name="lists">The table's list columns, whose new elements are repositioned along with their timestamps.</param>
+    /// <exception cref="OverflowException">A shifted timestamp would overflow 64 bits.</exception>
     public static void Write(ReadOnlySpan<byte> mutation, long microseconds, IReadOnlySet<ColumnId> lists, IBufferWriter<byte> destination)
     {
         var reader = new MutationReader(mutation);

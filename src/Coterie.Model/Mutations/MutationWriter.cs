@@ -7,9 +7,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Mutations;
 
 /// <summary>
-/// Writes a mutation of one partition as it travels and as it is stored: storage id, token, formation time, partition key, then entries
-/// (entry key, encoded row). Entries may come in any order; equal keys are merged by the replica like any two writes.
-/// Format: docs/formats.md.
+/// Encodes a single-partition mutation for network and disk: storage id, token, creation time, partition key, then entries (entry key,
+/// encoded row). Entries may be in any order; the replica merges equal keys like any two writes. Format: docs/formats.md.
 /// </summary>
 public readonly ref struct MutationWriter
 {
@@ -31,10 +30,10 @@ public readonly ref struct MutationWriter
 
     private MutationWriter(IBufferWriter<byte> destination) => _destination = destination;
 
-    /// <summary>Goes on with a mutation that was begun in this destination and not finished.</summary>
+    /// <summary>Continues an unfinished mutation in this destination.</summary>
     public static MutationWriter Resume(IBufferWriter<byte> destination) => new(destination);
 
-    /// <summary>The same mutation of another table, which has the same columns.</summary>
+    /// <summary>Copies the mutation for another table that has the same columns.</summary>
     public static byte[] In(StorageId table, ReadOnlySpan<byte> mutation)
     {
         var moved = mutation.ToArray();

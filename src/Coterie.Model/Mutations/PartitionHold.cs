@@ -11,18 +11,18 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Mutations;
 
 /// <summary>
-/// A logged batch over several leader-based partitions holds this one against other such batches, and keeps here what it will write. It is a cell of the static row, in a column that no table has and
-/// no client sees. See docs/decisions/0026-dynamodb.md. Format: docs/formats.md.
+/// A write intent: a logged batch over leader-based partitions locks this partition against other such batches and stages its mutation
+/// here. It is a hidden cell of the static row, in a column that no table has. See docs/decisions/0026-dynamodb.md and docs/formats.md.
 /// </summary>
-/// <param name="Keyspace">Has the batch's record.</param>
-/// <param name="Attempt">Names the record.</param>
+/// <param name="Keyspace">The keyspace that stores the batch's record.</param>
+/// <param name="Attempt">The id of the batch's record.</param>
 public sealed record PartitionHold(string Keyspace, Guid Attempt, ReadOnlyMemory<byte> Mutation)
 {
     private const byte Format = 1;
 
     public static ColumnId Column { get; } = new(ushort.MaxValue);
 
-    /// <summary>Reads a partition's static row, and nothing else.</summary>
+    /// <summary>Builds a command that reads only the partition's static row.</summary>
     public static ReadCommand ReadOf(StorageId table, ReadOnlyMemory<byte> partitionKey, long nowSeconds) => new()
     {
         Table = table,
@@ -34,9 +34,9 @@ public sealed record PartitionHold(string Keyspace, Guid Attempt, ReadOnlyMemory
         Limit = 2,
     };
 
-    /// <summary>Null: the partition is free.</summary>
-    /// <param name="found">The answer to <see cref="ReadOf"/>.</param>
-    /// <exception cref="MalformedDataException">The cell is not a hold.</exception>
+    /// <summary>Returns the partition's write intent; null if it has none.</summary>
+    /// <param name="found">The result of the <see cref="ReadOf"/> command.</param>
+    /// <exception cref="MalformedDataException">The cell is not a valid write intent.</exception>
     public static PartitionHold? In(IReadOnlyList<PartitionRows> found)
     {
         if (found is not [{ Static: { IsEmpty: false } row }])
@@ -58,7 +58,7 @@ public sealed record PartitionHold(string Keyspace, Guid Attempt, ReadOnlyMemory
         return null;
     }
 
-    /// <summary>The mutation that holds the partition.</summary>
+    /// <summary>Builds the mutation that places this write intent.</summary>
     public ReadOnlyMemory<byte> Take(FormationTime now)
     {
         var value = new ArrayBufferWriter<byte>(Mutation.Length + 128);
@@ -69,7 +69,7 @@ public sealed record PartitionHold(string Keyspace, Guid Attempt, ReadOnlyMemory
         return With(new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(0), Value = value.WrittenSpan }, now, withWrites: false);
     }
 
-    /// <summary>The mutation that frees the partition. The batch's writes are in the same one, so they happen once.</summary>
+    /// <summary>Builds the mutation that removes the write intent. On commit it includes the batch's writes, so they apply once.</summary>
     public ReadOnlyMemory<byte> Release(bool hasCommitted, FormationTime now) =>
         With(new Cell { Kind = CellKind.Tombstone, Timestamp = NewestTimestamp.OfMutation(Mutation.Span), Formed = now }, now, hasCommitted);
 

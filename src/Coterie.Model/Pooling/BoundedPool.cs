@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Coterie.Model.Pooling;
 
 /// <summary>
-/// Keeps objects of the hot path for their next use, at most so many; what comes back to a full pool is left to the collector. Which object
-/// is handed out never matters: whoever returns one has cleared it.
+/// A bounded object pool for hot paths. Objects returned to a full pool are left to the GC. Callers must clear an object before returning
+/// it, so that all pooled objects are interchangeable.
 /// </summary>
 public sealed class BoundedPool<T>(int capacity, Func<T> create)
     where T : class

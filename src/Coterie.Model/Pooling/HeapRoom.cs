@@ -1,22 +1,22 @@
 namespace Coterie.Model.Pooling;
 
 /// <summary>
-/// Says whether the heap has room for something large. A small request can read or compute a lot, which no budget knows in advance, and a process that really runs out of memory may end.
-/// So large results are refused while the heap is near its limit.
+/// Rejects large results while the heap is near its limit. A small request can read or compute a lot, which no budget can predict, and
+/// running out of memory may kill the process.
 /// </summary>
 public static class HeapRoom
 {
     private const int SmallBytes = 64 * 1024;
     private const int BetweenCollectionsMilliseconds = 250;
 
-    /// <summary>The rest is for the copies of what has been admitted.</summary>
+    /// <summary>The heap size above which large allocations are rejected. The rest is reserved for copies of admitted data.</summary>
     private static readonly long HighBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes is var limit ? limit - Math.Min(limit / 2, 1L << 30) : 0;
 
     private static long _collectedAt;
 
     public static bool Has(long bytes) => bytes <= SmallBytes || Fits(bytes) || (TryCollect() && Fits(bytes));
 
-    /// <exception cref="InsufficientMemoryException">There is no room now.</exception>
+    /// <exception cref="InsufficientMemoryException">The heap has no room at the moment.</exception>
     public static void Require(long bytes)
     {
         if (!Has(bytes))
@@ -34,7 +34,7 @@ public static class HeapRoom
 
     private static bool Fits(long bytes) => GC.GetTotalMemory(forceFullCollection: false) + bytes <= HighBytes;
 
-    /// <summary>Garbage counts until it is collected.</summary>
+    /// <summary>Forces a rate-limited garbage collection, because garbage counts toward the heap size until it is collected.</summary>
     private static bool TryCollect()
     {
 #pragma warning disable RS0030 // The heap belongs to the process, and so does its clock. A simulation never gets here.

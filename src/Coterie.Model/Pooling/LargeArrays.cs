@@ -3,8 +3,8 @@ using Coterie.Model.Threading;
 namespace Coterie.Model.Pooling;
 
 /// <summary>
-/// Arrays for values of megabytes. Fresh memory is dear where it is touched first (a copy into it took up to a hundred times what it took the second time), so some are kept for the next value; whoever sees
-/// that the process rests lets go of them.
+/// A pool of multi-megabyte arrays. First touching fresh memory is expensive (a first copy took up to 100 times as long as a second), so
+/// some arrays are kept for reuse. They are released when the process is idle.
 /// </summary>
 internal sealed class LargeArrays(long keptBytesMax)
 {
@@ -12,7 +12,7 @@ internal sealed class LargeArrays(long keptBytesMax)
     private readonly List<byte[]> _kept = [];
     private long _keptBytes;
 
-    /// <summary>Leaves all that are kept to the collector.</summary>
+    /// <summary>Releases all pooled arrays to the GC.</summary>
     public void Forget()
     {
         using (_gate.Enter())
@@ -22,7 +22,7 @@ internal sealed class LargeArrays(long keptBytesMax)
         }
     }
 
-    /// <summary>The smallest that is long enough, unless it is more than twice as long.</summary>
+    /// <summary>Returns the smallest pooled array that fits and is at most twice the length, or else a new one.</summary>
     public byte[] Rent(int length)
     {
         using (_gate.Enter())

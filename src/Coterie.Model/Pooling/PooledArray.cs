@@ -2,7 +2,10 @@ using System.Buffers;
 
 namespace Coterie.Model.Pooling;
 
-/// <summary>What buffers are made of: arrays of the shared pool, and above a megabyte, where that keeps too many for too long, of <see cref="LargeArrays"/>.</summary>
+/// <summary>
+/// Rents buffer arrays from the shared pool or, above 1 MB, from <see cref="LargeArrays"/>: the shared pool would keep too many large
+/// arrays for too long.
+/// </summary>
 public static class PooledArray
 {
     private const int LengthMin = 256;
@@ -11,10 +14,10 @@ public static class PooledArray
 
     private static readonly LargeArrays Large = new(LargeBytesKept);
 
-    /// <summary>At least so long; with anything in it.</summary>
+    /// <summary>Returns an array of at least this length, with undefined contents.</summary>
     public static byte[] Rent(int length) => length > SharedBytesMax ? Large.Rent(length) : ArrayPool<byte>.Shared.Rent(length);
 
-    /// <summary>Not required: an array that is never given back is left to the collector.</summary>
+    /// <summary>Returns an array to the pool. Optional: the GC collects arrays that are never returned.</summary>
     public static void Return(byte[] array)
     {
         if (array.Length > SharedBytesMax)
@@ -27,7 +30,7 @@ public static class PooledArray
         }
     }
 
-    /// <summary>Makes room for so many bytes behind those that were written: in a larger array, if need be.</summary>
+    /// <summary>Ensures room for more bytes after those written, moving to a larger array if needed.</summary>
     public static void Reserve(ref byte[] array, int written, int more)
     {
         if (array.Length - written >= more)
@@ -35,7 +38,7 @@ public static class PooledArray
             return;
         }
 
-        // A little comes behind what is large, and it must not be copied once more for that.
+        // Add some slack: a few bytes usually follow a large value, and must not cause another copy.
         var wanted = checked(written + more);
         var larger = Rent((int)Math.Min(Array.MaxLength, Math.Max(wanted + (wanted / 16L), Math.Max(LengthMin, array.Length * 2L))));
         array.AsSpan(0, written).CopyTo(larger);
@@ -43,7 +46,7 @@ public static class PooledArray
         array = larger;
     }
 
-    /// <summary>Gives it back and leaves an empty one.</summary>
+    /// <summary>Returns the array to the pool and replaces it with an empty one.</summary>
     public static void Release(ref byte[] array)
     {
         var released = array;
@@ -51,6 +54,6 @@ public static class PooledArray
         Return(released);
     }
 
-    /// <summary>Lets go of the large ones that are kept for the next value: for a process that rests.</summary>
+    /// <summary>Releases the pooled large arrays. Called when the process is idle.</summary>
     public static void ForgetLarge() => Large.Forget();
 }

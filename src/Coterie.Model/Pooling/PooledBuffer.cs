@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Coterie.Model.Pooling;
 
 /// <summary>
-/// A growing buffer with one owner, over a <see cref="PooledArray"/>. Kept by pooled objects from one use to the next:
-/// <see cref="Clear"/> empties it and gives back an array that one large message has made too big to keep.
+/// A growable single-owner buffer over a <see cref="PooledArray"/>, which pooled objects keep between uses. <see cref="Clear"/> empties it,
+/// and releases the array if a large message has made it too big to keep.
 /// </summary>
 public sealed class PooledBuffer : IBufferWriter<byte>
 {
@@ -37,7 +37,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>
         return _array.AsSpan(_written);
     }
 
-    /// <summary>Forgets what was written after the first <paramref name="length"/> bytes.</summary>
+    /// <summary>Discards everything after the first <paramref name="length"/> bytes.</summary>
     public void Truncate(int length)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)length, (uint)_written);
@@ -53,7 +53,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>
         }
     }
 
-    /// <summary>Gives the array back. Not required: an array that is never given back is left to the collector.</summary>
+    /// <summary>Returns the array to the pool. Optional: the GC collects arrays that are never returned.</summary>
     public void Release()
     {
         _written = 0;

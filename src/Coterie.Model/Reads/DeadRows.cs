@@ -4,15 +4,16 @@ using Coterie.Model.Rows;
 namespace Coterie.Model.Reads;
 
 /// <summary>
-/// Rows that show nothing to a client, but of which a replica must not be silent: what has deleted them, or what has expired in them. Stands for them in a brief answer, so that replicas that differ there are found.
+/// A summary of rows that contain only deleted or expired data. It replaces them in a brief reply, so that differences between replicas are
+/// still detected.
 /// </summary>
-/// <param name="Hash">The sum of their hashes: <see cref="MeaningHash"/>.</param>
-/// <param name="SweptFrom">In milliseconds: under horizons above it some of this is gone.</param>
-/// <param name="DeadFrom">In Unix seconds: before, something in them was alive.</param>
+/// <param name="Hash">The sum of the rows' hashes (<see cref="MeaningHash"/>).</param>
+/// <param name="SweptFrom">The time in milliseconds above which a horizon purges some of this data.</param>
+/// <param name="DeadFrom">The time in Unix seconds from which all of the rows are dead.</param>
 public readonly record struct DeadRows(int Count, UInt128 Hash, long SweptFrom, long DeadFrom)
 {
-    /// <param name="key">Stands for the row's key.</param>
-    /// <param name="row">Of which nothing is alive.</param>
+    /// <param name="key">The hash of the row's key.</param>
+    /// <param name="row">A row with no live data.</param>
     public static DeadRows Of(UInt128 key, ReadOnlySpan<byte> row)
     {
         MeaningHash.TryOfRow(key, row, out var hash);

@@ -4,10 +4,10 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Reads;
 
-/// <summary>The newest timestamp in a row or a mutation, live or not: what a replica's vote says it has heard of.</summary>
+/// <summary>Finds the newest timestamp, live or deleted, in a row or mutation, as shown in the replica report.</summary>
 public static class NewestTimestamp
 {
-    /// <param name="row">An encoded row, or nothing.</param>
+    /// <param name="row">An encoded row, or an empty span.</param>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static WriteTimestamp Of(ReadOnlySpan<byte> row)
     {
@@ -31,7 +31,7 @@ public static class NewestTimestamp
         return newest;
     }
 
-    /// <param name="mutation">Valid (<see cref="MutationReader.Validate"/>).</param>
+    /// <param name="mutation">A mutation that has passed <see cref="MutationReader.Validate"/>.</param>
     public static WriteTimestamp OfMutation(ReadOnlySpan<byte> mutation)
     {
         var newest = WriteTimestamp.None;
@@ -44,7 +44,7 @@ public static class NewestTimestamp
         return newest;
     }
 
-    /// <summary>Of all that a response has, without taking it apart.</summary>
+    /// <summary>The newest timestamp in an encoded read response, found without building its rows.</summary>
     /// <exception cref="MalformedDataException">Not a response.</exception>
     public static WriteTimestamp OfResponse(ReadOnlySpan<byte> response)
     {

@@ -3,7 +3,7 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Model.Reads;
 
-/// <summary>What is known of one partition within a read: its deletions, its static row, its rows. Rows are already shadowed by the deletions.</summary>
+/// <summary>One partition of a read result: its deletions, static row and rows. The deletions are already applied to the rows.</summary>
 public sealed class PartitionRows
 {
     public required Token Token { get; init; }
@@ -12,16 +12,16 @@ public sealed class PartitionRows
 
     public Deletion PartitionDeletion { get; init; } = Deletion.None;
 
-    /// <summary>Range tombstones that overlap what was asked for and that the partition's deletion does not shadow, by entry key.</summary>
+    /// <summary>The range tombstones that overlap the read and are not shadowed by the partition deletion, sorted by entry key.</summary>
     public IReadOnlyList<RangeDeletion> Ranges { get; init; } = [];
 
     /// <summary>The encoded static row; empty if there is none.</summary>
     public ReadOnlyMemory<byte> Static { get; init; }
 
-    /// <summary>Rows in the order asked for. Some may be dead: only tombstones and expired cells.</summary>
+    /// <summary>The rows in the requested order. Some may be dead, with only tombstones and expired cells.</summary>
     public IReadOnlyList<RowEntry> Rows { get; init; } = [];
 
-    /// <summary>True if <see cref="ReadCommand.PartitionLimit"/> ended it: there may be rows after the last.</summary>
+    /// <summary>Whether <see cref="ReadCommand.PartitionLimit"/> was reached, so more rows may follow the last one.</summary>
     public bool Limited { get; init; }
 }
 

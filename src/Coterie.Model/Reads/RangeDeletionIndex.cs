@@ -4,14 +4,14 @@ using Coterie.Model.Rows;
 namespace Coterie.Model.Reads;
 
 /// <summary>
-/// Which range tombstone is the latest over a row. Range tombstones overlap as they like; here they are cut into segments that do not, each
-/// with the latest deletion over it, so that a row costs one binary search.
+/// Finds the latest range tombstone that covers a row. Overlapping tombstones are split into disjoint segments, each with its latest
+/// deletion, so a lookup is one binary search.
 /// </summary>
 public sealed class RangeDeletionIndex
 {
     public static RangeDeletionIndex Empty { get; } = new([]);
 
-    /// <summary>Where a segment begins; it ends where the next begins. In order of bytes.</summary>
+    /// <summary>The segments, sorted by start key. Each ends where the next begins.</summary>
     private readonly List<(ReadOnlyMemory<byte> Start, Deletion Deletion)> _segments = [];
 
     public RangeDeletionIndex(IReadOnlyList<RangeDeletion> ranges)
@@ -56,7 +56,7 @@ public sealed class RangeDeletionIndex
         return low == 0 ? Deletion.None : _segments[low - 1].Deletion;
     }
 
-    /// <summary>Walks over all bounds with the open ranges in a heap, the latest deletion on top; those that have ended are dropped when they surface.</summary>
+    /// <summary>Builds the segments with a heap of open ranges, latest deletion on top. Ended ranges are removed lazily.</summary>
     private void Cut(List<Bounded> bounded, List<ReadOnlyMemory<byte>> points)
     {
         var open = new PriorityQueue<Bounded, Deletion>(Comparer<Deletion>.Create((left, right) => right.CompareTo(left)));

@@ -7,12 +7,12 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Reads;
 
 /// <summary>
-/// What a replica is asked to read: rows of one partition, or of the partitions of a token range. Travels between nodes; the
-/// coordinator never touches storage. Format: docs/formats.md.
+/// A read request to a replica, for rows of one partition or of a token range. It is sent between nodes; the coordinator never accesses
+/// storage. Format: docs/formats.md.
 /// </summary>
 /// <remarks>
-/// A replica applies partition and range deletions to what it returns, so two replicas that know the same answer the same, whatever
-/// is physically left under a deletion. Expired cells and tombstones are returned, not hidden: reconciliation needs them.
+/// A replica applies partition and range deletions to its result, so replicas with the same logical data reply alike, whatever is still on
+/// disk under a deletion. Expired cells and tombstones are returned, because reconciliation needs them.
 /// </remarks>
 public sealed class ReadCommand
 {
@@ -30,10 +30,10 @@ public sealed class ReadCommand
 
     public required StorageId Table { get; init; }
 
-    /// <summary>The coordinator's clock, Unix seconds: decides which cells count as live on every replica alike.</summary>
+    /// <summary>The coordinator's time in Unix seconds, so that all replicas agree on which cells have expired.</summary>
     public required long NowSeconds { get; init; }
 
-    /// <summary>One partition: its serialized key, with <see cref="Token"/>. Null for a token range.</summary>
+    /// <summary>The serialized key of a single-partition read, whose token is <see cref="Token"/>. Null for a token range.</summary>
     public ReadOnlyMemory<byte>? PartitionKey { get; init; }
 
     /// <summary>The partition's token; for a token range its exclusive start.</summary>
@@ -43,13 +43,13 @@ public sealed class ReadCommand
     public Token EndToken { get; init; }
 
     /// <summary>
-    /// Where the read goes on: after this entry of this partition, in the order of the read (in a reversed read: before it). Null: from the
-    /// start. For one partition as well as for a token range, in which the point must lie. The partition's static row is read again for
-    /// the rows that are left; alone it counts for nothing and a coordinator does not return it: it was on the page before.
+    /// The paging position: the read resumes after this entry in read order; null to start from the beginning. In a range read, it must lie
+    /// inside the range. The partition's static row is read again for the remaining rows, but on its own it is neither counted nor
+    /// returned, since it was on the previous page.
     /// </summary>
     public ResumePoint? ResumeAfter { get => (ResumePoint?)_resumeAfter; init => _resumeAfter = value; }
 
-    /// <summary>Which rows: slices in entry-key order, not overlapping, also when reversed. Empty: none (static row only).</summary>
+    /// <summary>The row slices to read: disjoint and in entry-key order, even if reversed. Empty to read only the static row.</summary>
     public required IReadOnlyList<RowSlice> Slices { get; init; }
 
     /// <summary>Rows from the last to the first (ORDER BY against the clustering order). Not for token ranges.</summary>
@@ -58,30 +58,34 @@ public sealed class ReadCommand
     /// <summary>Whether the static row is wanted.</summary>
     public bool WithStatic { get; init; }
 
-    /// <summary>Stop after so many live rows in all. A partition of which only the static row is live counts as one.</summary>
+    /// <summary>The maximum total number of live rows. A partition with only a live static row counts as one.</summary>
     public required int Limit { get; init; }
 
-    /// <summary>Stop after so many live rows of each partition; <see cref="int.MaxValue"/> for no such limit.</summary>
+    /// <summary>The maximum number of live rows per partition; <see cref="int.MaxValue"/> for no limit.</summary>
     public int PartitionLimit { get; init; } = int.MaxValue;
 
     /// <summary>
-    /// The static and regular columns that are wanted, in ascending order; null: all. Of others, brief answers may say no more than that the row is alive (<see cref="Rows.RowSelection"/>).
+    /// The static and regular columns to read, in ascending order; null for all. For other columns, a brief reply may show only that the
+    /// row is alive (<see cref="Rows.RowSelection"/>).
     /// </summary>
     public IReadOnlyList<ColumnId>? Columns { get; init; }
 
-    /// <summary>What a row must have to be wanted, in all of them; empty: nothing. Only of token ranges. Rows that replicas differ in may come without it.</summary>
+    /// <summary>Filters that a row must all match; token ranges only. Rows on which replicas differ may bypass them.</summary>
     public IReadOnlyList<RowTest> Tests { get; init; } = [];
 
-    /// <summary>Nothing else is asked of rows, so that as many are needed as are wanted. Not sent.</summary>
+    /// <summary>Whether the row filters are the only restrictions, so every match counts toward the limit. Not sent.</summary>
     public bool TestsSuffice { get; init; }
 
-    /// <summary>The table, if columns of it were dropped: a row that has nothing else is not there for clients, although replicas count it. Not sent.</summary>
+    /// <summary>
+    /// The table's schema, if it has dropped columns. A row with only dropped columns is hidden from clients, but replicas count it. Not
+    /// sent.
+    /// </summary>
     public TableSchema? DroppedFrom { get; init; }
 
-    /// <summary>The same read, from another place and with another limit.</summary>
+    /// <summary>Copies the command with a different resume point and limit.</summary>
     public ReadCommand With(ResumePoint? resumeAfter, int limit) => With(Token, EndToken, resumeAfter, limit);
 
-    /// <summary>What the same read leaves of the partition in which the point lies.</summary>
+    /// <summary>Builds a single-partition read for the rest of the resume point's partition.</summary>
     public ReadCommand RestOf(in ResumePoint after, int limit, int partitionLimit) => new()
     {
         Table = Table,
@@ -100,13 +104,13 @@ public sealed class ReadCommand
         DroppedFrom = DroppedFrom,
     };
 
-    /// <summary>The same read of another part of the ring.</summary>
+    /// <summary>Copies the command for another token range.</summary>
     public ReadCommand With(Token start, Token end, ResumePoint? resumeAfter, int limit) => With(Table, start, end, resumeAfter, limit);
 
-    /// <summary>The same read of another table, which has the same columns.</summary>
+    /// <summary>Copies the command for another table that has the same columns.</summary>
     public ReadCommand In(StorageId table) => With(table, Token, EndToken, ResumeAfter, Limit);
 
-    /// <param name="isBrief">For a brief answer: <see cref="Columns"/> say nothing otherwise.</param>
+    /// <param name="isBrief">Whether a brief reply is requested. Only then is <see cref="Columns"/> encoded.</param>
     public void Encode(IBufferWriter<byte> destination, bool isBrief = false)
     {
         Check.Request(Slices.Count <= Limits.ReadSlicesMax && Limit > 0 && PartitionLimit > 0);

@@ -6,7 +6,7 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Reads;
 
 /// <summary>
-/// An encoded <see cref="ReadCommand"/> as the replica uses it: checked whole when constructed, read in place, without allocating.
+/// A replica's view of an encoded <see cref="ReadCommand"/>: fully validated on construction, then read in place without allocating.
 /// </summary>
 public ref struct ReadCommandReader
 {
@@ -86,7 +86,7 @@ public ref struct ReadCommandReader
 
     public long NowSeconds { get; }
 
-    /// <summary>One partition rather than a token range.</summary>
+    /// <summary>Whether the command reads one partition rather than a token range.</summary>
     public bool IsSingle { get; }
 
     public ReadOnlySpan<byte> PartitionKey { get; }
@@ -111,12 +111,12 @@ public ref struct ReadCommandReader
 
     public int PartitionLimit { get; }
 
-    /// <summary>Only some columns are wanted.</summary>
+    /// <summary>Whether the command selects only some columns.</summary>
     public bool HasColumns { get; }
 
     public int SliceCount { get; }
 
-    /// <summary>The next slice in entry-key order, as places in the source (<see cref="Bytes"/>). False after the last.</summary>
+    /// <summary>Reads the next slice's bounds, in key order, as ranges for <see cref="Bytes"/>. Returns false at the end.</summary>
     public bool NextSlice(out Range start, out Range end)
     {
         start = end = default;
@@ -131,7 +131,7 @@ public ref struct ReadCommandReader
         return true;
     }
 
-    /// <summary>Null: all are wanted.</summary>
+    /// <summary>Returns the selected columns; null if all are selected.</summary>
     public readonly ColumnId[]? ReadColumns()
     {
         if (!HasColumns)
@@ -167,7 +167,7 @@ public ref struct ReadCommandReader
 
     public readonly ReadOnlySpan<byte> Bytes(Range place) => _source[place];
 
-    /// <summary>Where the bytes just read are: they end where the reader stands.</summary>
+    /// <summary>The range in the source of the bytes just read, which end at the reader's position.</summary>
     private readonly Range Place(ReadOnlySpan<byte> justRead)
     {
         var end = _slicesAt + _slices.Position;
@@ -212,7 +212,7 @@ public ref struct ReadCommandReader
         }
     }
 
-    /// <summary>Every slice is a range of row keys that is not empty and begins at or after the end of the one before.</summary>
+    /// <summary>Checks that each slice is a non-empty range of row keys that starts at or after the end of the previous one.</summary>
     private static void CheckSlices(ByteReader reader, int count)
     {
         ReadOnlySpan<byte> first = [(byte)EntryKind.Row];

@@ -8,20 +8,21 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Reads;
 
 /// <summary>
-/// Stands for a <see cref="ReadResponse"/>: equal digests mean equal rows and equal ends. 128 bits, since a collision would hide a difference for as long as it lasts.
+/// The digest of a <see cref="ReadResponse"/>: equal digests mean equal rows and stopping points. It has 128 bits, because a collision
+/// would hide a difference indefinitely.
 /// </summary>
-/// <param name="Hash">The hash.</param>
-/// <param name="Newest">The newest timestamp in the rows, if it was asked for.</param>
+/// <param name="Hash">The hash of the response.</param>
+/// <param name="Newest">The newest timestamp in the rows, if it was requested.</param>
 public readonly record struct ReadDigest(UInt128 Hash, WriteTimestamp Newest)
 {
     private const byte Format = 1;
 
-    /// <summary>Of the partition limit that ended a partition, and of the point where a replica stopped: what lies behind them is not known.</summary>
+    /// <summary>Hashed where a partition limit was reached or the replica stopped, since the data after that is unknown.</summary>
     private static readonly Deletion EndMark = new(new WriteTimestamp(0), new FormationTime(0));
 
-    /// <param name="response">What <see cref="ReadResponseWriter"/> wrote.</param>
-    /// <param name="form">By the encoding: it is canonical. By the meaning: the sum over all partitions.</param>
-    /// <exception cref="MalformedDataException">By the meaning, of what is not a response.</exception>
+    /// <param name="response">The output of <see cref="ReadResponseWriter"/>.</param>
+    /// <param name="form">Whether to hash the canonical encoding, or to sum the hashes of the logical content of all partitions.</param>
+    /// <exception cref="MalformedDataException">The logical content is to be hashed, and the response is invalid.</exception>
     public static UInt128 HashOf(ReadOnlySpan<byte> response, DigestForm form) =>
         form == DigestForm.Encoding ? XxHash128.HashToUInt128(response) : MeaningOf(response);
 

@@ -6,8 +6,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Reads;
 
 /// <summary>
-/// How a replica answers a read of rows: the horizon under which it read, then the <see cref="ReadResponse"/>. The horizon is not part of what digests
-/// stand for: two replicas that sweep at different times and hold the same agree.
+/// A replica's reply to a data read: its tombstone GC horizon, then the <see cref="ReadResponse"/>. Digests exclude the horizon, so
+/// replicas with the same data agree even if they sweep at different times.
 /// </summary>
 public static class ReadReply
 {

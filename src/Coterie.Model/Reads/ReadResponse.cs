@@ -2,22 +2,20 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Reads;
 
-/// <summary>
-/// What a replica found: partitions in the order of the read, up to where it stopped. Memory of the rows is that of the message.
-/// </summary>
+/// <summary>A replica's read result: partitions in read order, up to where it stopped. The rows reference the message's memory.</summary>
 /// <param name="StoppedAfter">
-/// Null if all that was asked for is here. Otherwise the place up to which (inclusive) the replica has told all it knows: its limit of live
-/// rows, of bytes or of entries looked at ended it. What lies after is unknown, not absent.
+/// Null if the result is complete. Otherwise the last position (inclusive) that the replica covered before it reached its limit on live
+/// rows, bytes or scanned entries. Data after it is unknown, not absent.
 /// </param>
 public sealed record ReadResponse(IReadOnlyList<PartitionRows> Partitions, ResumePoint? StoppedAfter)
 {
-    /// <summary>Not everything that the replica has to say is in it: what it lacks may have been deleted, and must not be taken from another replica.</summary>
+    /// <summary>Whether the replica omitted data. A missing row may be deleted, so it must not be taken from another replica.</summary>
     public bool IsBrief { get; init; }
 
-    /// <exception cref="MalformedDataException">Not such a response, or over a limit.</exception>
+    /// <exception cref="MalformedDataException">The response is invalid or exceeds a limit.</exception>
     public static ReadResponse Decode(ReadOnlyMemory<byte> source) => new ReadResponseDecoder(source).Decode();
 
-    /// <summary>The newest write or deletion in it, for the vote; <see cref="WriteTimestamp.None"/> if it is empty.</summary>
+    /// <summary>The newest write or deletion timestamp, for the replica report; <see cref="WriteTimestamp.None"/> if empty.</summary>
     public WriteTimestamp Newest()
     {
         var newest = WriteTimestamp.None;

@@ -2,7 +2,7 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Model.Reads;
 
-/// <summary>Puts a response together from its parts. Every row is validated.</summary>
+/// <summary>Decodes a read response, validating every row.</summary>
 internal ref struct ReadResponseDecoder(ReadOnlyMemory<byte> source)
 {
     private readonly ReadOnlyMemory<byte> _source = source;
@@ -59,7 +59,7 @@ internal ref struct ReadResponseDecoder(ReadOnlyMemory<byte> source)
         };
     }
 
-    /// <summary>Most reads are of one partition and one row: an array of one is all they need.</summary>
+    /// <summary>A list optimized for one element, since most reads return one partition and one row.</summary>
     private struct Gathered<T>
     {
         private T[]? _only;

@@ -22,12 +22,12 @@ internal enum ReadResponsePart : byte
 
     EndOfPartition,
 
-    /// <summary>Behind the last partition, if the replica has not told all: where it stopped, as a partition key and an entry key.</summary>
+    /// <summary>Follows the last partition if the replica stopped early: the partition key and entry key where it stopped.</summary>
     Stopped,
 }
 
 /// <summary>
-/// Walks an encoded <see cref="ReadResponse"/> forward, without allocating: every length against what is there, every key by its kind. Rows are not looked into.
+/// Iterates over an encoded <see cref="ReadResponse"/> without allocating. It validates lengths and key kinds, but not row contents.
 /// </summary>
 internal ref struct ReadResponseReader
 {
@@ -35,7 +35,7 @@ internal ref struct ReadResponseReader
     private ByteReader _reader;
     private State _state;
 
-    /// <exception cref="MalformedDataException">Of a format that is not known.</exception>
+    /// <exception cref="MalformedDataException">The format is unknown.</exception>
     public ReadResponseReader(ReadOnlySpan<byte> source)
     {
         _source = source;
@@ -59,28 +59,28 @@ internal ref struct ReadResponseReader
 
     public Token Token { get; private set; }
 
-    /// <summary>Of the partition, or of the range.</summary>
+    /// <summary>The deletion of the current partition or range tombstone.</summary>
     public Deletion Deletion { get; private set; }
 
-    /// <summary>Where in the source the partition's key is.</summary>
+    /// <summary>The position of the partition key in the source.</summary>
     public Range PartitionKeyAt { get; private set; }
 
-    /// <summary>Where in the source the entry's key is.</summary>
+    /// <summary>The position of the entry key in the source.</summary>
     public Range EntryKeyAt { get; private set; }
 
-    /// <summary>Where in the source the encoded row is.</summary>
+    /// <summary>The position of the encoded row in the source.</summary>
     public Range RowAt { get; private set; }
 
-    /// <summary>At the end of a partition: the limit of rows ended it.</summary>
+    /// <summary>At the end of a partition, whether the per-partition row limit cut it short.</summary>
     public bool IsLimited { get; private set; }
 
-    /// <summary>At the end: stands for rows that the answer leaves out; null: it leaves out none.</summary>
+    /// <summary>At the end of the response, the hash of the omitted dead rows; null if none were omitted.</summary>
     public UInt128? LeftOut { get; private set; }
 
     public readonly ReadOnlySpan<byte> this[Range range] => _source[range];
 
-    /// <summary>False at the end, where nothing follows.</summary>
-    /// <exception cref="MalformedDataException">Not such a response.</exception>
+    /// <summary>Moves to the next part. Returns false at the end of the response.</summary>
+    /// <exception cref="MalformedDataException">The response is invalid.</exception>
     public bool MoveNext()
     {
         switch (_state)
@@ -158,7 +158,7 @@ internal ref struct ReadResponseReader
         return stopped;
     }
 
-    /// <summary>False: the list ends.</summary>
+    /// <summary>Returns false at the end of the list.</summary>
     private bool TryReadEntryKey()
     {
         EntryKeyAt = Just(_reader.ReadBlock(Limits.EntryKeyBytesMax, "entry key"));
@@ -173,6 +173,6 @@ internal ref struct ReadResponseReader
         return mark <= max ? mark : throw new MalformedDataException($"mark 0x{mark:X2} at {what}");
     }
 
-    /// <summary>Where the bytes that were just read are: they end where the reader stands.</summary>
+    /// <summary>The range in the source of the bytes just read, which end at the reader's position.</summary>
     private readonly Range Just(ReadOnlySpan<byte> read) => new(_reader.Position - read.Length, _reader.Position);
 }

@@ -6,9 +6,9 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Reads;
 
 /// <summary>
-/// Writes a <see cref="ReadResponse"/> while it is being found: nothing is counted ahead, lists end with a zero. Equal results have equal
-/// bytes, so their digest is the digest of these. Order of calls: for each partition BeginPartition, Range*, Static?, Row*, EndPartition; then Finish
-/// or Stopped. Format: docs/formats.md.
+/// Streams a <see cref="ReadResponse"/> as rows are read; lists have no count and end with a zero. Equal results have equal bytes, so the
+/// bytes can be digested. Call order: for each partition BeginPartition, Range*, Static?, Row*, EndPartition; then Finish or FinishStopped.
+/// Format: docs/formats.md.
 /// </summary>
 public struct ReadResponseWriter
 {
@@ -68,7 +68,7 @@ public struct ReadResponseWriter
         _destination.WriteBlock(row);
     }
 
-    /// <param name="limited">The partition limit ended it.</param>
+    /// <param name="limited">Whether the per-partition row limit cut the partition short.</param>
     public void EndPartition(bool limited)
     {
         BeginRows();
@@ -77,15 +77,15 @@ public struct ReadResponseWriter
         _part = Part.None;
     }
 
-    /// <summary>All that was asked for is here.</summary>
-    /// <param name="leftOut">What stands for rows that are not; null: there are none.</param>
+    /// <summary>Ends a response that covers the whole request.</summary>
+    /// <param name="leftOut">The hash of the omitted dead rows; null if there are none.</param>
     public readonly void Finish(UInt128? leftOut = null)
     {
         End(ExhaustedMark, leftOut);
         WriteLeftOut(leftOut);
     }
 
-    /// <summary>All up to and including this entry is here; an empty entry key: up to the end of this partition.</summary>
+    /// <summary>Ends a response that is complete through this entry or, if the entry key is empty, through this partition.</summary>
     public readonly void FinishStopped(Token token, ReadOnlySpan<byte> partitionKey, ReadOnlySpan<byte> entryKey, UInt128? leftOut = null)
     {
         End(StoppedMark, leftOut);

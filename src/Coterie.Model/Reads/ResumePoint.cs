@@ -4,7 +4,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Reads;
 
-/// <summary>A place in a read: after this entry. An empty entry key: after the whole partition.</summary>
+/// <summary>The position after which a read resumes. An empty entry key means after the whole partition.</summary>
 public readonly record struct ResumePoint(Token Token, ReadOnlyMemory<byte> PartitionKey, ReadOnlyMemory<byte> EntryKey)
 {
     internal void Encode(IBufferWriter<byte> destination) => Encode(Token, PartitionKey.Span, EntryKey.Span, destination);

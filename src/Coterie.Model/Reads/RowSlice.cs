@@ -14,7 +14,7 @@ public readonly record struct RowSlice(ReadOnlyMemory<byte> Start, ReadOnlyMemor
     /// <summary>The one row with this entry key.</summary>
     public static RowSlice Of(ReadOnlyMemory<byte> entryKey) => new(entryKey, (byte[])[.. entryKey.Span, 0x00]);
 
-    /// <summary>True if only one key lies between the bounds: a get will do.</summary>
+    /// <summary>Whether the bounds enclose exactly one key, so that a point lookup is enough.</summary>
     public static bool IsSingleRow(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         end.Length == start.Length + 1 && end[^1] == 0 && end.StartsWith(start);
 

@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Reads;
 
-/// <summary>What of a column is held against the values of a <see cref="RowTest"/>. Part of the format of reads.</summary>
+/// <summary>The part of a column that a <see cref="RowTest"/> compares with its values. Part of the wire format of reads.</summary>
 public enum TestedPart : byte
 {
     /// <summary>The whole value.</summary>
@@ -21,15 +21,15 @@ public enum TestedPart : byte
     Entry = 3,
 }
 
-/// <summary>Values between two ends; without an end, all on that side.</summary>
+/// <summary>A range of column values. A null bound leaves that side unbounded.</summary>
 public readonly record struct ValueRange(ReadOnlyMemory<byte>? Lower, bool IncludesLower, ReadOnlyMemory<byte>? Upper, bool IncludesUpper)
 {
     public static ValueRange Of(ReadOnlyMemory<byte> value) => new(value, true, value, true);
 
-    /// <summary>Exactly one value, as the column's type compares.</summary>
+    /// <summary>Whether the range contains exactly one value.</summary>
     public bool IsSingle => Lower is { } lower && Upper is { } upper && IncludesLower && IncludesUpper && lower.Span.SequenceEqual(upper.Span);
 
-    /// <summary>The values that are in both; null: there are none.</summary>
+    /// <summary>The intersection of two ranges; null if it is empty.</summary>
     public ValueRange? Intersect(in ValueRange other, CqlType type)
     {
         var (lower, includesLower) = IsNarrower(Lower, IncludesLower, other.Lower, other.IncludesLower, type, sign: 1) ? (Lower, IncludesLower) : (other.Lower, other.IncludesLower);
@@ -38,7 +38,7 @@ public readonly record struct ValueRange(ReadOnlyMemory<byte>? Lower, bool Inclu
         return order < 0 || (order == 0 && includesLower && includesUpper) ? new ValueRange(lower, includesLower, upper, includesUpper) : null;
     }
 
-    /// <param name="sign">1: the ends are lower ones; -1: upper ones.</param>
+    /// <param name="sign">1 to compare lower bounds, -1 to compare upper bounds.</param>
     private static bool IsNarrower(ReadOnlyMemory<byte>? end, bool includes, ReadOnlyMemory<byte>? other, bool otherIncludes, CqlType type, int sign)
     {
         if (end is not { } one || other is not { } two)
@@ -52,12 +52,13 @@ public readonly record struct ValueRange(ReadOnlyMemory<byte>? Lower, bool Inclu
 }
 
 /// <summary>
-/// What a row must have in one column to be wanted: replicas send no others. Each looks at what it has, which may be old, so where they differ in what they send, those rows are read again without it.
+/// A filter on one column, pushed down so that replicas send only matching rows. A replica's data may be stale, so rows on which the
+/// replies differ are read again without the filter.
 /// </summary>
-/// <param name="Kind">Not static: a static row tells of all rows of its partition.</param>
-/// <param name="Column">The id of a regular column, the position of a key column.</param>
-/// <param name="Key">Of a map's entry; else empty.</param>
-/// <param name="Ranges">One of them must have the value. Never empty.</param>
+/// <param name="Kind">The column's kind. Never static, since a static column applies to all rows of its partition.</param>
+/// <param name="Column">The id of a regular column, or the position of a key column.</param>
+/// <param name="Key">The map key when filtering on a map entry; otherwise empty.</param>
+/// <param name="Ranges">The value must be in one of these ranges. Never empty.</param>
 public sealed record RowTest(ColumnKind Kind, ushort Column, TestedPart Part, ReadOnlyMemory<byte> Key, IReadOnlyList<ValueRange> Ranges) : IWritable
 {
     private const byte LowerFlag = 1;
@@ -65,11 +66,11 @@ public sealed record RowTest(ColumnKind Kind, ushort Column, TestedPart Part, Re
     private const byte UpperFlag = 4;
     private const byte IncludesUpperFlag = 8;
 
-    /// <summary>Whether both are about one and the same value of a row, and not about any of several elements.</summary>
+    /// <summary>Whether both filters restrict the same single value of a row, rather than any of several elements.</summary>
     public bool IsAboutTheValueOf(RowTest other) => Kind == other.Kind && Column == other.Column && Part == other.Part
         && (Part == TestedPart.Value || (Part == TestedPart.Entry && Key.Span.SequenceEqual(other.Key.Span)));
 
-    /// <summary>Kind, column (2), part, key (block), count (variable), then for each range its flags and its ends (blocks).</summary>
+    /// <summary>Writes kind, column (2 bytes), part, key (block), count (varint), then each range's flags and bounds (blocks).</summary>
     public void Write(IBufferWriter<byte> destination)
     {
         destination.WriteByte((byte)Kind);
@@ -93,7 +94,7 @@ public sealed record RowTest(ColumnKind Kind, ushort Column, TestedPart Part, Re
         }
     }
 
-    /// <exception cref="MalformedDataException">Not a test, or over a limit.</exception>
+    /// <exception cref="MalformedDataException">The filter is invalid or exceeds a limit.</exception>
     public static RowTest Read(ref ByteReader reader)
     {
         var kind = (ColumnKind)reader.ReadByte();

@@ -2,7 +2,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Rows;
 
-/// <summary>The kinds of a cell, in the order in which they win at equal timestamps: the larger number wins.</summary>
+/// <summary>The kinds of cell. At equal timestamps, the kind with the larger number wins.</summary>
 public enum CellKind : byte
 {
     Plain = 0,
@@ -14,9 +14,9 @@ public enum CellKind : byte
 /// One version of one value, decoded. Merging keeps the greater of two cells under the total order of <see cref="CellOrder"/>.
 /// </summary>
 /// <remarks>
-/// <see cref="Kind"/> says which of the middle fields count: an expiring cell has <see cref="ExpiresAtSeconds"/> (Unix seconds) and
-/// <see cref="TtlSeconds"/>; a tombstone has <see cref="Formed"/>. An expired cell stays an expiring cell until it is swept: merging
-/// never looks at a clock. Its formation time is <c>ExpiresAtSeconds − TtlSeconds</c>.
+/// <see cref="Kind"/> determines which fields apply: an expiring cell has <see cref="ExpiresAtSeconds"/> (Unix seconds) and
+/// <see cref="TtlSeconds"/>; a tombstone has <see cref="Formed"/>. An expired cell stays an expiring cell until it is swept, since merging
+/// never reads a clock. Its creation time is <c>ExpiresAtSeconds − TtlSeconds</c>.
 /// </remarks>
 public readonly ref struct Cell
 {

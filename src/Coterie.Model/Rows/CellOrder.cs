@@ -1,9 +1,9 @@
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// The total order of cells: timestamp; then tombstone over expiring over plain; then the later expiry (for tombstones: the later
-/// formation); then the larger TTL; then the larger bytes. Being total makes the greater of two a join: commutative, associative,
-/// idempotent. Timestamps and ties as in Cassandra, so that histories mean the same in both.
+/// The total order of cells: timestamp; then tombstone over expiring over plain; then later expiry (for tombstones, later creation time);
+/// then larger TTL; then larger bytes. Taking the maximum is therefore commutative, associative and idempotent. Timestamps and ties work as
+/// in Cassandra, so the same writes give the same result in both.
 /// </summary>
 public static class CellOrder
 {

@@ -3,8 +3,8 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// Deletes everything under it that was written at or before <see cref="Timestamp"/>: a partition, a range, a row or a collection.
-/// Of two deletions the later timestamp wins, then the later formation: a total order, so that merging is a join.
+/// A tombstone for a partition, range, row or collection. It shadows data written at or before <see cref="Timestamp"/>. The later timestamp
+/// wins, then the later creation time: a total order, so the order of merging does not matter.
 /// </summary>
 public readonly record struct Deletion(WriteTimestamp Timestamp, FormationTime Formed) : IComparable<Deletion>
 {

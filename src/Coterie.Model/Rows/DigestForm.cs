@@ -2,13 +2,13 @@ using Coterie.Model.Formats;
 
 namespace Coterie.Model.Rows;
 
-/// <summary>What a digest of rows stands for. Both sides of a comparison use the same; who asks says which.</summary>
+/// <summary>What a row digest is computed from. The requester chooses, so that both sides of a comparison use the same form.</summary>
 public enum DigestForm : byte
 {
-    /// <summary>The bytes of their encoding: at format level 0.</summary>
+    /// <summary>The rows' encoded bytes. Used at format level 0.</summary>
     Encoding = 0,
 
-    /// <summary>What they say, however they are stored: since level 1. See <see cref="MeaningHash"/>.</summary>
+    /// <summary>The rows' logical content, however it is stored. Since format level 1. See <see cref="MeaningHash"/>.</summary>
     Meaning = 1,
 }
 

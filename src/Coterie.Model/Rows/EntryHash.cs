@@ -4,19 +4,19 @@ using System.IO.Hashing;
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// Hashes of entries: rows, static rows, and the deletions of ranges and partitions. The hash of a set of entries is the sum of theirs modulo 2^128, so that sets can be joined and cut without
-/// being read again. XxHash128 is not cryptographic: replicas are not adversaries, and a pair of sets that are equal by chance only would have to
-/// be so at every exchange.
+/// Merkle tree hashes of entries: rows, static rows, and range and partition deletions. A set's hash is the sum of its entries' hashes
+/// modulo 2^128, so sets can be merged and split without rereading them. XxHash128 is not cryptographic: replicas are trusted, and a chance
+/// collision would have to recur in every exchange.
 /// </summary>
-/// <remarks>Clarke et al., "Incremental Multiset Hash Functions" (2003), of which this is the additive one over a group of 2^128.</remarks>
+/// <remarks>This is the additive hash, modulo 2^128, of Clarke et al., "Incremental Multiset Hash Functions" (2003).</remarks>
 public static class EntryHash
 {
-    /// <summary>One bit in 2^8: leaves have 256 entries on average.</summary>
+    /// <summary>One key in 2^8 starts a leaf, so leaves have 256 entries on average.</summary>
     private const ulong LeafStartMask = 0xFF;
 
-    /// <summary>The hash of one entry: of its key in the form of docs/formats.md, "Data key", and its row.</summary>
-    /// <returns>False: it says nothing, and does not count. By the encoding every record is an entry.</returns>
-    /// <exception cref="MalformedDataException">By the meaning: the row is not decodable.</exception>
+    /// <summary>Hashes one entry: its key (see "Data key" in docs/formats.md) and its row.</summary>
+    /// <returns>False if the row has no logical content and does not count. Always true when hashing the encoding.</returns>
+    /// <exception cref="MalformedDataException">The logical content is to be hashed, and the row is not decodable.</exception>
     public static bool TryOf(DigestForm form, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, out UInt128 hash)
     {
         if (form == DigestForm.Meaning)
@@ -24,22 +24,22 @@ public static class EntryHash
             return MeaningHash.TryOfRow(MeaningHash.OfKey(key), row, out hash);
         }
 
-        // The digest of the key seeds that of the row: one entry's row is never taken for another's.
+        // The key's hash seeds the row's, so equal rows under different keys hash differently.
         Span<byte> digest = stackalloc byte[16];
         XxHash128.Hash(row, digest, (long)OfKey(key));
         hash = BinaryPrimitives.ReadUInt128BigEndian(digest);
         return true;
     }
 
-    /// <summary>By which a key is known among those written a moment ago, and by which it starts a leaf or does not.</summary>
+    /// <summary>The key hash that identifies recently written keys and decides whether a key starts a Merkle tree leaf.</summary>
     public static ulong OfKey(ReadOnlySpan<byte> key) => XxHash3.HashToUInt64(key);
 
-    /// <summary>Whether the entry starts a leaf: a property of its key alone, so that replicas cut alike without asking.</summary>
+    /// <summary>
+    /// Whether the entry starts a Merkle tree leaf. This depends only on the key, so replicas agree on boundaries without coordination.
+    /// </summary>
     public static bool StartsLeaf(ulong keyHash) => (keyHash & LeafStartMask) == 0;
 
-    /// <summary>
-    /// A short digest of an entry for one comparison. The salt changes with each, so that two entries that look equal by chance do not do so again.
-    /// </summary>
+    /// <summary>A 64-bit digest of an entry. The salt changes with each comparison, so a chance collision does not repeat.</summary>
     public static ulong Short(UInt128 hash, ulong salt)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -4,13 +4,14 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// The keys of a list's cells, 16 bytes whose unsigned order is the list's: what was prepended, the latest first; then what was appended or set as a whole, the
-/// earliest first. After the first byte: timestamp (8), place within the request (3; of what was prepended counted down), hash of the value (4). See
+/// The 16-byte keys of list cells, whose unsigned order is the list order: prepended elements, newest first, then appended or assigned
+/// elements, oldest first. Layout: kind (1), timestamp (8), position in the request (3; descending for prepends), value hash (4). See
 /// docs/decisions/0002-list-cells.md.
 /// </summary>
 /// <remarks>
-/// A leader gives a write its timestamp, and with it its new elements their place: it marks those keys as placed. What names an element that was there before
-/// names a placed key, and is left as it is. In leaderless keyspaces elements have the place of their timestamp, whether that is a client's or one that the replicas have agreed on.
+/// A Raft leader assigns a write's timestamp, and so the positions of its new elements, and marks their keys as placed. Keys of existing
+/// elements are already placed and stay unchanged. In leaderless keyspaces, the position follows the write's timestamp, whether the client
+/// or Paxos chose it.
 /// </remarks>
 public static class ListElementKey
 {
@@ -23,8 +24,8 @@ public static class ListElementKey
     private const byte AppendedByLeader = 0x81;
     private const int PlaceMax = 0xFF_FFFF;
 
-    /// <param name="place">Within the request.</param>
-    /// <param name="hash">Of the value.</param>
+    /// <param name="place">The element's position within the request.</param>
+    /// <param name="hash">The hash of the element's value.</param>
     public static void Write(Span<byte> key, bool prepend, WriteTimestamp timestamp, int place, uint hash)
     {
         key[0] = prepend ? Prepended : Appended;
@@ -36,24 +37,24 @@ public static class ListElementKey
         BinaryPrimitives.WriteUInt32BigEndian(key[12..], hash);
     }
 
-    /// <summary>Whether it names a new element, to which no leader has given a place.</summary>
+    /// <summary>Whether the key is that of a new element that no leader has placed.</summary>
     public static bool IsNew(ReadOnlySpan<byte> key) => key.Length == Bytes && key[0] is Prepended or Appended;
 
-    /// <summary>Whether it names an element that is appended, and that no leader has given a place.</summary>
+    /// <summary>Whether the key is that of an appended element that no leader has placed.</summary>
     public static bool IsNewlyAppended(ReadOnlySpan<byte> key) => key.Length == Bytes && key[0] == Appended;
 
-    /// <summary>By which the place of an element is, that has not been placed by a leader.</summary>
+    /// <summary>The timestamp that positions an element not placed by a leader.</summary>
     public static WriteTimestamp TimestampOf(ReadOnlySpan<byte> key)
     {
         var ordered = BinaryPrimitives.ReadUInt64BigEndian(key[TimestampAt..]);
         return new WriteTimestamp((long)((key[0] == Prepended ? ~ordered : ordered) ^ (1UL << 63)));
     }
 
-    /// <summary>The key of a new element, moved to where its write is put.</summary>
-    /// <param name="key">Of a new element (<see cref="IsNew"/>).</param>
-    /// <param name="microseconds">By which the write's timestamp is moved.</param>
-    /// <param name="byLeader">Whether a leader puts it there.</param>
-    /// <param name="placed">Of 16 bytes.</param>
+    /// <summary>Rewrites a new element's key for its write's final timestamp.</summary>
+    /// <param name="key">The key of a new element (<see cref="IsNew"/>).</param>
+    /// <param name="microseconds">The offset by which the write's timestamp is shifted.</param>
+    /// <param name="byLeader">Whether a Raft leader is placing the element.</param>
+    /// <param name="placed">Receives the new 16-byte key.</param>
     public static void Place(ReadOnlySpan<byte> key, long microseconds, bool byLeader, Span<byte> placed)
     {
         var prepend = key[0] == Prepended;

@@ -4,21 +4,22 @@ using System.IO.Hashing;
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// The hash of what a row says: the sum, modulo 2^128, of one hash for each deletion, marker and cell in it, each with its key. Replicas that hold the same
-/// agree, however a format spreads it over records or encodes it. Layout of the hashed bytes: docs/formats.md.
+/// Hashes a row's logical content: the sum, modulo 2^128, of one hash per deletion, marker and cell, each with its key. Replicas with the
+/// same data get the same hash, however it is encoded or split into records. Layout of the hashed bytes: docs/formats.md.
 /// </summary>
 /// <remarks>
-/// A header's flag of ranges says nothing: the ranges themselves do. XxHash128 is not cryptographic: replicas are not adversaries.
+/// A header's range tombstone flag is not hashed; the range tombstones themselves are. XxHash128 is not cryptographic: replicas are
+/// trusted.
 /// </remarks>
 public static class MeaningHash
 {
-    /// <summary>What is longer stands in the hashed bytes by its own hash, so that they fit on the stack.</summary>
+    /// <summary>Longer keys and values are replaced by their hash, so that the hash input fits on the stack.</summary>
     private const int InPlaceMax = 128;
 
     private const int HashBytes = 16;
     private const int HeadBytes = HashBytes + 2 + 2 + 8 + 8 + 4;
 
-    /// <summary>What a part is: numbers are part of the format.</summary>
+    /// <summary>The kind of a hashed part. The numbers are part of the format.</summary>
     private enum Part : byte
     {
         Deletion = 1,
@@ -28,10 +29,10 @@ public static class MeaningHash
         Element = 5,
     }
 
-    /// <summary>Stands for a key in the hashes of what is under it.</summary>
+    /// <summary>Hashes a key, for use in the hashes of the data under it.</summary>
     public static UInt128 OfKey(ReadOnlySpan<byte> key) => XxHash128.HashToUInt128(key);
 
-    /// <summary>The same of a key within what another key stands for: a row's within its partition's.</summary>
+    /// <summary>Hashes a key nested in another, such as a row's key within its partition.</summary>
     public static UInt128 OfKey(UInt128 outer, ReadOnlySpan<byte> key)
     {
         Span<byte> both = stackalloc byte[2 * HashBytes];
@@ -40,11 +41,11 @@ public static class MeaningHash
         return XxHash128.HashToUInt128(both);
     }
 
-    /// <summary>The deletion of a whole entry: a row, a range of rows, a partition.</summary>
+    /// <summary>Hashes the deletion of a row, a range of rows or a partition.</summary>
     public static UInt128 OfDeletion(UInt128 key, Deletion deletion) =>
         deletion.IsNone ? 0 : Hash(key, Part.Deletion, default, [], Tombstone(deletion));
 
-    /// <returns>False: the row says nothing.</returns>
+    /// <returns>False if the row has no logical content.</returns>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static bool TryOfRow(UInt128 key, ReadOnlySpan<byte> row, out UInt128 hash)
     {
@@ -97,7 +98,7 @@ public static class MeaningHash
         return XxHash128.HashToUInt128(bytes[..length]);
     }
 
-    /// <summary>The length, and the bytes or their hash.</summary>
+    /// <summary>Appends the value's length, then its bytes or, if it is long, their hash.</summary>
     private static int Append(ReadOnlySpan<byte> value, Span<byte> destination)
     {
         BinaryPrimitives.WriteInt32BigEndian(destination, value.Length);

@@ -13,19 +13,19 @@ internal static class RowFormat
     /// <summary>The cell's timestamp is the row's first one, and is left out.</summary>
     public const byte SameTimestamp = 0x04;
 
-    /// <summary>Expiry and TTL are those of the last expiring cell before, or the formation is that of the last deletion or tombstone before; left out.</summary>
+    /// <summary>The expiry and TTL, or the tombstone's creation time, are omitted because they repeat the previous ones.</summary>
     public const byte Repeats = 0x08;
 
     public const byte HasValue = 0x10;
     public const byte KnownCellBits = KindBits | SameTimestamp | Repeats | HasValue;
 
-    /// <summary>Stands where an element's head would: a kind that no cell has.</summary>
+    /// <summary>Replaces an element's head byte to end a collection. No cell has this kind.</summary>
     public const byte EndOfCollection = 0x03;
 }
 
 /// <summary>
-/// What earlier parts of a row say about later ones, the same for who writes and who reads. Timestamps are differences from the row's
-/// first, in the order of the format; expiries and formations are left out where they repeat.
+/// The delta-encoding state that the row reader and writer both track. Timestamps are stored as differences from the row's first one;
+/// repeated expiries and creation times are omitted.
 /// </summary>
 internal struct RowContext
 {

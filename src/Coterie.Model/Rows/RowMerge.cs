@@ -4,18 +4,18 @@ using Coterie.Model.Schema;
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// The one merge of the product: RocksDB's merge operator, the reconciliation of a quorum read, the effect of a hint, of read repair,
-/// of anti-entropy and of streaming. The join of a semilattice: commutative, associative, idempotent, and it never looks at a clock.
+/// The single row merge, used by RocksDB's merge operator, quorum read reconciliation, hints, read repair, anti-entropy and streaming. It
+/// is a semilattice join (commutative, associative, idempotent) and never reads a clock.
 /// </summary>
 /// <remarks>
-/// It fails on no two rows that can be decoded: a result over a limit is still the result (limits are checked on what comes in, by
-/// <see cref="Validate"/>), and a column that is simple in one row and multi-cell in the other is two columns. After an exception the
-/// destination holds part of a row: throw it away.
+/// Merging two decodable rows never fails. The result may exceed a limit, since limits are checked on input by <see cref="Validate"/>. A
+/// column that is simple in one row and multi-cell in the other becomes two columns. After an exception, discard the destination: it holds
+/// a partial row.
 /// </remarks>
 public static class RowMerge
 {
     /// <summary>Appends the canonical encoding of the join of two encoded rows. One pass, no allocation beyond the destination's.</summary>
-    /// <exception cref="MalformedDataException">One of them is not decodable.</exception>
+    /// <exception cref="MalformedDataException">One of the rows is not decodable.</exception>
     public static void Merge(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, IBufferWriter<byte> destination)
     {
         var leftReader = new RowReader(left);
@@ -67,8 +67,8 @@ public static class RowMerge
     }
 
     /// <summary>
-    /// Appends the row without what the deletion of its partition or of a range shadows: cells, and deletions that are no later. False if
-    /// nothing is left (nothing is appended).
+    /// Appends the row without the cells and deletions that a partition or range deletion shadows. Returns false and appends nothing if no
+    /// data remains.
     /// </summary>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static bool Shadow(ReadOnlySpan<byte> row, Deletion outer, IBufferWriter<byte> destination)
@@ -101,8 +101,8 @@ public static class RowMerge
         return true;
     }
 
-    /// <summary>Checks that the bytes are exactly the canonical encoding of a row, within the limits. Before anything is written.</summary>
-    /// <exception cref="MalformedDataException">They are not; the message says what is wrong.</exception>
+    /// <summary>Checks that the bytes are a canonically encoded row within the limits. Call it before writing anything.</summary>
+    /// <exception cref="MalformedDataException">The row is invalid or exceeds a limit.</exception>
     public static void Validate(ReadOnlySpan<byte> row)
     {
         if (row.Length > Limits.RowBytesMax)
@@ -114,14 +114,14 @@ public static class RowMerge
     }
 
     /// <summary>
-    /// Checks that the bytes are exactly the canonical encoding of a row, however large. For what comes from a replica: the limits are those of
-    /// one write, and a row may have grown beyond them with many; what has been acknowledged must not become unreadable.
+    /// Checks that the bytes are a canonically encoded row of any size. Used for rows from replicas: the limits apply to single writes, and
+    /// acknowledged data must stay readable after a row has outgrown them.
     /// </summary>
-    /// <exception cref="MalformedDataException">They are not; the message says what is wrong.</exception>
+    /// <exception cref="MalformedDataException">The row is invalid.</exception>
     public static void ValidateStored(ReadOnlySpan<byte> row) => ValidateElements(row, int.MaxValue);
 
     /// <summary>Whether a read at <paramref name="nowSeconds"/> sees the row: its marker or any cell is live.</summary>
-    /// <param name="droppedFrom">A table whose dropped columns do not count.</param>
+    /// <param name="droppedFrom">The table's schema, if its dropped columns are to be ignored.</param>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static bool IsLive(ReadOnlySpan<byte> row, long nowSeconds, TableSchema? droppedFrom = null)
     {
@@ -142,7 +142,7 @@ public static class RowMerge
         return false;
     }
 
-    /// <summary>When the last of its cells that expire does, in Unix seconds; 0: none does.</summary>
+    /// <summary>The latest expiry time of the row's cells, in Unix seconds; 0 if none expires.</summary>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static long LastExpiry(ReadOnlySpan<byte> row)
     {
@@ -192,7 +192,7 @@ public static class RowMerge
         }
     }
 
-    /// <summary>Writes the column at which the reader stands and moves the reader to the next. False at the end.</summary>
+    /// <summary>Copies the reader's current column and advances to the next. Returns false at the end of the row.</summary>
     private static bool CopyColumn(scoped ref RowReader reader, scoped ref RowWriter writer)
     {
         if (reader.Part == RowPart.SimpleColumn)

@@ -3,10 +3,11 @@ using System.Buffers;
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// Cuts a row into parts whose join it is. Each write is within the limits, and a row is the join of its writes: so it may have grown beyond
-/// what one mutation carries, and can still be sent on.
+/// Splits a row into parts that merge back into it, so that a row that has outgrown the mutation limits can still be sent.
 /// </summary>
-/// <remarks>Every part but one of a single larger cell keeps to the sizes given. A cell came in one mutation, and will go out in one.</remarks>
+/// <remarks>
+/// Every part fits the given sizes, unless it is a single larger cell. Such a cell arrived in one mutation, so it fits in one.
+/// </remarks>
 public static class RowParts
 {
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
@@ -68,7 +69,7 @@ public static class RowParts
             EndPart();
         }
 
-        /// <summary>True if another part has been begun, because the last had no room for so many bytes more.</summary>
+        /// <summary>Starts a new part if the current one has no room for these bytes, and returns whether it did.</summary>
         private bool MakeRoom(int bytes)
         {
             if (_writer.IsEmpty || (_elements < elementsMax && _destination.WrittenCount + bytes <= bytesWanted))

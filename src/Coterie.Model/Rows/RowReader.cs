@@ -13,13 +13,13 @@ public enum RowPart : byte
     /// <summary>A multi-cell column begins: <see cref="RowReader.Column"/> and <see cref="RowReader.CollectionDeletion"/>; its elements follow.</summary>
     Collection,
 
-    /// <summary>An element of the collection last begun: <see cref="RowReader.ElementKey"/> and <see cref="RowReader.Cell"/>.</summary>
+    /// <summary>An element of the current collection: <see cref="RowReader.ElementKey"/> and <see cref="RowReader.Cell"/>.</summary>
     Element,
 }
 
 /// <summary>
-/// Walks an encoded row forward, without allocating. Strict: reads only the canonical encoding of a row in normal form, so what has been
-/// walked to its end without an exception is exactly what <see cref="RowWriter"/> would write for it. Knows no limits but that of a key.
+/// Iterates over an encoded row without allocating. It accepts only the canonical encoding, so a row read to its end without an exception
+/// is exactly what <see cref="RowWriter"/> would write. The only limit that it enforces is the key length.
 /// </summary>
 public ref struct RowReader
 {

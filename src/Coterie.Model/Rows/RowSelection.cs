@@ -5,14 +5,15 @@ using Coterie.Model.Pooling;
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// What a read of some columns needs of a row that is alive: its deletion, its marker, those columns; and if nothing of that is alive, the first cell that is. Rows that say the same become the same.
+/// Projects a live row onto the selected columns, keeping its deletion and marker. If none of that is live, the first live cell is kept
+/// too, as proof that the row exists. Logically equal rows give equal results.
 /// </summary>
-/// <remarks>Looks no further than it must: a large collection behind the last column costs nothing.</remarks>
+/// <remarks>It stops reading as early as possible, so a large collection after the last selected column costs nothing.</remarks>
 public static class RowSelection
 {
-    /// <summary>False if nothing in the row is alive: then nothing is appended.</summary>
-    /// <param name="columns">In ascending order.</param>
-    /// <exception cref="MalformedDataException">The row is not decodable, as far as it was looked at.</exception>
+    /// <summary>Appends the projected row. Returns false and appends nothing if the row is dead.</summary>
+    /// <param name="columns">The selected columns, in ascending order.</param>
+    /// <exception cref="MalformedDataException">The part of the row that was read is not decodable.</exception>
     public static bool TryApply(ReadOnlySpan<byte> row, ReadOnlySpan<ColumnId> columns, long nowSeconds, IBufferWriter<byte> destination)
     {
         if (!TryFindLife(row, columns, nowSeconds, out var evidence))
@@ -49,13 +50,14 @@ public static class RowSelection
         return true;
     }
 
-    /// <summary>The same of a row to which something has been written since. False also if that takes more than a look at both.</summary>
+    /// <summary>Projects a row together with later writes to it. Also returns false if that would need a full merge.</summary>
     /// <remarks>
-    /// What only adds leaves the first living cell of each where it was, and that of the whole is the first of the two. Only where a write came late, older than what the row had of the same cell, may
-    /// another cell tell that the row is alive: replicas differ then, and are asked for everything.
+    /// Writes that only add data do not move either side's first live cell, so the merged row's is the earlier of the two. Only a late
+    /// write, older than the row's version of the same cell, can make another cell the proof of liveness. Replicas then differ, and are
+    /// asked for the full row.
     /// </remarks>
-    /// <param name="since">The merge of those writes; empty: there were none.</param>
-    /// <param name="scratch">Emptied and written to.</param>
+    /// <param name="since">The merge of the later writes; empty if there are none.</param>
+    /// <param name="scratch">A temporary buffer, which is overwritten.</param>
     public static bool TryApply(
         ReadOnlySpan<byte> row, ReadOnlySpan<byte> since, ReadOnlySpan<ColumnId> columns, long nowSeconds, PooledBuffer destination, PooledBuffer scratch)
     {
@@ -107,7 +109,7 @@ public static class RowSelection
         }
     }
 
-    /// <param name="evidence">The cell that is needed to tell that the row is alive: its column, and how many cells are before it. −1: none is.</param>
+    /// <param name="evidence">The column and index of the cell needed to prove that the row is live; −1 if none is needed.</param>
     private static bool TryFindLife(ReadOnlySpan<byte> row, ReadOnlySpan<ColumnId> columns, long nowSeconds, out (int Column, int Cell) evidence)
     {
         evidence = (-1, -1);

@@ -4,15 +4,12 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Rows;
 
-/// <summary>
-/// Moves all timestamps of an encoded row by the same difference: what it says of one write stays as it is, only when that was changes, and with it the place of
-/// what it adds to lists.
-/// </summary>
+/// <summary>Shifts all timestamps of an encoded row by the same offset, and repositions the list elements that it adds to match.</summary>
 public static class RowShift
 {
-    /// <param name="row">Valid.</param>
-    /// <param name="microseconds">Added to each timestamp.</param>
-    /// <param name="lists">The columns that are lists, of which the elements' keys hold timestamps.</param>
+    /// <param name="row">A validated row.</param>
+    /// <param name="microseconds">The offset added to each timestamp.</param>
+    /// <param name="lists">The list columns, whose element keys contain timestamps.</param>
     public static void Write(ReadOnlySpan<byte> row, long microseconds, IReadOnlySet<ColumnId> lists, IBufferWriter<byte> destination)
     {
         var reader = new RowReader(row);
@@ -41,7 +38,7 @@ public static class RowShift
                     isList = lists.Contains(reader.Column);
                     if (isList)
                     {
-                        // By their new keys, what is prepended comes first, and what is appended last.
+                        // Write in the order of the new keys: prepended elements first, appended ones last.
                         WriteElements(ref writer, reader, microseconds, Place.First);
                         WriteElements(ref writer, reader, microseconds, Place.AsBefore);
                         WriteElements(ref writer, reader, microseconds, Place.Last);
@@ -57,7 +54,7 @@ public static class RowShift
         writer.Finish();
     }
 
-    /// <summary>Those elements of the list at which the reader stands that get such a place.</summary>
+    /// <summary>Writes the elements of the reader's current list that belong in the given position.</summary>
     private static void WriteElements(scoped ref RowWriter writer, RowReader reader, long microseconds, Place place)
     {
         Span<byte> placed = stackalloc byte[ListElementKey.Bytes];
@@ -77,7 +74,7 @@ public static class RowShift
         }
     }
 
-    /// <summary>In leaderless keyspaces the keys of elements that were there before look like those of new ones, and only the timestamp in them is another.</summary>
+    /// <summary>In leaderless keyspaces, only the timestamp in the key distinguishes existing list elements from new ones.</summary>
     private static Place PlaceOf(RowReader reader) =>
         !ListElementKey.IsNew(reader.ElementKey) || (reader.Cell.Timestamp == WriteTimestamp.Unstamped && ListElementKey.TimestampOf(reader.ElementKey) != WriteTimestamp.Unstamped) ? Place.AsBefore
         : ListElementKey.IsNewlyAppended(reader.ElementKey) ? Place.Last

@@ -6,15 +6,13 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Rows;
 
 /// <summary>
-/// Writes one row in its canonical encoding: equal states give equal bytes, and no schema is needed to read them. Parts are given in
-/// the order of the format: deletion, marker, then columns by id; in a column of cells its deletion, then elements by unsigned key bytes.
-/// Format: docs/formats.md.
+/// Writes one row in its canonical encoding: equal states give equal bytes, and reading needs no schema. Pass parts in format order:
+/// deletion, marker, then columns by id; in a collection, its deletion, then elements by unsigned key bytes. Format: docs/formats.md.
 /// </summary>
 /// <remarks>
-/// The normal form is made here and nowhere else: what a deletion given before shadows is left out, and so is a collection's deletion
-/// that the row's makes redundant, and a collection of which nothing is left. Parts out of order, and fields out of range, break the
-/// request; elements out of order are found by <see cref="RowMerge.Validate"/>. Holds no span, so it is no ref struct and its arguments
-/// may stand on the stack; like one, it is not to be copied.
+/// This is the only place that normalizes rows. It omits data shadowed by an earlier deletion, collection deletions covered by the row's,
+/// and empty collections. Parts out of order and fields out of range fail the request; elements out of order are caught by
+/// <see cref="RowMerge.Validate"/>. It holds no span and is not a ref struct, so arguments may be stack-allocated. Do not copy it.
 /// </remarks>
 public struct RowWriter
 {
@@ -36,17 +34,17 @@ public struct RowWriter
 
     public RowWriter(IBufferWriter<byte> destination) => _destination = destination;
 
-    /// <summary>A row of which only what an outer deletion does not shadow is kept.</summary>
+    /// <summary>Creates a writer that omits the data shadowed by an outer deletion.</summary>
     internal RowWriter(IBufferWriter<byte> destination, Deletion outer)
         : this(destination) => _floor = outer.Timestamp;
 
-    /// <summary>A header that says that the partition has range tombstones, and nothing else.</summary>
+    /// <summary>An encoded partition header with only the range tombstone flag set.</summary>
     public static ReadOnlySpan<byte> HeaderWithRanges => [RowFormat.HasRanges];
 
-    /// <summary>Nothing has been written that says anything. Such a row is not one: it must not be finished, sent or stored.</summary>
+    /// <summary>Whether no content has been written. An empty row is invalid and must not be finished, sent or stored.</summary>
     public readonly bool IsEmpty => !_begun && _flags == 0;
 
-    /// <summary>For a header: the partition has range tombstones. Merging keeps it set.</summary>
+    /// <summary>Sets a partition header's range tombstone flag. Merging keeps it set.</summary>
     public void HasRanges()
     {
         Check.Request(!_begun);
@@ -65,7 +63,8 @@ public struct RowWriter
     }
 
     /// <summary>
-    /// The primary key itself as written by INSERT: keeps a row alive whose columns are all null. Its value is empty, its kind plain or expiring.
+    /// Writes the row marker of an INSERT, which keeps a row alive even if all its columns are null. It is a plain or expiring cell with no
+    /// value.
     /// </summary>
     public void Marker(in Cell marker)
     {
@@ -115,9 +114,7 @@ public struct RowWriter
         _destination.Advance(length + WriteCell(span[length..], cell, [], isElement: false));
     }
 
-    /// <summary>
-    /// One element of the collection last begun. Its key says what it is the cell of and is compared as unsigned bytes.
-    /// </summary>
+    /// <summary>Writes an element of the current collection. Its key identifies the element and is compared as unsigned bytes.</summary>
     public void Element(ReadOnlySpan<byte> key, in Cell cell)
     {
         Check.Request(_column >= 0 && _column % 2 == 1 && key.Length <= Limits.ElementKeyBytesMax);
@@ -146,7 +143,7 @@ public struct RowWriter
         Check.Request(cell.Kind != CellKind.Tombstone || (cell.Formed.Milliseconds >= 0 && cell.Value.IsEmpty));
     }
 
-    /// <summary>Columns go up by twice their id, plus one for a multi-cell column: were an id ever both, it would be two columns.</summary>
+    /// <summary>Moves to a column's position: twice its id, plus one if multi-cell. An id used both ways is two columns.</summary>
     private void MoveTo(int column)
     {
         Check.Request(column > _column);

@@ -11,10 +11,10 @@ public enum ColumnKind : byte
     Regular = 3,
 }
 
-/// <summary>One column. <see cref="Id"/> has a meaning for static and regular columns only; <see cref="Position"/> for key columns only.</summary>
+/// <summary>A column. <see cref="Id"/> applies only to static and regular columns, <see cref="Position"/> only to key columns.</summary>
 public sealed record ColumnSchema(string Name, ColumnKind Kind, CqlType Type, int Position, bool Descending, ColumnId Id)
 {
-    /// <summary>It is part of the primary key.</summary>
+    /// <summary>Whether the column is part of the primary key.</summary>
     public bool IsKey => Kind is ColumnKind.PartitionKey or ColumnKind.Clustering;
 
     public bool IsCounter => Type is CounterType;

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace Coterie.Model.Schema;
 
-/// <summary>Names and texts as statements write them.</summary>
+/// <summary>Formats identifiers and literals for CQL statements.</summary>
 public static class CqlText
 {
     /// <summary>Keywords that cannot be names unless quoted: Cassandra's reserved words (CQL reference, appendix A).</summary>
@@ -17,7 +17,7 @@ public static class CqlText
 
     public static bool IsReserved(string word) => ReservedWords.Contains(word);
 
-    /// <summary>In quotes unless it is small letters, digits and underscores, and no reserved word.</summary>
+    /// <summary>Formats an identifier, quoting it unless it is an unreserved word of lowercase letters, digits and underscores.</summary>
     public static string Name(string name) =>
         name.Length > 0 && char.IsAsciiLetterLower(name[0]) && name.All(static letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '_') && !IsReserved(name)
             ? name
@@ -25,7 +25,7 @@ public static class CqlText
 
     public static string Name(string keyspace, string name) => $"{Name(keyspace)}.{Name(name)}";
 
-    /// <summary>For statements to other servers, whose reserved words may be others.</summary>
+    /// <summary>Always quotes the identifier. Used in statements for other servers, whose reserved words may differ.</summary>
     public static string QuotedName(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
     public static string Text(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";

@@ -1,5 +1,5 @@
 namespace Coterie.Model.Schema;
 
-/// <summary>A table that users see no more, or what one had before TRUNCATE. Its replicas keep the rows, so that it can come back.</summary>
-/// <param name="Table">Under a name that no other has: <c>orders@17</c>.</param>
+/// <summary>A dropped table, or a table's contents before TRUNCATE. Its replicas keep the rows so that it can be restored.</summary>
+/// <param name="Table">The schema, under a unique name such as <c>orders@17</c>.</param>
 public sealed record DroppedTable(TableSchema Table, DateTimeOffset DroppedAt, bool IsTruncated);

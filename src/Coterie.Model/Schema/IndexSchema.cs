@@ -3,10 +3,10 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Model.Schema;
 
-/// <summary>What of a column an index has. Part of the format of the metadata: numbers are never reused.</summary>
+/// <summary>The part of a column that an index covers. Part of the metadata format: numbers are never reused.</summary>
 public enum IndexTarget : byte
 {
-    /// <summary>The value; of a collection that is not frozen each element, of a map each value.</summary>
+    /// <summary>The column's value, or each element or map value of a non-frozen collection.</summary>
     Values = 0,
 
     /// <summary>The keys of a map.</summary>
@@ -19,31 +19,31 @@ public enum IndexTarget : byte
     Full = 3,
 }
 
-/// <summary>Which of Cassandra's kinds of index was asked for: they answer different queries.</summary>
+/// <summary>The kinds of Cassandra index, which support different queries.</summary>
 public enum IndexKind : byte
 {
-    /// <summary>Equality with one value.</summary>
+    /// <summary>A legacy secondary index: equality with one value.</summary>
     Plain,
 
-    /// <summary>Storage-attached: ranges of numbers and times too, and several columns together.</summary>
+    /// <summary>A storage-attached index (SAI): also ranges of numbers and times, and combinations of columns.</summary>
     Attached,
 
     /// <summary>SASI: ranges, and LIKE.</summary>
     Patterns,
 }
 
-/// <summary>A secondary index. Replicas keep it of the rows that they have; nothing of it is ever sent.</summary>
-/// <param name="StorageId">What its entries are filed under. Changes with TRUNCATE.</param>
-/// <param name="ClassName">As USING had it; null: none was named.</param>
+/// <summary>A local secondary index. Each replica maintains it for its own rows, and its entries are never sent.</summary>
+/// <param name="StorageId">The id under which the index entries are stored. TRUNCATE changes it.</param>
+/// <param name="ClassName">The class in the USING clause; null if there was none.</param>
 public sealed record IndexSchema(string Name, string Column, IndexTarget Target, StorageId StorageId, string? ClassName, ImmutableSortedDictionary<string, string> Options)
 {
-    /// <summary>By the names that Cassandra's classes have: the last word counts, and 'sai' is one of them.</summary>
+    /// <summary>The kind, derived from the last part of the Cassandra class name, or from 'sai'.</summary>
     public IndexKind Kind => ClassName is null ? IndexKind.Plain : KindOf(ClassName) ?? IndexKind.Plain;
 
-    /// <summary>Of SASI's kind, with mode CONTAINS: finds texts by any part of theirs, and no ranges.</summary>
+    /// <summary>Whether this is a SASI index in CONTAINS mode, which matches substrings but not ranges.</summary>
     public bool FindsParts => Kind == IndexKind.Patterns && Options.TryGetValue("mode", out var mode) && mode.Equals("CONTAINS", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Null: there is no such kind.</summary>
+    /// <summary>Returns null if the class name is unknown.</summary>
     public static IndexKind? KindOf(string className) => className[(className.LastIndexOf('.') + 1)..].ToLowerInvariant() switch
     {
         "sai" or "storageattachedindex" => IndexKind.Attached,
@@ -51,8 +51,8 @@ public sealed record IndexSchema(string Name, string Column, IndexTarget Target,
         _ => null,
     };
 
-    /// <summary>As statements and <c>system_schema.indexes</c> write what it has.</summary>
-    /// <param name="column">Its column.</param>
+    /// <summary>Formats the index target as in CQL statements and <c>system_schema.indexes</c>.</summary>
+    /// <param name="column">The indexed column.</param>
     public string TargetText(ColumnSchema column)
     {
         var name = CqlText.Name(Column);

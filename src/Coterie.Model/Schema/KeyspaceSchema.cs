@@ -4,12 +4,12 @@ using Coterie.Model.Types;
 
 namespace Coterie.Model.Schema;
 
-/// <summary>Where the copies of a key go.</summary>
+/// <summary>Determines where a key's replicas are placed.</summary>
 public abstract record ReplicationStrategy
 {
     /// <summary>
-    /// The replication factor in each data centre, for the arithmetic of quorums. SimpleStrategy knows no data centres: its whole factor stands under the one of who asks, so that LOCAL_QUORUM means a
-    /// majority of all, as in Cassandra.
+    /// The replication factor in each data centre, for quorum arithmetic. SimpleStrategy has no data centres, so its whole factor is listed
+    /// under the caller's. LOCAL_QUORUM then means a majority of all replicas, as in Cassandra.
     /// </summary>
     public ImmutableSortedDictionary<string, int> FactorsSeenFrom(string datacenter) => this switch
     {
@@ -22,7 +22,7 @@ public abstract record ReplicationStrategy
 /// <summary>N copies on the next N nodes of the ring, racks and data centres ignored.</summary>
 public sealed record SimpleStrategy(int ReplicationFactor) : ReplicationStrategy;
 
-/// <summary>So many copies in each data centre named, on distinct racks as far as there are any.</summary>
+/// <summary>A replication factor for each data centre, with replicas on distinct racks where possible.</summary>
 public sealed record NetworkTopologyStrategy(ImmutableSortedDictionary<string, int> ReplicationFactors) : ReplicationStrategy
 {
     public bool Equals(NetworkTopologyStrategy? other) => other is not null && ReplicationFactors.SequenceEqual(other.ReplicationFactors);
@@ -40,13 +40,13 @@ public sealed record NetworkTopologyStrategy(ImmutableSortedDictionary<string, i
     }
 }
 
-/// <summary>How the replicas of a keyspace agree. Part of the format of the metadata: numbers are never reused.</summary>
+/// <summary>A keyspace's replication protocol. Part of the metadata format: numbers are never reused.</summary>
 public enum KeyspaceConsistency : byte
 {
-    /// <summary>Leaderless: any replica takes a write, and they find each other again.</summary>
+    /// <summary>Leaderless: any replica accepts a write, and replicas converge eventually.</summary>
     Eventual = 0,
 
-    /// <summary>Leader-based: the writes of a group of replicas are put in one order by Raft.</summary>
+    /// <summary>Leader-based: Raft orders the writes of each replica group.</summary>
     Global = 1,
 }
 
@@ -63,31 +63,31 @@ public sealed record KeyspaceSchema(
 
     public KeyspaceConsistency Consistency { get; init; }
 
-    /// <summary>What ALTER KEYSPACE asked for and rows have still to move for; null: they are where they should be.</summary>
+    /// <summary>The replication requested by ALTER KEYSPACE while data still has to move; null if no change is pending.</summary>
     public ReplicationStrategy? ToCome { get; init; }
 
-    /// <summary>The replication as users have last given it, and are shown it.</summary>
+    /// <summary>The replication that users last requested, and that is shown to them.</summary>
     public ReplicationStrategy Asked => ToCome ?? Replication;
 
-    /// <summary>What CREATE TYPE has made, by name, not frozen. Tables and other types hold them as they are here.</summary>
+    /// <summary>The user-defined types by name, not frozen. Tables and other types embed these same definitions.</summary>
     public ImmutableSortedDictionary<string, UserType> Types { get; init; } = NoTypes;
 
     private static ImmutableSortedDictionary<string, UserType> NoTypes { get; } = ImmutableSortedDictionary.Create<string, UserType>(StringComparer.Ordinal);
 
-    /// <summary>Tables that were dropped or truncated and can come back, by the names that they have meanwhile (<see cref="Model.Metadata.Drops.DroppedNames"/>).</summary>
+    /// <summary>Dropped or truncated tables that can be restored, by their dropped names (<see cref="Drops.DroppedNames"/>).</summary>
     public ImmutableSortedDictionary<string, DroppedTable> Dropped { get; init; } = NothingDropped;
 
-    /// <summary>Of a keyspace among <see cref="Metadata.ClusterMetadata.DroppedKeyspaces"/>.</summary>
+    /// <summary>The drop time of a keyspace in <see cref="Metadata.ClusterMetadata.DroppedKeyspaces"/>.</summary>
     public DateTimeOffset DroppedAt { get; init; }
 
     private static ImmutableSortedDictionary<string, DroppedTable> NothingDropped { get; } = ImmutableSortedDictionary.Create<string, DroppedTable>(StringComparer.Ordinal);
 
     public bool IsLeaderBased => Consistency == KeyspaceConsistency.Global;
 
-    /// <summary>The tables that clients are told of: not those that hold the entries of item indexes, or the records of transactions.</summary>
+    /// <summary>The tables visible to clients, which excludes those for DynamoDB index entries and transaction records.</summary>
     public IEnumerable<TableSchema> Shown => Tables.Values.Where(static table => !ItemSchema.IsInternal(table));
 
-    /// <summary>All tables whose rows are kept: <see cref="Dropped"/> are among <see cref="Tables"/>.</summary>
+    /// <summary>Returns the keyspace with all stored tables: <see cref="Dropped"/> is merged into <see cref="Tables"/>.</summary>
     public KeyspaceSchema Stored() => Dropped.IsEmpty ? this
         : this with { Tables = Tables.AddRange(Dropped.Select(static pair => KeyValuePair.Create(pair.Key, pair.Value.Table))), Dropped = NothingDropped };
 

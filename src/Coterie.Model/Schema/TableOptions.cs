@@ -3,7 +3,10 @@ using Coterie.Model.Items;
 
 namespace Coterie.Model.Schema;
 
-/// <summary>What a read does when replicas differ. BLOCKING: repaired before the answer. ASYNC: asks all N, answers at R, repairs after. NONE: answers only.</summary>
+/// <summary>
+/// The read repair mode. BLOCKING repairs before replying. ASYNC queries all N replicas, replies after R and repairs afterwards. NONE does
+/// not repair.
+/// </summary>
 public enum ReadRepair : byte
 {
     Blocking = 0,
@@ -11,14 +14,14 @@ public enum ReadRepair : byte
     None = 2,
 }
 
-/// <summary>Whose clock stamps a write that does not say USING TIMESTAMP.</summary>
+/// <summary>Whether the client or the server timestamps a write that has no USING TIMESTAMP.</summary>
 public enum TimestampSource : byte
 {
     Client = 0,
     Server = 1,
 }
 
-/// <summary>When to ask one more replica: never, always, after a fixed time, or after a percentile of the table's latency.</summary>
+/// <summary>When a read queries an extra replica: never, always, after a fixed time, or after a table latency percentile.</summary>
 public readonly record struct SpeculativeRetry(SpeculativeRetryKind Kind, double Value)
 {
     public static SpeculativeRetry Default => new(SpeculativeRetryKind.Percentile, 99);
@@ -32,10 +35,10 @@ public enum SpeculativeRetryKind : byte
     Percentile = 3,
 }
 
-/// <summary>Options of a table. <see cref="Extra"/> keeps what clients set and Coterie accepts without acting on it (compaction, caching, ...), as they wrote it.</summary>
+/// <summary>Table options. <see cref="Extra"/> keeps, verbatim, those that are accepted but ignored (compaction, caching, ...).</summary>
 public sealed record TableOptions
 {
-    /// <summary>The option's name, under which <see cref="Extra"/> has the text where that says more than <see cref="SpeculativeRetry"/>.</summary>
+    /// <summary>The <see cref="Extra"/> key for the option's text, when <see cref="SpeculativeRetry"/> cannot express it all.</summary>
     public const string SpeculativeRetryName = "speculative_retry";
 
     public static TableOptions Default { get; } = new();
@@ -44,7 +47,7 @@ public sealed record TableOptions
 
     public TimeSpan GcGrace { get; init; } = TimeSpan.FromDays(10);
 
-    /// <summary>Zero: none.</summary>
+    /// <summary>Zero means no default TTL.</summary>
     public int DefaultTimeToLiveSeconds { get; init; }
 
     public ReadRepair ReadRepair { get; init; } = ReadRepair.Blocking;
@@ -53,7 +56,7 @@ public sealed record TableOptions
 
     public SpeculativeRetry SpeculativeRetry { get; init; } = SpeculativeRetry.Default;
 
-    /// <summary>Null: it is a table of CQL, and DynamoDB's API does not know it.</summary>
+    /// <summary>The table's role in the DynamoDB API; null for a plain CQL table.</summary>
     public ItemRole? Items { get; init; }
 
     public ImmutableSortedDictionary<string, string> Extra { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);

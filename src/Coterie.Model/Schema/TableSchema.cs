@@ -16,7 +16,9 @@ public sealed class TableSchema
     private readonly bool[] _isDropped;
 
     public TableSchema(
-        string keyspace, string name, Guid id, StorageId storageId, ImmutableArray<ColumnSchema> columns, TableOptions options, ImmutableSortedDictionary<string, DroppedColumn>? dropped = null, ImmutableSortedDictionary<string, IndexSchema>? indexes = null)
+        string keyspace, string name, Guid id, StorageId storageId, ImmutableArray<ColumnSchema> columns, TableOptions options,
+            ImmutableSortedDictionary<string, DroppedColumn>? dropped = null,
+            ImmutableSortedDictionary<string, IndexSchema>? indexes = null)
     {
         Indexes = indexes ?? NoIndexes;
         Dropped = dropped ?? NothingDropped;
@@ -44,7 +46,7 @@ public sealed class TableSchema
     /// <summary>The id that drivers see in <c>system_schema.tables</c>. Survives TRUNCATE.</summary>
     public Guid Id { get; }
 
-    /// <summary>What the data is filed under. Changes with TRUNCATE.</summary>
+    /// <summary>The id under which the table's data is stored. TRUNCATE changes it.</summary>
     public StorageId StorageId { get; }
 
     public TableOptions Options { get; }
@@ -59,22 +61,22 @@ public sealed class TableSchema
 
     public ImmutableArray<ColumnSchema> Regulars { get; }
 
-    /// <summary>The columns that are lists of many cells: their elements have their places by their timestamps.</summary>
+    /// <summary>The non-frozen list columns, whose elements are ordered by timestamp.</summary>
     public FrozenSet<ColumnId> Lists { get; }
 
-    /// <summary>All columns beside the key are counters, and there are some, or have been.</summary>
+    /// <summary>Whether this is a counter table: it has or had non-key columns, and all of them are counters.</summary>
     public bool IsCounter { get; }
 
-    /// <summary>False only after 65,536 columns were added in its life: the last has the id that holds need.</summary>
+    /// <summary>Whether the column id reserved for write intents is free. False only once 65,536 columns have been added.</summary>
     public bool CanBeHeld { get; }
 
-    /// <summary>Whose clock orders what is written: of counters always the nodes', which stamp their sums.</summary>
+    /// <summary>The source of write timestamps. Always the server for counter tables, since replicas timestamp their own sums.</summary>
     public TimestampSource Timestamps => IsCounter ? TimestampSource.Server : Options.Timestamps;
 
-    /// <summary>Columns that there were, by name.</summary>
+    /// <summary>The dropped columns, by name.</summary>
     public ImmutableSortedDictionary<string, DroppedColumn> Dropped { get; }
 
-    /// <summary>By name.</summary>
+    /// <summary>The secondary indexes, by name.</summary>
     public ImmutableSortedDictionary<string, IndexSchema> Indexes { get; }
 
     private static ImmutableSortedDictionary<string, IndexSchema> NoIndexes { get; } = ImmutableSortedDictionary.Create<string, IndexSchema>(StringComparer.Ordinal);
@@ -83,12 +85,12 @@ public sealed class TableSchema
 
     public ColumnSchema? Column(string name) => _byName.GetValueOrDefault(name);
 
-    /// <summary>There was a column of this id, and there is none any more; or it is that of a batch's hold. A cell of it says nothing, not even that its row is alive.</summary>
+    /// <summary>Whether the id is a dropped column's or a write intent's. Such cells are ignored and keep no row alive.</summary>
     public bool IsDropped(ColumnId column) => column.Value < _isDropped.Length ? _isDropped[column.Value] : column == PartitionHold.Column && CanBeHeld;
 
     public TableSchema WithName(string name) => new(Keyspace, name, Id, StorageId, Columns, Options, Dropped, Indexes);
 
-    /// <summary>The same in a keyspace that has another name, with all its types.</summary>
+    /// <summary>Copies the table, including its user-defined types, under another keyspace name and table name.</summary>
     public TableSchema WithName(string keyspace, string name)
     {
         var columns = Columns.Select(column => column with { Type = column.Type.In(keyspace) });
@@ -103,7 +105,7 @@ public sealed class TableSchema
     public TableSchema WithColumns(ImmutableArray<ColumnSchema> columns, ImmutableSortedDictionary<string, DroppedColumn> dropped) =>
         new(Keyspace, Name, Id, StorageId, columns, Options, dropped, Indexes);
 
-    /// <summary>The same with a user-defined type as it is now; itself if it has no column of it.</summary>
+    /// <summary>Returns the table with a user-defined type updated, or the same instance if no column uses the type.</summary>
     public TableSchema With(UserType changed) => Columns.Any(column => !ReferenceEquals(column.Type.With(changed), column.Type))
         ? WithColumns([.. Columns.Select(column => column with { Type = column.Type.With(changed) })], Dropped)
         : this;
@@ -112,7 +114,7 @@ public sealed class TableSchema
 
     public TableSchema WithIndexes(ImmutableSortedDictionary<string, IndexSchema> indexes) => new(Keyspace, Name, Id, StorageId, Columns, Options, Dropped, indexes);
 
-    /// <summary>Empty if nothing was dropped.</summary>
+    /// <summary>Builds a lookup of dropped column ids; empty if no column was dropped.</summary>
     private bool[] DroppedById()
     {
         if (Dropped.IsEmpty)
@@ -120,7 +122,7 @@ public sealed class TableSchema
             return [];
         }
 
-        // What was dropped before another of its name is not listed any more. All ids up to the greatest were given to some column.
+        // Only the last dropped column of each name is listed. But every id up to the highest was assigned, so any not in use was dropped.
         var isDropped = new bool[Dropped.Values.Max(static column => column.Id.Value) + 1];
         Array.Fill(isDropped, true);
         foreach (var column in Statics.Concat(Regulars).Where(column => column.Id.Value < isDropped.Length))

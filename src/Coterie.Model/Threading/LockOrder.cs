@@ -16,10 +16,10 @@ public static class LockOrder
     [ThreadStatic]
     private static List<TrackedLock>? _held;
 
-    /// <summary>Only test programs set the switch. It is constant for the compiler at run time, which removes the checks.</summary>
+    /// <summary>Whether lock order is checked. Only tests enable it; otherwise the JIT sees a constant and removes the checks.</summary>
     public static bool IsChecked { get; } = AppContext.TryGetSwitch("Coterie.CheckLockOrder", out var isOn) && isOn;
 
-    /// <summary>All that were thrown in this process, in case a caller has swallowed one.</summary>
+    /// <summary>All violations thrown in this process, in case a caller has swallowed one.</summary>
     public static ConcurrentDictionary<BrokenInvariantException, string> Violations { get; } = [];
 
     /// <summary>Call this before running code of other components.</summary>

@@ -1,10 +1,10 @@
 namespace Coterie.Model.Threading;
 
 /// <summary>Shows the watchdog that a loop still runs. One thread at a time writes it, and any thread may read it.</summary>
-/// <param name="name">The subject of a sentence: "the storage writer".</param>
+/// <param name="name">The loop's name as the subject of a sentence, such as "the storage writer".</param>
 public sealed class ProgressMark(string name)
 {
-    /// <summary>Negative while it rests.</summary>
+    /// <summary>Negative while the loop is idle.</summary>
     private long _steps = -1;
 
     public string Name => name;
@@ -12,9 +12,9 @@ public sealed class ProgressMark(string name)
     /// <summary>Changes with each step; null while the loop has nothing to do.</summary>
     public long? Steps => Volatile.Read(ref _steps) is > 0 and var steps ? steps : null;
 
-    /// <summary>Another call of this or of <see cref="Rest"/> must follow soon.</summary>
+    /// <summary>Records progress. Another call to this or to <see cref="Rest"/> must follow soon.</summary>
     public void Step() => Volatile.Write(ref _steps, Math.Abs(_steps) + 1);
 
-    /// <summary>The loop waits for work, however long that takes.</summary>
+    /// <summary>Marks the loop as idle, so that it may wait for work indefinitely.</summary>
     public void Rest() => Volatile.Write(ref _steps, -Math.Abs(_steps));
 }

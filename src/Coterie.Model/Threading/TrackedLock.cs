@@ -4,7 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Coterie.Model.Threading;
 
 /// <summary>
-/// The lock of all of a node's code: <c>using (_lock.Enter()) { … }</c>. The watchdog sees threads that wait long for it. In tests, <see cref="LockOrder"/> checks how it is used.
+/// The lock type for all node code: <c>using (_lock.Enter()) { … }</c>. The watchdog detects long waits for it, and in tests
+/// <see cref="LockOrder"/> checks its use.
 /// </summary>
 /// <param name="file">With <paramref name="member"/>, names the lock. All instances of a field count as one lock.</param>
 public sealed class TrackedLock([CallerFilePath] string file = "", [CallerMemberName] string member = "")

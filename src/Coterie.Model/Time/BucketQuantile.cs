@@ -1,11 +1,11 @@
 namespace Coterie.Model.Time;
 
-/// <summary>Estimates a percentile from a histogram as Prometheus does: values are taken to be spread evenly within a bucket.</summary>
+/// <summary>Estimates a percentile from a histogram as Prometheus does, assuming that values are spread evenly within a bucket.</summary>
 public static class BucketQuantile
 {
-    /// <param name="buckets">In ascending order, each with the count of all values up to its end. The last end may be infinite.</param>
-    /// <param name="part">0.5 for the median.</param>
-    /// <returns>Null: there are no values.</returns>
+    /// <param name="buckets">The buckets in ascending order, with cumulative counts. The last upper bound may be infinite.</param>
+    /// <param name="part">The quantile, such as 0.5 for the median.</param>
+    /// <returns>Null if the histogram is empty.</returns>
     public static double? Of(IReadOnlyList<(double End, double Count)> buckets, double part)
     {
         var total = buckets[^1].Count;

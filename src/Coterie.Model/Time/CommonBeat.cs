@@ -1,19 +1,15 @@
 namespace Coterie.Model.Time;
 
-/// <summary>
-/// Lets those who look around now and then do so at the same moments: a node that has nothing to do is woken once for all of them, not once for each.
-/// </summary>
+/// <summary>Aligns periodic timers, so that an idle node wakes once for all of them instead of once for each.</summary>
 public static class CommonBeat
 {
-    /// <summary>
-    /// How long it is until the clock that never goes back is at a multiple of the period; where that is less than half a period away, until the multiple after it.
-    /// </summary>
+    /// <summary>The time until the monotonic clock reaches the next multiple of the period that is at least half a period away.</summary>
     public static TimeSpan UntilNext(this TimeProvider time, TimeSpan period)
     {
         var units = period.TotalSeconds * time.TimestampFrequency;
         var left = 1 - (time.GetTimestamp() % units / units);
 
-        // Timers know no part of a millisecond: rounded down, they would fire before it.
+        // Timers have millisecond resolution. Round up so that they do not fire early.
         return TimeSpan.FromMilliseconds(Math.Ceiling((left < 0.5 ? left + 1 : left) * period.TotalMilliseconds));
     }
 }

@@ -1,8 +1,8 @@
 namespace Coterie.Model.Time;
 
 /// <summary>
-/// When a coordinator formed a mutation, in milliseconds since the Unix epoch on its own clock. Unlike a <see cref="WriteTimestamp"/>
-/// no client can choose it, so the age of a deletion and the lateness of a message are said in it.
+/// A mutation's creation time, in Unix milliseconds by the coordinator's clock. Unlike a <see cref="WriteTimestamp"/>, clients cannot
+/// choose it, so it is used to measure the age of deletions and messages.
 /// </summary>
 public readonly record struct FormationTime(long Milliseconds) : IComparable<FormationTime>
 {

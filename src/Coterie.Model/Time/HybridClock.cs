@@ -1,17 +1,17 @@
 namespace Coterie.Model.Time;
 
 /// <summary>
-/// Stamps writes: wall time in microseconds, made strictly increasing, never behind what another node's clock has said (within 1 s), and
-/// never behind what this node stamped before a restart, because it persists a ceiling ahead of itself and starts above it. After
-/// Kulkarni et al., "Logical Physical Clocks" (2014), with the logical part folded into the microseconds. Never adopts a client's stamp:
-/// one USING TIMESTAMP in the year 9999 would poison the cluster.
+/// A hybrid logical clock for write timestamps: strictly increasing wall time in microseconds. It adopts other nodes' clocks up to 1 s
+/// ahead. It never goes back after a restart, because it persists a ceiling ahead of itself and restarts above it. It never adopts a
+/// client's timestamp: one USING TIMESTAMP in the year 9999 would poison the cluster. Based on Kulkarni et al., "Logical Physical Clocks"
+/// (2014), with the logical part folded into the microseconds.
 /// </summary>
 /// <remarks>
-/// Invariant: every stamp given is at most the durable ceiling, so a restart, which starts above the ceiling, starts above every stamp.
-/// When the next stamp would pass it (the owner has not persisted one in time, or the wall clock has jumped ahead) there is no stamp:
-/// <see cref="TryNext"/> is false, and the request fails rather than waits. A new clock gives none until <see cref="RaiseCeiling"/>.
-/// Before <see cref="CeilingNeededIn"/> has passed the owner writes <see cref="NextCeiling"/> to disk, and raises. When it stops cleanly it persists <see cref="Latest"/> instead, and so starts without a lead over the wall clock.
-/// Safe from any thread, without locks.
+/// Invariant: no issued timestamp exceeds the durable ceiling, so a restart begins above all of them. If the next one would (the ceiling
+/// was not persisted in time, or the wall clock jumped), <see cref="TryNext"/> returns false and the request fails instead of waiting. A
+/// new clock issues nothing until <see cref="RaiseCeiling"/> is called. Within <see cref="CeilingNeededIn"/>, the owner must persist
+/// <see cref="NextCeiling"/> and raise the ceiling. On a clean stop it persists <see cref="Latest"/> instead, so that it restarts without a
+/// lead over the wall clock. Thread-safe and lock-free.
 /// </remarks>
 public sealed class HybridClock
 {
@@ -20,7 +20,7 @@ public sealed class HybridClock
     private long _ceiling;
 
     /// <param name="time">Wall clock.</param>
-    /// <param name="persistedCeiling">The last ceiling that was made durable; 0 at the first start. Every stamp is greater.</param>
+    /// <param name="persistedCeiling">The last durable ceiling, or 0 on the first start. Every timestamp issued is greater.</param>
     public HybridClock(TimeProvider time, long persistedCeiling)
     {
         _time = time;
@@ -31,29 +31,32 @@ public sealed class HybridClock
     public static TimeSpan MaximumAdoption => TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How far above the clock a ceiling is persisted: the longest that stamps go on while the disk does not, and the furthest that a node is ahead
-    /// of its own wall clock when it starts again after a crash.
+    /// How far ahead of the clock the ceiling is persisted. This bounds how long timestamps can be issued while the disk stalls, and how
+    /// far a node leads its wall clock after a crash.
     /// </summary>
     public static TimeSpan CeilingStep => TimeSpan.FromSeconds(3);
 
-    /// <summary>The latest stamp given or adopted, for heartbeats.</summary>
+    /// <summary>The latest timestamp issued or adopted, which heartbeats carry.</summary>
     public WriteTimestamp Latest => new(Volatile.Read(ref _latest));
 
     /// <summary>
-    /// How far the next stamp would be ahead of the wall clock; zero or less while stamps follow it. Other nodes adopt at most
-    /// <see cref="MaximumAdoption"/> of it: what a clock stamps that is further ahead beats what they stamp after it.
+    /// How far this clock leads the wall clock; zero or less if it does not. Other nodes adopt at most <see cref="MaximumAdoption"/>, so
+    /// with a larger lead this node's writes win over their later ones.
     /// </summary>
     public TimeSpan Lead => TimeSpan.FromMicroseconds(Volatile.Read(ref _latest) - _time.Microseconds());
 
-    /// <summary>True when stamps come near the persisted ceiling: the owner persists <see cref="NextCeiling"/> and then calls <see cref="RaiseCeiling"/>.</summary>
+    /// <summary>
+    /// Whether the clock is near its durable ceiling. The owner must then persist <see cref="NextCeiling"/> and call
+    /// <see cref="RaiseCeiling"/>.
+    /// </summary>
     public bool CeilingNeeded => CeilingNeededIn < TimeSpan.Zero;
 
-    /// <summary>When that will be, if the clock goes on at the pace of time.</summary>
+    /// <summary>The time until a new ceiling is needed, if the clock advances in real time.</summary>
     public TimeSpan CeilingNeededIn => TimeSpan.FromMicroseconds(Volatile.Read(ref _ceiling) - Ahead(CeilingStep * 2 / 3));
 
     public long NextCeiling => Ahead(CeilingStep);
 
-    /// <summary>The next stamp: greater than every stamp before it. False, and no stamp, if it would pass the durable ceiling.</summary>
+    /// <summary>Issues a timestamp greater than all earlier ones. Returns false if it would exceed the durable ceiling.</summary>
     public bool TryNext(out WriteTimestamp stamp)
     {
         var latest = Volatile.Read(ref _latest);
@@ -77,8 +80,8 @@ public sealed class HybridClock
         }
     }
 
-    /// <summary>As <see cref="TryNext"/>, for callers whose request may fail.</summary>
-    /// <exception cref="BrokenRequestException">It would pass the durable ceiling.</exception>
+    /// <summary>Like <see cref="TryNext"/>, but fails the request instead of returning false.</summary>
+    /// <exception cref="BrokenRequestException">The timestamp would exceed the durable ceiling.</exception>
     public WriteTimestamp Next()
     {
         Check.Request(TryNext(out var stamp), "the clock has reached its durable ceiling");
@@ -86,8 +89,8 @@ public sealed class HybridClock
     }
 
     /// <summary>
-    /// Another node's clock: adopted if it is ahead of this node's wall clock by at most <see cref="MaximumAdoption"/>; else ignored and
-    /// false. By the wall clock, not by the latest stamp, or nodes could lead one another away second by second.
+    /// Adopts another node's timestamp, unless it leads this node's wall clock by more than <see cref="MaximumAdoption"/>; then returns
+    /// false. Comparing with the latest timestamp instead would let nodes push each other ever further ahead.
     /// </summary>
     public bool Observe(WriteTimestamp other)
     {
@@ -100,7 +103,7 @@ public sealed class HybridClock
         return true;
     }
 
-    /// <summary>The ceiling has been made durable. Stamps never pass the durable ceiling: <see cref="TryNext"/> refuses rather than going above.</summary>
+    /// <summary>Records that a new ceiling is durable, so that <see cref="TryNext"/> may issue timestamps up to it.</summary>
     public void RaiseCeiling(long ceiling) => Atomic.Raise(ref _ceiling, ceiling);
 
     private static long Microseconds(TimeSpan span) => span.Ticks / TimeSpan.TicksPerMicrosecond;

@@ -1,8 +1,8 @@
 namespace Coterie.Model.Time;
 
-/// <summary>Arithmetic on the timestamps of a <see cref="TimeProvider"/>, which have a unit of their own.</summary>
+/// <summary>Arithmetic on <see cref="TimeProvider"/> timestamps, whose unit depends on the provider.</summary>
 public static class Timestamps
 {
-    /// <summary>What to add to a timestamp to move it on by the span.</summary>
+    /// <summary>Converts a time span to the provider's timestamp units.</summary>
     public static long UnitsOf(this TimeProvider time, TimeSpan span) => (long)(span.TotalSeconds * time.TimestampFrequency);
 }

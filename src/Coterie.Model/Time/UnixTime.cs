@@ -1,6 +1,6 @@
 namespace Coterie.Model.Time;
 
-/// <summary>Microseconds since the beginning of 1970 in UTC: the unit of timestamps of writes (CQL, <c>USING TIMESTAMP</c>).</summary>
+/// <summary>Microseconds since the Unix epoch, the unit of write timestamps (CQL's <c>USING TIMESTAMP</c>).</summary>
 public static class UnixTime
 {
     public static long Microseconds(this TimeProvider time) => Microseconds(time.GetUtcNow());

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Coterie.Model.Types;
 
-/// <summary>False before true. Any byte but 0 is true, as in Cassandra, and is stored as 1, so that equal values are equal bytes.</summary>
+/// <summary>False sorts first. As in Cassandra, any non-zero byte is true; it is stored as 1, so equal values have equal bytes.</summary>
 internal sealed class BooleanType() : NativeType("boolean", 0x0004, allowsEmpty: true)
 {
     private static ReadOnlySpan<byte> True => [1];

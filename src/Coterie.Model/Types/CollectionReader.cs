@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Walks the wire value of a collection without allocating; of a map, keys and values alternately.</summary>
+/// <summary>Iterates over a serialized collection without allocating. A map yields keys and values alternately.</summary>
 public ref struct CollectionReader
 {
     private readonly int _values;
@@ -10,9 +10,9 @@ public ref struct CollectionReader
     private ReadOnlySpan<byte> _rest;
     private int _read;
 
-    /// <param name="width">Values an element: 2 for a map, else 1.</param>
-    /// <param name="withNulls">It is not a value, but a list of values to compare with: it may hold nulls.</param>
-    /// <exception cref="MalformedDataException">The count is a lie or over the limit.</exception>
+    /// <param name="width">The number of values per element: 2 for a map, otherwise 1.</param>
+    /// <param name="withNulls">Whether to allow nulls, as in a list of values to compare with. A real collection cannot have any.</param>
+    /// <exception cref="MalformedDataException">The element count does not fit the data or exceeds the limit.</exception>
     public CollectionReader(ReadOnlySpan<byte> value, int width, bool withNulls = false)
     {
         _withNulls = withNulls;
@@ -31,14 +31,14 @@ public ref struct CollectionReader
         _values = Count * width;
     }
 
-    /// <summary>Elements; pairs, for a map.</summary>
+    /// <summary>The number of elements, or of entries for a map.</summary>
     public int Count { get; }
 
     public ReadOnlySpan<byte> Current { get; private set; }
 
     public bool IsNull { get; private set; }
 
-    /// <exception cref="MalformedDataException">A length is a lie, an element is null, or bytes are left over.</exception>
+    /// <exception cref="MalformedDataException">A length is invalid, an element is null, or bytes are left over.</exception>
     public bool MoveNext()
     {
         if (_read == _values)

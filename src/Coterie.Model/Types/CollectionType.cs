@@ -6,8 +6,9 @@ using Coterie.Model.Keys;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// list, set and map. On the wire (native protocol v4 §6.11 to §6.13): a count, then each element with its length, all as 32-bit integers. Nulls
-/// inside are refused, as in Cassandra. In a key: each element (of a map: key, then value) as a value of its own, then 0x00.
+/// The base of list, set and map types. Wire format (native protocol v4 §6.11 to §6.13): a 32-bit count, then each element with a 32-bit
+/// length. Null elements are rejected, as in Cassandra. In a key, each element (or map key and value) is encoded separately, and 0x00 ends
+/// the collection.
 /// </summary>
 public abstract class CollectionType : CqlType
 {
@@ -43,10 +44,10 @@ public abstract class CollectionType : CqlType
 
     public sealed override IEnumerable<UserType> UserTypes => Enumerable.Range(0, Width).SelectMany(part => PartType(part).UserTypes);
 
-    /// <summary>How many values make one element: two for a map.</summary>
+    /// <summary>The number of values per element: 2 for a map, otherwise 1.</summary>
     internal abstract int Width { get; }
 
-    /// <summary>The type of the value at this index, which counts keys and values of a map alternately.</summary>
+    /// <summary>The type of the value at this index. In a map, keys and values alternate.</summary>
     public abstract CqlType PartType(int index);
 
     public sealed override void Validate(ReadOnlySpan<byte> value)
@@ -117,7 +118,7 @@ public abstract class CollectionType : CqlType
     private static string NameOf(string name, IEnumerable<string> parts, bool frozen) =>
         frozen ? $"frozen<{name}<{string.Join(", ", parts)}>>" : $"{name}<{string.Join(", ", parts)}>";
 
-    /// <summary>An element cannot be a cell of its own and hold cells of its own.</summary>
+    /// <summary>Checks that a nested type is frozen: an element is a single cell, so it cannot contain cells.</summary>
     private protected static CqlType AsElement(CqlType type)
     {
         Check.Request(!type.IsMultiCell, $"{type.CqlName} inside a collection is not frozen");

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Puts a collection's wire value together: <see cref="Next"/>, write the element, <see cref="End"/>; at last <see cref="CopyTo"/>.</summary>
+/// <summary>Serializes a collection: write each value between <see cref="Next"/> and <see cref="End"/>, then copy it out.</summary>
 public sealed class CollectionWriter
 {
     private readonly int _width;
@@ -11,10 +11,10 @@ public sealed class CollectionWriter
     private readonly ArrayBufferWriter<byte> _current = new();
     private int _count;
 
-    /// <param name="width">Values an element: 2 for a map, else 1.</param>
+    /// <param name="width">The number of values per element: 2 for a map, otherwise 1.</param>
     public CollectionWriter(int width) => _width = width;
 
-    /// <summary>Where the next value's bytes go.</summary>
+    /// <summary>Returns the buffer for the next value.</summary>
     public IBufferWriter<byte> Next()
     {
         _current.ResetWrittenCount();
@@ -31,7 +31,7 @@ public sealed class CollectionWriter
         _values.Write(value);
     }
 
-    /// <summary>Only for lists that are no values: see <see cref="CollectionReader"/>.</summary>
+    /// <summary>Adds a null. Only valid in a list of values to compare with; see <see cref="CollectionReader"/>.</summary>
     /// <exception cref="MalformedDataException">Too many elements.</exception>
     public void AddNull() => AddLength(-1);
 

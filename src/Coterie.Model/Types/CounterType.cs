@@ -3,8 +3,8 @@ using Coterie.Model.Formats;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// A number that clients add to and never set. Clients send and see a bigint; what is stored of a column has an element for each replica that has counted, and the value is their sum
-/// (<see cref="Counters.CounterElement"/>).
+/// CQL <c>counter</c>: a number that clients increment but never set. Clients see a bigint; storage has one element per replica that has
+/// counted, and the value is their sum (<see cref="Counters.CounterElement"/>).
 /// </summary>
 internal sealed class CounterType() : IntegerType("counter", 0x0005, sizeof(long), signed: true, allowsEmpty: true)
 {

@@ -5,27 +5,30 @@ using Coterie.Model.Formats;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// A CQL type. A value of it is everywhere its CQL wire serialization (native protocol v4 §6): the bytes the client sent are the
-/// bytes stored. Null is not a value: it is represented by the caller as absence.
+/// A CQL type. Values are always held in their wire serialization (native protocol v4 §6), so the bytes stored are those that the client
+/// sent. Null is not a value: callers represent it as absence.
 /// </summary>
 public abstract class CqlType : IEquatable<CqlType>
 {
     /// <summary>The name as CQL writes it: <c>int</c>, <c>frozen&lt;list&lt;text&gt;&gt;</c>.</summary>
     public abstract string CqlName { get; }
 
-    /// <summary>The name with all that it stands for: as <see cref="CqlName"/>, but with the fields of user-defined types. Two types are the same if this is. Stored in the metadata.</summary>
+    /// <summary>
+    /// Like <see cref="CqlName"/>, but with the fields of user-defined types spelled out. It defines type equality and is stored in the
+    /// metadata.
+    /// </summary>
     public virtual string Definition => CqlName;
 
-    /// <summary>How long <see cref="Definition"/> would be: types that use each other grow fast, and it is written only where it may be so long.</summary>
+    /// <summary>The length of <see cref="Definition"/>, known without building it, since nested types can make it huge.</summary>
     public virtual long DefinitionLength => CqlName.Length;
 
-    /// <summary>The format level from which on tables may have columns of it.</summary>
+    /// <summary>The lowest format level at which a column may have this type.</summary>
     public virtual FormatLevel LeastLevel => FormatLevel.Zero;
 
     /// <summary>The id of the type's [option] (native protocol v4 §4.2.5.2).</summary>
     public abstract ushort OptionId { get; }
 
-    /// <summary>Appends the type's [option]: its id, then for collections the options of what they hold.</summary>
+    /// <summary>Appends the type's [option]: its id and, for collections, the options of the element types.</summary>
     public virtual void WriteOption(IBufferWriter<byte> destination)
     {
         BinaryPrimitives.WriteUInt16BigEndian(destination.GetSpan(sizeof(ushort)), OptionId);
@@ -35,35 +38,35 @@ public abstract class CqlType : IEquatable<CqlType>
     /// <summary>True for a list, set, map or user-defined type that is not frozen: its elements or fields are cells of their own.</summary>
     public virtual bool IsMultiCell => false;
 
-    /// <summary>The type as one cell holds it: what a value of it is compared as. Itself if it is so already.</summary>
+    /// <summary>Returns the frozen (single-cell) form of the type, which is used to compare values; itself if already frozen.</summary>
     public virtual CqlType AsFrozen() => this;
 
-    /// <summary>The same, where it uses a type of that name, with that type as it is now.</summary>
+    /// <summary>Returns the type with every use of the given user-defined type replaced by its new definition.</summary>
     public virtual CqlType With(UserType changed) => this;
 
-    /// <summary>The same with the user-defined types of a keyspace that has another name.</summary>
+    /// <summary>Returns the type with its user-defined types moved to another keyspace.</summary>
     public CqlType In(string keyspace) => UserTypes.Any() ? CqlTypeParser.Parse(Definition, keyspace) : this;
 
-    /// <summary>The user-defined types that it is or has inside, each as often as it is there.</summary>
+    /// <summary>Every occurrence of a user-defined type in this type, including itself.</summary>
     public virtual IEnumerable<UserType> UserTypes => [];
 
-    /// <summary>People store values of it that are much larger than others.</summary>
+    /// <summary>Whether values of this type are often much larger than those of other types.</summary>
     public virtual bool IsOftenLarge => false;
 
     /// <summary>Whether a key column may be of this type: not a duration, which has no order, and not a collection that is not frozen.</summary>
     public virtual bool AllowedInKey => true;
 
     /// <summary>
-    /// True for frozen types that hold a set or a map, whose elements clients may send in any order and twice, and for booleans, where any byte but 0 is
-    /// true: equal values must be equal bytes. <see cref="Normalize"/> before such a value is stored or compared.
+    /// Whether values need <see cref="Normalize"/> before they are stored or compared, so that equal values have equal bytes. True for
+    /// types with a set or map, whose elements may arrive unsorted or repeated, and for booleans, where any non-zero byte is true.
     /// </summary>
     public virtual bool HasNormalForm => false;
 
-    /// <summary>Appends the value in the one form that is stored: sets and maps in order without duplicates, true as 1; all else as it is.</summary>
+    /// <summary>Appends the value in canonical form: sets and maps sorted without duplicates, true as 1, anything else unchanged.</summary>
     /// <exception cref="MalformedDataException">The bytes are not a value of this type.</exception>
     public virtual void WriteNormal(ReadOnlySpan<byte> value, IBufferWriter<byte> destination) => destination.Write(value);
 
-    /// <summary>The value in its one form, as <see cref="WriteNormal"/> writes it.</summary>
+    /// <summary>Returns the value in canonical form, as <see cref="WriteNormal"/> writes it.</summary>
     /// <exception cref="MalformedDataException">The bytes are not a value of this type.</exception>
     public virtual ReadOnlySpan<byte> Normalize(ReadOnlySpan<byte> value)
     {
@@ -72,23 +75,29 @@ public abstract class CqlType : IEquatable<CqlType>
         return normal.WrittenSpan;
     }
 
-    /// <summary>True where the type accepts zero bytes as a value (text, blob; by legacy also the fixed-size ones).</summary>
+    /// <summary>Whether zero bytes are a valid value: true for text and blob and, for legacy reasons, for fixed-size types.</summary>
     public abstract bool AllowsEmpty { get; }
 
     /// <summary>Checks that the bytes are a value of this type.</summary>
-    /// <exception cref="MalformedDataException">They are not; the message says why and names the type.</exception>
+    /// <exception cref="MalformedDataException">The value is invalid; the message gives the reason and the type.</exception>
     public abstract void Validate(ReadOnlySpan<byte> value);
 
-    /// <summary>The order of CQL: what ORDER BY and clustering go by. Empty values come first. Only for values that passed <see cref="Validate"/>.</summary>
+    /// <summary>Compares valid values (<see cref="Validate"/>) in clustering and ORDER BY order, empty values first.</summary>
     public abstract int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right);
 
-    /// <summary>The order of what clients compare. As <see cref="Compare"/>, but for decimals, which are compared by number: 1.0 equals 1.00, although both are kept apart as keys.</summary>
+    /// <summary>
+    /// Compares values for CQL operators. Unlike in <see cref="Compare"/>, the decimals 1.0 and 1.00 are equal, although they are distinct
+    /// keys.
+    /// </summary>
     public virtual int CompareValues(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) => Compare(left, right);
 
-    /// <summary>Whether values that are equal by <see cref="CompareValues"/> may be spelled in several ways, which <see cref="Compare"/> tells apart.</summary>
+    /// <summary>Whether values equal by <see cref="CompareValues"/> can differ by <see cref="Compare"/>, like 1.0 and 1.00.</summary>
     public virtual bool HasSpellings => SpellingBytes > 0;
 
-    /// <summary>How many bytes at the end of <see cref="EncodeOrdered"/> are only the spelling: what is equal has the same bytes before, and so is next to each other.</summary>
+    /// <summary>
+    /// The number of trailing bytes from <see cref="EncodeOrdered"/> that only distinguish forms of one value (1.0, 1.00), which therefore
+    /// sort together.
+    /// </summary>
     public virtual int SpellingBytes => 0;
 
     /// <summary>
@@ -98,9 +107,11 @@ public abstract class CqlType : IEquatable<CqlType>
     /// </summary>
     public abstract void EncodeOrdered(ReadOnlySpan<byte> value, IBufferWriter<byte> destination);
 
-    /// <summary>Reads back what <see cref="EncodeOrdered"/> wrote, appends the wire value, and returns how many bytes were read. Checks the
-    /// encoding, not the value: what was escaped bytes may still fail <see cref="Validate"/>.</summary>
-    /// <exception cref="MalformedDataException">The bytes are not such an encoding.</exception>
+    /// <summary>
+    /// Decodes the output of <see cref="EncodeOrdered"/>, appends the wire value and returns the number of bytes read. It checks only the
+    /// encoding, so the value may still fail <see cref="Validate"/>.
+    /// </summary>
+    /// <exception cref="MalformedDataException">The bytes are not a valid ordered encoding.</exception>
     public abstract int DecodeOrdered(ReadOnlySpan<byte> source, IBufferWriter<byte> destination);
 
     public bool Equals(CqlType? other) => other is not null && Definition == other.Definition;

@@ -5,8 +5,9 @@ using System.Text;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// Reads types as CQL and <c>system_schema</c> write them, <c>frozen&lt;map&lt;text, list&lt;int&gt;&gt;&gt;</c>, and user-defined ones by their <see cref="CqlType.Definition"/>:
-/// <c>shop."address"{"street" text, "zip" int}</c>. What is inside a frozen type is frozen, written or not. Depth is bounded by <see cref="Limits.NestingMax"/>.
+/// Parses CQL type names such as <c>frozen&lt;map&lt;text, list&lt;int&gt;&gt;&gt;</c>, and user-defined types in their
+/// <see cref="CqlType.Definition"/> form: <c>shop."address"{"street" text, "zip" int}</c>. Types inside a frozen type are implicitly
+/// frozen. Depth is limited by <see cref="Limits.NestingMax"/>.
 /// </summary>
 public ref struct CqlTypeParser
 {
@@ -20,9 +21,9 @@ public ref struct CqlTypeParser
         _keyspace = keyspace;
     }
 
-    /// <exception cref="MalformedDataException">Not the name of a type that there is; the message is fit for a client.</exception>
-    /// <param name="name">As <see cref="CqlType.Definition"/> has it.</param>
-    /// <param name="keyspace">Of the user-defined types, whatever is written; null: as it is.</param>
+    /// <exception cref="MalformedDataException">The name is not a valid type; the message is suitable for clients.</exception>
+    /// <param name="name">The type in its <see cref="CqlType.Definition"/> form.</param>
+    /// <param name="keyspace">Overrides the keyspace of user-defined types; null to keep the one in the text.</param>
     public static CqlType Parse(ReadOnlySpan<char> name, string? keyspace = null)
     {
         var parser = new CqlTypeParser(name, keyspace);
@@ -31,7 +32,7 @@ public ref struct CqlTypeParser
         return parser._at == name.Length ? type : throw parser.Malformed("has something after its end");
     }
 
-    /// <summary>The native type of this name, in any case of letters; null if there is none.</summary>
+    /// <summary>Finds a native type by case-insensitive name; null if there is none.</summary>
     public static NativeType? FindNative(ReadOnlySpan<char> name)
     {
         foreach (var type in NativeType.All)
@@ -97,7 +98,7 @@ public ref struct CqlTypeParser
         return new MapType(key, value, frozen);
     }
 
-    /// <summary>Always in one cell, and so is what is in it.</summary>
+    /// <summary>Parses a tuple. Tuples and their fields are always frozen.</summary>
     private TupleType Tuple(int depth)
     {
         Expect('<');
@@ -146,7 +147,7 @@ public ref struct CqlTypeParser
             var letter = _text[_at++];
             if (letter == '"')
             {
-                // Two of them are one that is part of the name.
+                // A doubled quote is a literal quote in the name.
                 if (_at == _text.Length || _text[_at] != '"')
                 {
                     return name.Length > 0 ? name.ToString() : throw Malformed("has an empty name");
@@ -175,7 +176,7 @@ public ref struct CqlTypeParser
         return element.IsMultiCell ? throw Malformed($"has {element.CqlName} inside a collection, which must be frozen") : element;
     }
 
-    /// <summary>Names of dropped keyspaces have an @ in them.</summary>
+    /// <summary>Reads an unquoted word. It may contain '@', as the names of dropped keyspaces do.</summary>
     private ReadOnlySpan<char> Word()
     {
         SkipSpace();

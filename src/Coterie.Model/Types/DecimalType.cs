@@ -6,13 +6,14 @@ using System.Numerics;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// A scale (4 bytes) and an unscaled varint: unscaled × 10^−scale. Ordered by number, and then, unlike in Cassandra, by scale: 1.0 and 1.00
-/// are different bytes, so as keys they are different rows, and none of them is lost. Clients compare the numbers alone (<see cref="CompareValues"/>).
+/// CQL <c>decimal</c>: a scale (4 bytes) and an unscaled varint, meaning unscaled × 10^−scale. Ordered by value and then, unlike in
+/// Cassandra, by scale, so the keys 1.0 and 1.00 are different rows and neither is lost. CQL operators compare only the value
+/// (<see cref="CompareValues"/>).
 /// </summary>
 /// <remarks>
-/// In a key: 1, 2 or 3 for negative, zero, positive; unless zero the exponent e (8 bytes, sign flipped) and the digits d of 0.d × 10^e
-/// without trailing zeros, two to a byte plus one, ended by 0, all inverted for negative numbers; then the scale (sign flipped). No
-/// power of ten is ever computed from a scale, which a client may choose up to 2^31.
+/// Key encoding: 1, 2 or 3 for negative, zero or positive. A non-zero value 0.d × 10^e continues with e (8 bytes, sign flipped) and the
+/// digits d without trailing zeros (one byte per pair, plus 1, terminated by 0), all inverted if negative. The scale (sign flipped) comes
+/// last. No power of ten is computed from the scale, which a client may set as high as 2^31.
 /// </remarks>
 internal sealed class DecimalType() : NativeType("decimal", 0x0006, allowsEmpty: true)
 {
@@ -21,7 +22,7 @@ internal sealed class DecimalType() : NativeType("decimal", 0x0006, allowsEmpty:
     private const byte Zero = 2;
     private const byte Positive = 3;
 
-    /// <summary>Digits of an unscaled value that fills the longest key.</summary>
+    /// <summary>The number of digits in an unscaled value that fills the longest key.</summary>
     private const int DigitsMax = 157_830;
 
     public override int SpellingBytes => ScaleBytes;
@@ -119,7 +120,7 @@ internal sealed class DecimalType() : NativeType("decimal", 0x0006, allowsEmpty:
         return new Parts(unscaled.Sign < 0 ? Negative : Positive, digits.Length - (long)scale, digits.AsSpan().TrimEnd('0'), scale);
     }
 
-    /// <summary>Where the byte stands that ends the digits.</summary>
+    /// <summary>The index of the byte that terminates the digits.</summary>
     private int FindEnd(ReadOnlySpan<byte> source, byte kind)
     {
         var end = kind is Negative or Positive && source.Length > 1 + sizeof(long)

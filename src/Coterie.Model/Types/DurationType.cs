@@ -5,8 +5,8 @@ using System.Text;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// Months, days and nanoseconds, each a signed variable length integer (native protocol v5 §5.10), all of one sign. Has no order: a month is
-/// not a number of days. So no key and no ORDER BY; <see cref="CqlType.Compare"/> goes by bytes.
+/// CQL <c>duration</c>: months, days and nanoseconds as signed vints, all with the same sign (native protocol v5 §5.10). A month has no
+/// fixed length, so durations have no order and cannot be in keys or ORDER BY; <see cref="CqlType.Compare"/> compares bytes.
 /// </summary>
 internal sealed class DurationType() : NativeType("duration", 0x0015, allowsEmpty: false)
 {
@@ -14,7 +14,7 @@ internal sealed class DurationType() : NativeType("duration", 0x0015, allowsEmpt
 
     public override bool AllowedInKey => false;
 
-    /// <summary>Protocol v4 has no number for it: Cassandra names its own class there, which drivers know.</summary>
+    /// <summary>Protocol v4 has no id for duration, so this writes a custom type with the Cassandra class that drivers know.</summary>
     public override void WriteOption(IBufferWriter<byte> destination)
     {
         var name = Encoding.ASCII.GetBytes(MarshalNames.Of(this));

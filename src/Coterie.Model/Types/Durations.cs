@@ -5,10 +5,10 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Types;
 
-/// <summary>The three numbers of a duration's value (native protocol v5 §5.10).</summary>
+/// <summary>Reads, writes and formats CQL duration values (native protocol v5 §5.10).</summary>
 public static class Durations
 {
-    /// <exception cref="MalformedDataException">The bytes are no such numbers.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid duration.</exception>
     public static (long Months, long Days, long Nanoseconds) Read(ReadOnlySpan<byte> value)
     {
         var rest = value;
@@ -16,7 +16,7 @@ public static class Durations
         return rest.IsEmpty ? parts : throw new MalformedDataException($"A value of type duration has {rest.Length} bytes too many.");
     }
 
-    /// <summary>Appends the value that <see cref="Read"/> reads.</summary>
+    /// <summary>Appends a serialized duration.</summary>
     public static void Write(IBufferWriter<byte> destination, long months, long days, long nanoseconds)
     {
         WriteSigned(destination, months);
@@ -24,8 +24,8 @@ public static class Durations
         WriteSigned(destination, nanoseconds);
     }
 
-    /// <summary>As CQL writes it: <c>1y2mo3d4h</c>.</summary>
-    /// <exception cref="MalformedDataException">The bytes are no such numbers.</exception>
+    /// <summary>Formats a duration as a CQL literal, such as <c>1y2mo3d4h</c>.</summary>
+    /// <exception cref="MalformedDataException">The bytes are not a valid duration.</exception>
     public static string Format(ReadOnlySpan<byte> value)
     {
         var (months, days, nanoseconds) = Read(value);
@@ -49,7 +49,7 @@ public static class Durations
         }
     }
 
-    /// <summary>As [vint] of native protocol v5 §3.</summary>
+    /// <summary>Writes a [vint] (native protocol v5 §3).</summary>
     private static void WriteSigned(IBufferWriter<byte> destination, long value) => Vint.Write(destination, Varint.ZigZag(value));
 
     private static long ReadSigned(ref ReadOnlySpan<byte> source) => Varint.UnZigZag(Vint.Read(ref source));

@@ -2,16 +2,16 @@ using System.Buffers.Binary;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Walks the wire value of a tuple or a user-defined type: each field with its length, −1 for null. Fields that are missing at the end are null.</summary>
+/// <summary>Reads the fields of a tuple or UDT value. Each has a length prefix, −1 for null. Missing trailing fields are null.</summary>
 public ref struct FieldsReader(ReadOnlySpan<byte> value)
 {
     private ReadOnlySpan<byte> _rest = value;
 
-    /// <summary>Whether something follows.</summary>
+    /// <summary>Whether unread bytes remain.</summary>
     public readonly bool HasMore => !_rest.IsEmpty;
 
-    /// <summary>One field of a value; false: null, or missing.</summary>
-    /// <exception cref="MalformedDataException">A length is a lie.</exception>
+    /// <summary>Reads the field at an index. Returns false if it is null or missing.</summary>
+    /// <exception cref="MalformedDataException">A field's length exceeds the data.</exception>
     public static bool TryGet(ReadOnlySpan<byte> value, int place, out ReadOnlySpan<byte> field)
     {
         var reader = new FieldsReader(value);
@@ -23,8 +23,8 @@ public ref struct FieldsReader(ReadOnlySpan<byte> value)
         return reader.TryNext(out field);
     }
 
-    /// <summary>The next field; false: null, or missing.</summary>
-    /// <exception cref="MalformedDataException">A length is a lie.</exception>
+    /// <summary>Reads the next field. Returns false if it is null or missing.</summary>
+    /// <exception cref="MalformedDataException">A field's length exceeds the data.</exception>
     public bool TryNext(out ReadOnlySpan<byte> field)
     {
         field = default;

@@ -7,11 +7,12 @@ using Coterie.Model.Keys;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// A tuple or a user-defined type: fields of types of their own, each of which may be null. On the wire (native protocol v4 §6.21, §6.22) each with its length. Values from before
-/// a field was added lack it at the end, which is the same as null there.
+/// The base of tuples and user-defined types, whose fields are typed and nullable. On the wire, each field has a length prefix (native
+/// protocol v4 §6.21, §6.22). A value written before a field was added omits that field, which reads as null.
 /// </summary>
 /// <remarks>
-/// In a key: <c>02</c> and the value as one of its own, <c>01</c> for a null before another field, <c>00</c> when only nulls follow. So null sorts first, and a field that is added changes no key.
+/// Key encoding: <c>02</c> and the encoded value for a present field, <c>01</c> for a null before another field, and <c>00</c> when only
+/// nulls remain. So null sorts first, and adding a field changes no key.
 /// </remarks>
 public abstract class FieldsType : CqlType
 {
@@ -19,17 +20,17 @@ public abstract class FieldsType : CqlType
     private const byte NullField = 1;
     private const byte Field = 2;
 
-    /// <summary>In their order.</summary>
+    /// <summary>The field types, in declaration order.</summary>
     public abstract ImmutableArray<CqlType> FieldTypes { get; }
 
     public override bool IsOftenLarge => true;
 
-    /// <summary>Without any field all of them are null.</summary>
+    /// <summary>An empty value means that all fields are null.</summary>
     public override bool AllowsEmpty => true;
 
     public override bool AllowedInKey => !IsMultiCell && FieldTypes.All(static type => type.AllowedInKey);
 
-    /// <summary>Drivers may leave out fields at the end.</summary>
+    /// <summary>Values need normalizing, because drivers may omit trailing fields.</summary>
     public override bool HasNormalForm => true;
 
     public override bool HasSpellings => FieldTypes.Any(static type => type.HasSpellings);
@@ -126,7 +127,7 @@ public abstract class FieldsType : CqlType
             }
         }
 
-        // Nulls before the end are not written: one value, one key.
+        // Trailing nulls are never written, so that each value has exactly one key.
         var endsInNull = kind == NullField || (kind == End && before == NullField && rest.Length < source.Length);
         return !rest.IsEmpty && rest[0] == End && !endsInNull ? source.Length - rest.Length + 1 : throw Malformed();
     }

@@ -4,8 +4,8 @@ using System.Buffers.Binary;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// float and double, IEEE 754, in the order of Java's <c>compareTo</c>: −0 before 0, and NaN, all of whose forms are equal, after
-/// everything else. So in a key every NaN is written as Java's one (0x7ff8…, 0x7fc0…).
+/// CQL <c>float</c> and <c>double</c> (IEEE 754), ordered like Java's <c>compareTo</c>: −0 sorts before 0, and all NaNs are equal and sort
+/// last. So keys use Java's canonical NaN (0x7ff8…, 0x7fc0…).
 /// </summary>
 internal sealed class FloatingType(string name, ushort optionId, int size) : NativeType(name, optionId, allowsEmpty: true)
 {

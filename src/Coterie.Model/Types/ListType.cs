@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Elements in an order of their own, given by whoever writes. Not frozen, each is a cell under a time-based key.</summary>
+/// <summary>CQL <c>list</c>: elements in client-given order. If not frozen, each element is a cell with a time-based key.</summary>
 public sealed class ListType(CqlType element, bool frozen) : CollectionType("list", [element], 0x0020, frozen)
 {
     public CqlType Element { get; } = AsElement(element);

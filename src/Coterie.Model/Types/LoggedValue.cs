@@ -4,10 +4,10 @@ using System.Text;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Values in logs and traces.</summary>
+/// <summary>Formats CQL values for logs and traces.</summary>
 public static class LoggedValue
 {
-    /// <summary>As CQL would write it: texts, whole numbers and UUIDs as such, all else as a blob. Long ones are cut.</summary>
+    /// <summary>Formats text, integers and UUIDs as CQL literals, and anything else as a blob. Long values are truncated.</summary>
     public static string Of(CqlType type, ReadOnlySpan<byte> value)
     {
         var start = value[..Math.Min(value.Length, Limits.TraceTextMax)];

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Values under distinct keys, in the order of the keys' type. Not frozen, each is a cell under its key.</summary>
+/// <summary>CQL <c>map</c>: entries sorted by their distinct keys. If not frozen, each entry is a separate cell.</summary>
 public sealed class MapType(CqlType key, CqlType value, bool frozen) : CollectionType("map", [key, value], 0x0021, frozen)
 {
     public CqlType Key { get; } = AsElement(key);
@@ -50,8 +50,8 @@ public sealed class MapType(CqlType key, CqlType value, bool frozen) : Collectio
         normal.CopyTo(destination);
     }
 
-    /// <param name="map">As the wire has it.</param>
-    /// <exception cref="MalformedDataException">It is no map.</exception>
+    /// <param name="map">The serialized map.</param>
+    /// <exception cref="MalformedDataException">The bytes are not a valid map.</exception>
     public bool TryGetValue(ReadOnlySpan<byte> map, scoped ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {
         var reader = new CollectionReader(map, Width);

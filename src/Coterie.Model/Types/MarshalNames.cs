@@ -3,14 +3,14 @@ using System.Text;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Types by the names of Cassandra's classes: protocol v4 has no numbers for durations and vectors, and drivers know them by these.</summary>
+/// <summary>Maps types to Cassandra class names. Drivers need them for durations and vectors, which have no protocol v4 id.</summary>
 public static class MarshalNames
 {
     private const string Package = "org.apache.cassandra.db.marshal.";
 
     private static readonly FrozenDictionary<string, NativeType> Natives = NativeType.All.ToFrozenDictionary(static type => $"{OfNative(type)}Type", StringComparer.Ordinal);
 
-    /// <param name="inFrozen">It is inside a frozen type, which says so for all that is in it.</param>
+    /// <param name="inFrozen">Whether the type is inside a frozen type, and so needs no frozen marker of its own.</param>
     public static string Of(CqlType type, bool inFrozen = false) => type switch
     {
         VectorType vector => $"{Package}VectorType({Of(vector.Element, inFrozen)} , {vector.Dimensions})",
@@ -23,7 +23,7 @@ public static class MarshalNames
         _ => $"{Package}{OfNative(type)}Type",
     };
 
-    /// <summary>The type of a class, with its package or without; null: it is none of a built-in type without parameters.</summary>
+    /// <summary>Finds a native type by its Cassandra class name, with or without the package; null if there is none.</summary>
     public static NativeType? FindNative(string name) => Natives.GetValueOrDefault(name.StartsWith(Package, StringComparison.Ordinal) ? name[Package.Length..] : name);
 
     private static string OfNative(CqlType type) => type.CqlName switch

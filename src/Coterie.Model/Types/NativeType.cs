@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 
 namespace Coterie.Model.Types;
 
-/// <summary>A type that holds no other. Orders are Cassandra's; where they differ in a tie, the type's class says so.</summary>
+/// <summary>A CQL type without nested types. Values sort as in Cassandra; a subclass documents any different tie-break.</summary>
 public abstract class NativeType : CqlType
 {
     private readonly bool _allowsEmpty;
@@ -57,10 +57,10 @@ public abstract class NativeType : CqlType
 
     public static NativeType TinyInt { get; } = new IntegerType("tinyint", 0x0014, sizeof(sbyte), signed: true, allowsEmpty: false);
 
-    /// <summary>Its id is that of protocol v5.</summary>
+    /// <summary>Its type id comes from protocol v5.</summary>
     public static NativeType Duration { get; } = new DurationType();
 
-    /// <summary>All of them, by name.</summary>
+    /// <summary>All native types, sorted by name.</summary>
     public static ImmutableArray<NativeType> All { get; } =
     [
         Ascii, BigInt, Blob, Boolean, Counter, Date, Decimal, Double, Duration, Float, Inet, Int, SmallInt, Text, Time, Timestamp, TimeUuid, TinyInt, Uuid, Varint,
@@ -101,7 +101,7 @@ public abstract class NativeType : CqlType
         }
     }
 
-    /// <summary>Copies a value of fixed size whose bytes, after <paramref name="flip"/> of its first bit, are its order.</summary>
+    /// <summary>Copies a fixed-size value whose bytes sort correctly, inverting the sign bit if <paramref name="flip"/> is set.</summary>
     private protected int CopyFixed(ReadOnlySpan<byte> source, int length, bool flip, IBufferWriter<byte> destination)
     {
         if (source.Length < length)

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Elements of a set, or keys of a map with their values, brought into order; of equal keys the last one counts.</summary>
+/// <summary>Sorts and deduplicates set elements or map entries. Of equal keys, the last one wins.</summary>
 internal sealed class NormalElements(CqlType keyType)
 {
     private readonly SortedDictionary<byte[], byte[]> _elements =

@@ -1,12 +1,12 @@
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// Which types read the bytes of which others, by the rules of Cassandra: with the same meaning or a plainer one, in the same order where the order matters, and never
-/// of a fixed length where the other's is free.
+/// Cassandra's type compatibility rules. A type can read another's bytes if the meaning is the same or more general, the order is the same
+/// where it matters, and a variable length does not become fixed.
 /// </summary>
 internal static class ReadableTypes
 {
-    /// <summary>Whether any value of the type before is one of this type, too.</summary>
+    /// <summary>Whether every value of the old type is also a valid value of the new one.</summary>
     public static bool Reads(CqlType type, CqlType before) => type.CqlName == before.CqlName || (type, before) switch
     {
         (ListType list, ListType old) => list.Frozen == old.Frozen && Reads(list.Element, old.Element),
@@ -22,7 +22,7 @@ internal static class ReadableTypes
         },
     };
 
-    /// <summary>Whether it also has them in the same order, as elements of sets and keys of maps need it.</summary>
+    /// <summary>Whether the new type can read the old values and sorts them the same way, as set elements and map keys require.</summary>
     private static bool Sorts(CqlType type, CqlType before) => type.CqlName == before.CqlName || (type, before) switch
     {
         (ListType { Frozen: true } list, ListType { Frozen: true } old) => Sorts(list.Element, old.Element),
@@ -30,7 +30,7 @@ internal static class ReadableTypes
         _ => (type.CqlName, before.CqlName) is ("text", "ascii") or ("blob", "ascii" or "text"),
     };
 
-    /// <summary>Fields at the end that the old values lack are null.</summary>
+    /// <summary>Whether the old tuple's fields are a compatible prefix of the new one's. Added fields read as null.</summary>
     private static bool Begins(TupleType tuple, TupleType old, Func<CqlType, CqlType, bool> reads) =>
         tuple.FieldTypes.Length >= old.FieldTypes.Length && old.FieldTypes.Zip(tuple.FieldTypes).All(pair => reads(pair.Second, pair.First));
 }

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Distinct elements in the order of their type. Not frozen, each is the key of a cell without a value.</summary>
+/// <summary>CQL <c>set</c>: sorted distinct elements. If not frozen, each element is the key of a cell without a value.</summary>
 public sealed class SetType(CqlType element, bool frozen) : CollectionType("set", [element], 0x0022, frozen)
 {
     public CqlType Element { get; } = AsElement(element);

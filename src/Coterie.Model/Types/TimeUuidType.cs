@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Coterie.Model.Types;
 
-/// <summary>timeuuid (version 1 only): by time, then, as in Cassandra, by the last eight bytes as signed bytes.</summary>
+/// <summary>CQL <c>timeuuid</c> (version 1 only). Ordered by time, then, as in Cassandra, by the last eight bytes, signed.</summary>
 internal sealed class TimeUuidType() : NativeType("timeuuid", 0x000F, allowsEmpty: true)
 {
     private const int Size = 16;

@@ -4,7 +4,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Fields without names. Always in one cell, whether CQL says frozen or not.</summary>
+/// <summary>CQL <c>tuple</c>: unnamed fields. Always stored in one cell, whether or not it is declared frozen.</summary>
 public sealed class TupleType(ImmutableArray<CqlType> fields) : FieldsType
 {
     private readonly Lazy<string> _definition = new(() => $"frozen<tuple<{string.Join(", ", fields.Select(static type => type.Definition))}>>");

@@ -7,8 +7,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// A type that CREATE TYPE has made: fields with names. Not frozen, each field is a cell of its own, under its place in two bytes. Fields are added at the end and renamed, never taken away, so a place
-/// has one meaning for ever.
+/// A user-defined type. If not frozen, each field is a separate cell, keyed by its 2-byte index. Fields can be appended or renamed but
+/// never removed, so an index never changes its meaning.
 /// </summary>
 public sealed class UserType : FieldsType
 {
@@ -46,7 +46,7 @@ public sealed class UserType : FieldsType
 
     public override bool IsMultiCell => !Frozen;
 
-    /// <summary>−1: it has no such field.</summary>
+    /// <summary>The index of the named field; −1 if there is none.</summary>
     public int IndexOf(string field)
     {
         for (var i = 0; i < Fields.Length; i++)
@@ -60,7 +60,7 @@ public sealed class UserType : FieldsType
         return -1;
     }
 
-    /// <summary>Whatever is inside a frozen type is frozen with it.</summary>
+    /// <summary>Freezes the type and all types nested in it.</summary>
     public override CqlType AsFrozen() => Frozen ? this : new UserType(Keyspace, Name, [.. Fields.Select(static field => (field.Name, field.Type.AsFrozen()))], frozen: true);
 
     public override CqlType With(UserType changed)
@@ -96,7 +96,7 @@ public sealed class UserType : FieldsType
         return Frozen ? $"frozen<{definition}>" : definition;
     }
 
-    /// <summary>[string] of the protocol.</summary>
+    /// <summary>Writes a native protocol [string].</summary>
     private static void WriteText(IBufferWriter<byte> destination, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);

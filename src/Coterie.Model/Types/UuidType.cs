@@ -4,8 +4,8 @@ using System.Buffers.Binary;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// uuid in Cassandra's order: by version; version 1 by its time, the others by their first eight bytes; then by the last eight, unsigned.
-/// The sixteen bytes of a key are a permutation of the value's that puts the version first.
+/// CQL <c>uuid</c> in Cassandra's order: by version, then by time (version 1) or the first eight bytes, then by the last eight, unsigned.
+/// The key encoding permutes the 16 bytes to put the version first.
 /// </summary>
 internal sealed class UuidType() : NativeType("uuid", 0x000C, allowsEmpty: true)
 {
@@ -52,7 +52,7 @@ internal sealed class UuidType() : NativeType("uuid", 0x000C, allowsEmpty: true)
     private static ulong FromVersionFirst(ulong rank) => (((rank << 4) >> 16) << 16) | ((rank >> 60) << 12) | (rank & 0xFFF);
 }
 
-/// <summary>The first eight bytes of a time-based UUID (RFC 9562 §5.1), reordered so that their number is version, then time.</summary>
+/// <summary>Reorders the first eight bytes of a time-based UUID (RFC 9562 §5.1) so that they sort by version, then time.</summary>
 internal static class UuidTime
 {
     public static ulong ToRank(ulong first) => (first << 48) | ((first << 16) & 0xFFFF_0000_0000) | (first >> 32);

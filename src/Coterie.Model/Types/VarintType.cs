@@ -9,7 +9,7 @@ namespace Coterie.Model.Types;
 /// </summary>
 internal sealed class VarintType() : NativeType("varint", 0x000E, allowsEmpty: true)
 {
-    /// <summary>From this length on the length has four bytes of its own.</summary>
+    /// <summary>From this length on, the key encoding stores the length in four extra bytes.</summary>
     private const int LongLength = 0x7F;
 
     public override void EncodeOrdered(ReadOnlySpan<byte> value, IBufferWriter<byte> destination) => Write(Shortest(value), destination);
@@ -21,7 +21,7 @@ internal sealed class VarintType() : NativeType("varint", 0x000E, allowsEmpty: t
         return read;
     }
 
-    /// <summary>The value without bytes that only repeat its sign.</summary>
+    /// <summary>Strips redundant sign-extension bytes.</summary>
     public static ReadOnlySpan<byte> Shortest(ReadOnlySpan<byte> value)
     {
         while (value.Length > 1 && ((value[0] == 0 && value[1] < 0x80) || (value[0] == 0xFF && value[1] >= 0x80)))
@@ -50,7 +50,7 @@ internal sealed class VarintType() : NativeType("varint", 0x000E, allowsEmpty: t
         return byLength == 0 ? left.SequenceCompareTo(right) : negative ? -byLength : byLength;
     }
 
-    /// <summary>Sign and length in one byte (for long values in five), inverted for negative numbers, then the bytes.</summary>
+    /// <summary>Writes the sign and length in one byte (five for long values), inverted if negative, then the value's bytes.</summary>
     private static void Write(ReadOnlySpan<byte> value, IBufferWriter<byte> destination)
     {
         var invert = value[0] >= 0x80 ? 0xFF : 0;

@@ -2,8 +2,8 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Types;
 
-/// <summary>Walks the elements of a vector's value without allocating.</summary>
-/// <param name="elementLength">Of each; 0: each has its own before it.</param>
+/// <summary>Iterates over the elements of a serialized vector without allocating.</summary>
+/// <param name="elementLength">The fixed length of each element; 0 if each has a length prefix.</param>
 public ref struct VectorReader(ReadOnlySpan<byte> value, int elementLength, int dimensions)
 {
     private ReadOnlySpan<byte> _rest = value;
@@ -11,7 +11,7 @@ public ref struct VectorReader(ReadOnlySpan<byte> value, int elementLength, int 
 
     public ReadOnlySpan<byte> Current { get; private set; }
 
-    /// <exception cref="MalformedDataException">It ends too early, or has more bytes than elements need.</exception>
+    /// <exception cref="MalformedDataException">The vector is truncated or has trailing bytes.</exception>
     public bool MoveNext()
     {
         if (_left == 0)

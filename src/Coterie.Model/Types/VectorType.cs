@@ -8,15 +8,15 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Types;
 
 /// <summary>
-/// So many elements of one type, none of them null: <c>vector&lt;float, 3&gt;</c>. On the wire one after the other; those of types without a fixed length have theirs before them. To drivers it is a custom type, which protocol
-/// v4 names by its class.
+/// CQL <c>vector&lt;float, 3&gt;</c>: a fixed number of non-null elements of one type. They are serialized in sequence, with a length
+/// prefix if the type has no fixed length. Protocol v4 sends it to drivers as a custom type, by class name.
 /// </summary>
 public sealed class VectorType : CqlType
 {
-    /// <summary>As in Cassandra.</summary>
+    /// <summary>The maximum number of dimensions, as in Cassandra.</summary>
     public const int DimensionsMax = 8192;
 
-    /// <summary>The class that drivers are told is a few times as long as the definition, and may have 64 KB.</summary>
+    /// <summary>Keeps the class name sent to drivers, which is a few times as long as the definition, within its 64 KB limit.</summary>
     private const int DefinitionLengthMax = 8_000;
 
     public VectorType(CqlType element, int dimensions)
@@ -36,7 +36,7 @@ public sealed class VectorType : CqlType
 
     public int Dimensions { get; }
 
-    /// <summary>Bytes of each element; 0: they may have any, and say how many.</summary>
+    /// <summary>The fixed length of each element in bytes; 0 if elements have a length prefix.</summary>
     public int ElementLength { get; }
 
     public override string CqlName { get; }
@@ -156,7 +156,7 @@ public sealed class VectorType : CqlType
         return 0;
     }
 
-    /// <summary>0: none that is fixed. Some types whose values all have one length are no such types to Cassandra.</summary>
+    /// <summary>The type's fixed length, or 0. Cassandra treats some fixed-size types as variable-length.</summary>
     private static int LengthOf(CqlType type) => type switch
     {
         VectorType vector => vector.ElementLength * vector.Dimensions,

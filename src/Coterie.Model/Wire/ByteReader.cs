@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Coterie.Model.Wire;
 
 /// <summary>
-/// Reads the fields of a message forward and never past its end: what the bytes claim is checked against what is there before it is
-/// believed, so that a lying length costs nothing. Fixed integers are big endian; variable ones are LEB128 in the shortest form only.
+/// A bounds-checked, forward-only reader of message fields. Lengths are checked against the remaining bytes before use, so a bogus length
+/// costs nothing. Fixed-size integers are big endian; variable-size ones are LEB128, in the shortest form only.
 /// </summary>
 public ref struct ByteReader(ReadOnlySpan<byte> source)
 {
@@ -46,14 +46,14 @@ public ref struct ByteReader(ReadOnlySpan<byte> source)
         return value;
     }
 
-    /// <summary>16 bytes, big endian.</summary>
+    /// <summary>Reads a node id: 16 bytes, big endian.</summary>
     public Ids.NodeId ReadNode() => new(new Guid(ReadBytes(16), bigEndian: true));
 
     public ulong ReadUInt64() => (ulong)ReadInt64();
 
     public UInt128 ReadUInt128() => BinaryPrimitives.ReadUInt128BigEndian(ReadBytes(16));
 
-    /// <summary>An unsigned integer of 32 bits in LEB128. A longer form than needed is malformed: equal values have equal bytes.</summary>
+    /// <summary>Reads an unsigned 32-bit LEB128 integer. Only the shortest form is accepted, so equal values have equal bytes.</summary>
     public uint ReadVariable()
     {
         uint value = 0;
@@ -83,7 +83,7 @@ public ref struct ByteReader(ReadOnlySpan<byte> source)
         return bytes;
     }
 
-    /// <summary>A length of variable size, then so many bytes; at most <paramref name="most"/>.</summary>
+    /// <summary>Reads a varint length of at most <paramref name="most"/>, then that many bytes.</summary>
     public ReadOnlySpan<byte> ReadBlock(int most, string what)
     {
         var length = ReadVariable();
@@ -95,14 +95,14 @@ public ref struct ByteReader(ReadOnlySpan<byte> source)
         return ReadBytes((int)length);
     }
 
-    /// <summary>How many of something follow, a number of variable size; at most <paramref name="most"/>.</summary>
+    /// <summary>Reads a varint element count of at most <paramref name="most"/>.</summary>
     public int ReadCount(int most, string what)
     {
         var count = ReadVariable();
         return count <= (uint)most ? (int)count : throw new MalformedDataException($"{count} {what}; the limit is {most}");
     }
 
-    /// <summary>Nothing may follow.</summary>
+    /// <summary>Throws if any bytes remain.</summary>
     public readonly void ExpectEnd(string what)
     {
         if (Remaining != 0)

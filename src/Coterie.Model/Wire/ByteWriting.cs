@@ -6,10 +6,10 @@ namespace Coterie.Model.Wire;
 /// <summary>Appends the fields that <see cref="ByteReader"/> reads.</summary>
 public static class ByteWriting
 {
-    /// <summary>A little more than most messages take.</summary>
+    /// <summary>The initial buffer size: slightly more than most messages need.</summary>
     private const int FirstBytes = 64;
 
-    /// <summary>All of it in an array, where nobody has a buffer to write to.</summary>
+    /// <summary>Serializes the value to a new array, for callers that have no buffer.</summary>
     public static byte[] ToBytes<T>(this T value)
         where T : IWritable
     {
@@ -36,7 +36,7 @@ public static class ByteWriting
         destination.Advance(4);
     }
 
-    /// <summary>16 bytes, big endian.</summary>
+    /// <summary>Writes a node id: 16 bytes, big endian.</summary>
     public static void WriteNode(this IBufferWriter<byte> destination, Ids.NodeId node)
     {
         node.Value.TryWriteBytes(destination.GetSpan(16), bigEndian: true, out _);
@@ -71,7 +71,7 @@ public static class ByteWriting
         destination.Advance(length);
     }
 
-    /// <summary>A length of variable size, then the bytes.</summary>
+    /// <summary>Writes a varint length, then the bytes.</summary>
     public static void WriteBlock(this IBufferWriter<byte> destination, ReadOnlySpan<byte> bytes)
     {
         destination.WriteVariable((uint)bytes.Length);

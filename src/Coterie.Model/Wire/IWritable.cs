@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Coterie.Model.Wire;
 
-/// <summary>What is sent or stored as bytes of its own: a message's body, a record. Its type has a <c>Read</c> that makes it from them again.</summary>
+/// <summary>A message body or record that serializes itself. By convention, its type has a matching <c>Read</c> method.</summary>
 public interface IWritable
 {
     void Write(IBufferWriter<byte> destination);

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Coterie.Model.Wire;
 
 /// <summary>
-/// Unsigned integers in seven bits a byte, least significant first, the high bit saying that more follow (LEB128). Canonical: only the
-/// shortest form of a number is accepted, so equal numbers are equal bytes.
+/// LEB128 unsigned integers: seven bits per byte, least significant first, with the high bit set if more follow. Only the shortest form is
+/// accepted, so equal numbers have equal bytes.
 /// </summary>
 public static class Varint
 {
@@ -29,7 +29,7 @@ public static class Varint
     public static void Write(IBufferWriter<byte> destination, ulong value) => destination.Advance(Write(destination.GetSpan(BytesMax), value));
 
     /// <summary>Reads the number at the front of the span and moves past it.</summary>
-    /// <exception cref="MalformedDataException">No end, over 64 bits, or not the shortest form.</exception>
+    /// <exception cref="MalformedDataException">The number is truncated, exceeds 64 bits, or is not in its shortest form.</exception>
     public static ulong Read(ref ReadOnlySpan<byte> source)
     {
         if (!source.IsEmpty && source[0] < 0x80)
@@ -50,7 +50,7 @@ public static class Varint
         return value <= (ulong)max ? (int)value : throw new MalformedDataException($"A count of {value} is over the limit of {max}.");
     }
 
-    /// <summary>Signed numbers as unsigned ones, small magnitudes first: 0, −1, 1, −2, …</summary>
+    /// <summary>Maps signed numbers to unsigned ones, small magnitudes first: 0, −1, 1, −2, …</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong ZigZag(long value) => (ulong)((value << 1) ^ (value >> 63));
 

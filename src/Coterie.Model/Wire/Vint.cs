@@ -4,11 +4,12 @@ using System.Numerics;
 namespace Coterie.Model.Wire;
 
 /// <summary>
-/// Unsigned integers as [unsigned vint] of native protocol v5 §3: the leading one bits of the first byte say how many bytes follow, most significant first. Inside values of clients; <see cref="Varint"/> is our own.
+/// The [unsigned vint] of native protocol v5 §3: the first byte's leading one bits give the number of big-endian bytes that follow. Used
+/// inside client values; internal formats use <see cref="Varint"/>.
 /// </summary>
 public static class Vint
 {
-    /// <summary>Ones that leave room for a part of the number in the first byte.</summary>
+    /// <summary>The maximum number of bytes after the first.</summary>
     private const int MoreMax = 8;
 
     public static void Write(IBufferWriter<byte> destination, ulong number)
@@ -30,7 +31,7 @@ public static class Vint
     }
 
     /// <summary>Reads the number at the front of the span and moves past it. It need not be in its shortest form.</summary>
-    /// <exception cref="MalformedDataException">It has no end.</exception>
+    /// <exception cref="MalformedDataException">The number is truncated.</exception>
     public static ulong Read(ref ReadOnlySpan<byte> source)
     {
         var more = source.IsEmpty ? 0 : BitOperations.LeadingZeroCount((uint)(byte)~source[0]) - 24;

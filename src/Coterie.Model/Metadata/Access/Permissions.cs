@@ -1,6 +1,6 @@
 namespace Coterie.Model.Metadata.Access;
 
-/// <summary>What a role may do with a <see cref="Resource"/>, under Cassandra's names and in its order.</summary>
+/// <summary>The permissions that a role can have on a <see cref="Resource"/>, with Cassandra's names and order.</summary>
 [Flags]
 public enum Permissions : ushort
 {
@@ -11,10 +11,10 @@ public enum Permissions : ushort
     Select = 8,
     Modify = 16,
 
-    /// <summary>To hand on, and take back, what one has oneself.</summary>
+    /// <summary>Allows a role to grant and revoke the permissions that it has itself.</summary>
     Authorize = 32,
 
-    /// <summary>To see all roles.</summary>
+    /// <summary>Allows listing all roles.</summary>
     Describe = 64,
     Execute = 128,
     Unmask = 256,
@@ -39,9 +39,9 @@ public static class PermissionNames
         (Permissions.SelectMasked, "SELECT_MASKED"),
     ];
 
-    /// <summary>Of each permission of a set, in order.</summary>
+    /// <summary>Returns the name of each permission in the set, in order.</summary>
     public static IEnumerable<string> Of(Permissions permissions) => Names.Where(one => (permissions & one.Permission) != 0).Select(static one => one.Name);
 
-    /// <returns>None: it is no permission's.</returns>
+    /// <returns><c>None</c> if no permission has this name.</returns>
     public static Permissions Find(string name) => Array.Find(Names, one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Permission;
 }

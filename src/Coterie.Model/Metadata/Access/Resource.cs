@@ -5,16 +5,16 @@ public enum ResourceKind : byte
     AllKeyspaces = 1,
     Keyspace = 2,
 
-    /// <summary>Of one keyspace, and its types.</summary>
+    /// <summary>All tables and user-defined types of one keyspace.</summary>
     AllTables = 3,
     Table = 4,
     AllRoles = 5,
     Role = 6,
 }
 
-/// <summary>What permissions are about. What is allowed on a thing is allowed on all that it stands for: a keyspace on its tables, later ones too.</summary>
-/// <param name="Keyspace">Empty where it has none.</param>
-/// <param name="Name">Of a table or a role; else empty.</param>
+/// <summary>The target of a grant. A permission also applies to child resources, such as a keyspace's present and future tables.</summary>
+/// <param name="Keyspace">Empty if the resource is not in a keyspace.</param>
+/// <param name="Name">The table or role name; empty for other kinds.</param>
 public readonly record struct Resource(ResourceKind Kind, string Keyspace, string Name) : IComparable<Resource>
 {
     private const Permissions OfTables =
@@ -24,7 +24,7 @@ public readonly record struct Resource(ResourceKind Kind, string Keyspace, strin
 
     public static Resource AllRoles { get; } = new(ResourceKind.AllRoles, "", "");
 
-    /// <summary>The permissions that there are for it.</summary>
+    /// <summary>The permissions that can be granted on this resource.</summary>
     public Permissions Applicable => Kind switch
     {
         ResourceKind.AllKeyspaces or ResourceKind.Keyspace or ResourceKind.AllTables => OfTables | Permissions.Create,
@@ -33,7 +33,7 @@ public readonly record struct Resource(ResourceKind Kind, string Keyspace, strin
         _ => Permissions.Alter | Permissions.Drop | Permissions.Authorize,
     };
 
-    /// <summary>What stands for it; null: nothing does.</summary>
+    /// <summary>The resource that contains this one; null at the top of the hierarchy.</summary>
     public Resource? Parent => Kind switch
     {
         ResourceKind.Table => AllTablesOf(Keyspace),
@@ -51,7 +51,7 @@ public readonly record struct Resource(ResourceKind Kind, string Keyspace, strin
 
     public static Resource OfRole(string name) => new(ResourceKind.Role, "", name);
 
-    /// <summary>What stands for others comes before them.</summary>
+    /// <summary>Orders parent resources before their children.</summary>
     public int CompareTo(Resource other)
     {
         var isOfRoles = (Kind >= ResourceKind.AllRoles).CompareTo(other.Kind >= ResourceKind.AllRoles);
@@ -60,7 +60,7 @@ public readonly record struct Resource(ResourceKind Kind, string Keyspace, strin
         return kind != 0 ? kind : string.CompareOrdinal(Name, other.Name);
     }
 
-    /// <summary>As Cassandra writes it.</summary>
+    /// <summary>Formats the resource as Cassandra does.</summary>
     public override string ToString() => Kind switch
     {
         ResourceKind.AllKeyspaces => "<all keyspaces>",

@@ -2,31 +2,31 @@ using System.Collections.Immutable;
 
 namespace Coterie.Model.Metadata.Access;
 
-/// <summary>Who may connect, or what several who do have in common.</summary>
-/// <param name="Name">Letters count as they are written.</param>
-/// <param name="Id">Of this one, and not of the next of its name: whoever is connected is this one.</param>
+/// <summary>A CQL role: a user that can log in, or a set of permissions that users share.</summary>
+/// <param name="Name">Case-sensitive.</param>
+/// <param name="Id">Distinguishes this role from a later one with the same name. Connections are bound to the id.</param>
 public sealed record Role(string Name, Guid Id)
 {
     public bool CanLogin { get; init; }
 
-    /// <summary>May do everything.</summary>
+    /// <summary>A superuser has all permissions.</summary>
     public bool IsSuperuser { get; init; }
 
-    /// <summary>Made by bcrypt; null: there is no password, and nobody connects with this name.</summary>
+    /// <summary>The bcrypt hash; null if the role has no password, so that password login is impossible.</summary>
     public string? PasswordHash { get; init; }
 
     public DateTimeOffset PasswordSetAt { get; init; } = DateTimeOffset.UnixEpoch;
 
-    /// <summary>Of its own connections: those of the roles that were granted to it do not count.</summary>
+    /// <summary>Limits on this role's own connections. Limits are not inherited from granted roles.</summary>
     public RoleLimits RequestLimits { get; init; }
 
-    /// <summary>The roles that were granted to it: it may do what they may.</summary>
+    /// <summary>The roles granted to this role, whose permissions it inherits.</summary>
     public ImmutableSortedSet<string> MemberOf { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
-    /// <summary>What was granted to it itself.</summary>
+    /// <summary>The permissions granted directly to this role.</summary>
     public ImmutableSortedDictionary<Resource, Permissions> Grants { get; init; } = ImmutableSortedDictionary<Resource, Permissions>.Empty;
 
-    /// <summary>By their ids. They sign for it alone, and go when it does.</summary>
+    /// <summary>The role's access keys by id. They sign only for this role and are dropped with it.</summary>
     public ImmutableSortedDictionary<string, AccessKey> Keys { get; init; } = ImmutableSortedDictionary.Create<string, AccessKey>(StringComparer.Ordinal);
 
     public Role Grant(Resource resource, Permissions permissions) =>

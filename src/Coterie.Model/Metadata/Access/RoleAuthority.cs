@@ -1,11 +1,11 @@
 namespace Coterie.Model.Metadata.Access;
 
-/// <summary>All that one role may do, by what was granted to it and to the roles that it is a member of. Good for one value of the metadata.</summary>
+/// <summary>A role's effective permissions, direct and inherited. Valid for one version of the metadata.</summary>
 public sealed class RoleAuthority
 {
     private readonly Dictionary<Resource, Permissions> _granted = [];
 
-    /// <param name="name">Of the role; one that is not there may do nothing.</param>
+    /// <param name="name">The role's name. A role that does not exist has no permissions.</param>
     public RoleAuthority(ClusterMetadata metadata, string name)
     {
         Name = name;
@@ -22,12 +22,12 @@ public sealed class RoleAuthority
 
     public string Name { get; }
 
-    /// <summary>Itself first, then those that it is a member of, directly or through others.</summary>
+    /// <summary>The role itself, followed by the roles that it is a direct or indirect member of.</summary>
     public IReadOnlyList<Role> Roles { get; }
 
     public bool IsSuperuser { get; }
 
-    /// <summary>The role and those that it is a member of, each once.</summary>
+    /// <summary>Returns the role and all roles that it inherits from, each once.</summary>
     public static IEnumerable<Role> RolesOf(ClusterMetadata metadata, string name)
     {
         var seen = new HashSet<string>(StringComparer.Ordinal) { name };
@@ -45,7 +45,7 @@ public sealed class RoleAuthority
         }
     }
 
-    /// <summary>Whether it may, on the thing or on what stands for it.</summary>
+    /// <summary>Whether the role has the permission on the resource or on one of its parents.</summary>
     public bool Has(Permissions permission, Resource resource)
     {
         if (IsSuperuser)
@@ -55,7 +55,7 @@ public sealed class RoleAuthority
 
         for (Resource? on = resource; on is { } one; on = one.Parent)
         {
-            // What is granted on all keyspaces is not meant for those of the system.
+            // A grant on ALL KEYSPACES does not cover system keyspaces.
             if (one.Kind == ResourceKind.AllKeyspaces && resource.Kind != ResourceKind.AllKeyspaces && SchemaRules.IsSystem(resource.Keyspace))
             {
                 return false;

@@ -3,7 +3,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata.Access;
 
-/// <summary>The bytes of changes of roles, behind the kind of change that <see cref="MetadataCodec"/> writes. Described in <c>docs/formats.md</c>.</summary>
+/// <summary>Serializes role changes, after the kind byte that <see cref="MetadataCodec"/> writes. See <c>docs/formats.md</c>.</summary>
 internal static class RoleChangeCodec
 {
     private enum Kind : byte
@@ -15,7 +15,7 @@ internal static class RoleChangeCodec
         ChangePermissions = 5,
         MadeBy = 6,
 
-        // Since level 8.
+        // Since format level 8.
         AddAccessKey = 7,
         RevokeAccessKey = 8,
     }
@@ -71,7 +71,7 @@ internal static class RoleChangeCodec
         }
     }
 
-    /// <exception cref="MalformedDataException">Not the bytes of such a change.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid role change.</exception>
     public static RoleChange Read(ref ByteReader reader)
     {
         var kind = (Kind)reader.ReadByte();
@@ -129,7 +129,7 @@ internal static class RoleChangeCodec
         return new ChangePermissions(permissions, resource, RoleCodec.ReadName(ref reader), isRevoked);
     }
 
-    /// <summary>Not one inside the other: reading recurses as deep as they are.</summary>
+    /// <summary>Rejects a nested <c>MadeBy</c>, which would allow unbounded recursion while decoding.</summary>
     private static MadeBy ReadMadeBy(ref ByteReader reader)
     {
         var role = RoleCodec.ReadName(ref reader);
@@ -139,6 +139,6 @@ internal static class RoleChangeCodec
             : new MadeBy(MetadataCodec.DecodeChange(inner), role);
     }
 
-    /// <summary>After the version and the kind of change.</summary>
+    /// <summary>The offset of the role change's kind, after the version byte and the metadata change's kind.</summary>
     private const int MadeByAt = 2;
 }

@@ -2,25 +2,25 @@ using Coterie.Model.Formats;
 
 namespace Coterie.Model.Metadata.Access;
 
-/// <summary>A change of who may do what.</summary>
+/// <summary>A metadata change to roles or permissions.</summary>
 public abstract record RoleChange : MetadataChange
 {
-    /// <summary>The format level that brought it.</summary>
+    /// <summary>The format level that introduced roles.</summary>
     public static FormatLevel Since { get; } = new(6);
 
     public override FormatLevel LeastLevel => Since;
 
-    /// <summary>Somebody may do less afterwards, or needs another password: whoever has not heard of it lets them do as before.</summary>
+    /// <summary>Whether the change may remove access or change a password. A node that misses it still allows the old access.</summary>
     public virtual bool TakesAway => false;
 }
 
-/// <summary>What CREATE ROLE and ALTER ROLE say of a role. Null: nothing, it is as it was.</summary>
-/// <param name="SetAt">When the password was given.</param>
+/// <summary>The options of CREATE ROLE and ALTER ROLE. A null value leaves that setting unchanged.</summary>
+/// <param name="SetAt">When the password was set.</param>
 public sealed record RoleSettings(bool? CanLogin, bool? IsSuperuser, string? PasswordHash, DateTimeOffset SetAt)
 {
     public static RoleSettings None { get; } = new(null, null, null, DateTimeOffset.UnixEpoch);
 
-    /// <summary>In the place of all that there were.</summary>
+    /// <summary>Replaces all existing limits, unless null.</summary>
     public RoleLimits? RequestLimits { get; init; }
 }
 
@@ -36,21 +36,21 @@ public sealed record DropRole(string Name, bool IfExists) : RoleChange
     public override bool TakesAway => true;
 }
 
-/// <summary>Makes one role a member of another, or ends that.</summary>
-/// <param name="Role">What is granted.</param>
-/// <param name="To">Whom to.</param>
+/// <summary>Grants one role to another, or revokes it.</summary>
+/// <param name="Role">The role being granted or revoked.</param>
+/// <param name="To">The grantee role.</param>
 public sealed record ChangeMembership(string Role, string To, bool IsRevoked) : RoleChange
 {
     public override bool TakesAway => IsRevoked;
 }
 
-/// <param name="To">A role.</param>
+/// <param name="To">The grantee role.</param>
 public sealed record ChangePermissions(Permissions Permissions, Resource Resource, string To, bool IsRevoked) : RoleChange
 {
     public override bool TakesAway => IsRevoked;
 }
 
-/// <summary>A change that a role has asked for: who makes a thing may do everything with it.</summary>
+/// <summary>Wraps a change with the role that requested it. The role gets all permissions on the resource that it creates.</summary>
 public sealed record MadeBy(MetadataChange Change, string Role) : RoleChange
 {
     public override FormatLevel LeastLevel => Change.LeastLevel > Since ? Change.LeastLevel : Since;

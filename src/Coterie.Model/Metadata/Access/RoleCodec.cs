@@ -4,7 +4,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata.Access;
 
-/// <summary>The bytes of roles and of what changes them, as a part of <see cref="MetadataCodec"/>'s. Described in <c>docs/formats.md</c>.</summary>
+/// <summary>Serializes roles and their settings for <see cref="MetadataCodec"/>. See <c>docs/formats.md</c>.</summary>
 internal static class RoleCodec
 {
     private const int NameBytesMax = Limits.RoleNameLengthMax * 4;
@@ -15,13 +15,13 @@ internal static class RoleCodec
     private const int KeyIdBytesMax = 128;
     private const int SealedBytesMax = 256;
 
-    /// <summary>Of a role, in one byte with whether it is a superuser: its limits stand at its end.</summary>
+    /// <summary>A flag in a role's superuser byte: request limits follow the grants.</summary>
     private const int HasLimits = 2;
 
-    /// <summary>In the same byte: its access keys stand behind its limits.</summary>
+    /// <summary>A flag in a role's superuser byte: access keys follow the limits.</summary>
     private const int HasKeys = 4;
 
-    /// <summary>Of settings: limits stand at their end.</summary>
+    /// <summary>A flag in the first byte of role settings: request limits follow at the end.</summary>
     private const int SetsLimits = 16;
 
     public static void WriteRoles(IBufferWriter<byte> writer, ImmutableSortedDictionary<string, Role> roles)

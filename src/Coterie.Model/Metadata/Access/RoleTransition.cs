@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Coterie.Model.Metadata.Access;
 
-/// <summary>Applies changes of roles, as <see cref="MetadataTransition"/> does all others: pure, total, and the same on every node.</summary>
+/// <summary>Applies role changes. Like <see cref="MetadataTransition"/>, it is pure, total and the same on every node.</summary>
 internal static class RoleTransition
 {
-    /// <param name="metadata">Of the epoch that the change makes.</param>
+    /// <param name="metadata">The metadata, already advanced to the change's epoch.</param>
     public static ChangeOutcome Apply(ClusterMetadata metadata, RoleChange change) => change switch
     {
         CreateRole create => Create(metadata, create),
@@ -18,7 +18,7 @@ internal static class RoleTransition
         _ => Refused(metadata, $"Unknown change of roles {change.GetType().Name}"),
     };
 
-    /// <summary>The maker has all permissions on what was made.</summary>
+    /// <summary>Grants the creating role all permissions on the resource that it created.</summary>
     public static ChangeOutcome Own(ChangeOutcome outcome, ClusterMetadata before, MadeBy made)
     {
         if (!outcome.Changed || Made(made.Change) is not { } resource || !outcome.Metadata.Roles.TryGetValue(made.Role, out var maker))
@@ -26,13 +26,13 @@ internal static class RoleTransition
             return outcome;
         }
 
-        // Superusers, who make the most, need no permission.
+        // At the grant limit, skip the grant for superusers: they create the most resources and need no grants.
         return maker.Grants.Count < Limits.GrantsMax ? outcome with { Metadata = With(outcome.Metadata, maker.Grant(resource, resource.Applicable)) }
             : new RoleAuthority(before, made.Role).IsSuperuser ? outcome
             : TooManyGrants(before, made.Role);
     }
 
-    /// <summary>Without the permissions on what was dropped: what is made next under its name is another thing.</summary>
+    /// <summary>Removes grants on a dropped resource, so that a new resource with the same name does not inherit them.</summary>
     public static ClusterMetadata Forget(ClusterMetadata metadata, MetadataChange change) => change switch
     {
         DropKeyspace drop => Forget(metadata, resource => resource.Keyspace == drop.Name),
@@ -150,7 +150,7 @@ internal static class RoleTransition
             : Done(metadata, change.IsRevoked ? role.Revoke(change.Resource, change.Permissions) : role.Grant(change.Resource, change.Permissions)) with { Message = message };
     }
 
-    /// <summary>All keys are sealed with one file, or there would be no node that can check them all.</summary>
+    /// <summary>Adds an access key. All keys must be encrypted with the same key file, or no node could verify them all.</summary>
     private static ChangeOutcome Add(ClusterMetadata metadata, AddAccessKey add)
     {
         if (!metadata.Roles.TryGetValue(add.Role, out var role) || role.Id != add.RoleId)
@@ -184,7 +184,9 @@ internal static class RoleTransition
     };
 
     private static string? NameProblem(string name) =>
-        name.Length == 0 ? "The name of a role may not be empty" : name.Length > Limits.RoleNameLengthMax ? $"The name of a role may have {Limits.RoleNameLengthMax} characters, and this one has {name.Length}" : null;
+        name.Length == 0 ? "The name of a role may not be empty"
+            : name.Length > Limits.RoleNameLengthMax ? $"The name of a role may have {Limits.RoleNameLengthMax} characters, and this one has {name.Length}"
+            : null;
 
     private static ClusterMetadata With(ClusterMetadata metadata, Role role) => metadata with { Roles = metadata.Roles.SetItem(role.Name, role) };
 

@@ -4,27 +4,27 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Model.Metadata.Drops;
 
-/// <summary>A change of what was dropped: it comes back, or goes for good.</summary>
+/// <summary>A metadata change that restores a dropped keyspace or table, or deletes it permanently.</summary>
 public abstract record DropChange : MetadataChange
 {
     public override FormatLevel LeastLevel => MembershipChange.Since;
 }
 
-/// <summary>A dropped keyspace comes back with its tables.</summary>
-/// <param name="Name">As <see cref="DroppedNames"/> has it.</param>
-/// <param name="To">Its new name.</param>
+/// <summary>Restores a dropped keyspace with its tables.</summary>
+/// <param name="Name">The dropped name, in the form of <see cref="DroppedNames"/>.</param>
+/// <param name="To">The name of the restored keyspace.</param>
 public sealed record UndropKeyspace(string Name, string To) : DropChange;
 
-/// <summary>A dropped table comes back. If its keyspace was dropped, that comes back around it, and the other tables stay dropped.</summary>
-/// <param name="ToKeyspace">The keyspace where it lies, or the new name of a dropped one.</param>
-/// <param name="Id">The new id that drivers see: what was truncated has the id of a table that is there.</param>
+/// <summary>Restores a dropped table. If its keyspace was dropped, that is restored too, but the other tables stay dropped.</summary>
+/// <param name="ToKeyspace">The table's keyspace, or the new name for that keyspace if it was dropped.</param>
+/// <param name="Id">The new table id that drivers see. A truncated table's old id is still used by the live table.</param>
 public sealed record UndropTable(DroppedName Name, string ToKeyspace, string To, Guid Id) : DropChange;
 
-/// <summary>The rows go, and the space that they take. Passes over what is not there.</summary>
+/// <summary>Permanently deletes dropped keyspaces or tables and frees their space. Unknown names are ignored.</summary>
 public sealed record ForgetDropped(ImmutableArray<DroppedName> Names) : DropChange;
 
 /// <summary>Names a dropped keyspace, or a table that was dropped alone or with its keyspace.</summary>
-/// <param name="Table">Null: the whole keyspace.</param>
+/// <param name="Table">Null for the whole keyspace.</param>
 public readonly record struct DroppedName(string Keyspace, string? Table)
 {
     public override string ToString() => Table is null ? Keyspace : $"{Keyspace}.{Table}";

@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata.Drops;
 
-/// <summary>The bytes of dropped keyspaces inside metadata, and of changes of what was dropped.</summary>
+/// <summary>Serializes the dropped keyspaces in the metadata, and the changes that restore or permanently delete dropped data.</summary>
 internal static class DropCodec
 {
     private const int NameBytesMax = 65_536;
@@ -49,7 +49,7 @@ internal static class DropCodec
         }
     }
 
-    /// <exception cref="MalformedDataException">Not the bytes of such a change.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid drop change.</exception>
     public static DropChange Read(ref ByteReader reader) => (Kind)reader.ReadByte() switch
     {
         Kind.UndropKeyspace => new UndropKeyspace(reader.ReadString(NameBytesMax, "keyspace name"), reader.ReadString(NameBytesMax, "keyspace name")),

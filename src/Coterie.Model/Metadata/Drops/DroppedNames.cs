@@ -4,8 +4,8 @@ using Coterie.Model.Ids;
 namespace Coterie.Model.Metadata.Drops;
 
 /// <summary>
-/// The names of dropped keyspaces and tables: the one that it had and the epoch that dropped it, <c>orders@17</c>. No user can give such a name, so that the old one is free at once, and an epoch drops one thing,
-/// so that no two are alike.
+/// Names a dropped keyspace or table by its original name and the epoch of the drop: <c>orders@17</c>. Users cannot choose such a name, so
+/// the original is free at once. The names are unique, because an epoch drops only one object.
 /// </summary>
 public static class DroppedNames
 {
@@ -13,6 +13,6 @@ public static class DroppedNames
 
     public static string Of(string name, Epoch epoch) => string.Create(CultureInfo.InvariantCulture, $"{Original(name)}{Separator}{epoch.Value}");
 
-    /// <summary>The name that it had; that of what was never dropped is its own.</summary>
+    /// <summary>Returns the name before the drop. A name without an epoch suffix is returned unchanged.</summary>
     public static string Original(string name) => name.IndexOf(Separator, StringComparison.Ordinal) is >= 0 and var end ? name[..end] : name;
 }

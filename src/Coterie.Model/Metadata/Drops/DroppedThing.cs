@@ -3,11 +3,11 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Drops;
 
-/// <summary>What can come back by itself: a keyspace with the tables that it had, or one table.</summary>
-/// <param name="Tables">Whose rows are kept for it.</param>
+/// <summary>A dropped object that can be restored on its own: a keyspace with its tables, or one table.</summary>
+/// <param name="Tables">The tables whose rows are retained for the restore.</param>
 public sealed record DroppedThing(DroppedName Name, DateTimeOffset DroppedAt, bool IsTruncated, ImmutableArray<TableSchema> Tables)
 {
-    /// <summary>The first that was dropped first.</summary>
+    /// <summary>Lists all restorable objects, oldest drop first.</summary>
     public static IReadOnlyList<DroppedThing> AllOf(ClusterMetadata metadata) =>
     [
         .. metadata.DroppedKeyspaces.Values.Where(static keyspace => !keyspace.Tables.IsEmpty)
@@ -19,9 +19,9 @@ public sealed record DroppedThing(DroppedName Name, DateTimeOffset DroppedAt, bo
             .OrderBy(static thing => thing.DroppedAt).ThenBy(static thing => thing.Name.ToString(), StringComparer.Ordinal),
     ];
 
-    /// <summary>The last that had this name, or the one that has it now. A table that was dropped with its keyspace is found, too.</summary>
-    /// <param name="name">A keyspace's, or a table's with its keyspace's before it.</param>
-    /// <returns>Null: none can come back.</returns>
+    /// <summary>Finds the latest drop by its original or its dropped name. Also finds a table that was dropped with its keyspace.</summary>
+    /// <param name="name"><c>keyspace</c> or <c>keyspace.table</c>.</param>
+    /// <returns>Null if nothing with this name can be restored.</returns>
     public static DroppedThing? Find(ClusterMetadata metadata, string name)
     {
         var parts = name.Split('.', 2);
@@ -31,7 +31,10 @@ public sealed record DroppedThing(DroppedName Name, DateTimeOffset DroppedAt, bo
             : things.LastOrDefault(thing => thing.Name.Table is null && IsMeant(name, thing.Name.Keyspace));
     }
 
-    /// <summary>What somebody may mean by a name that <see cref="Find"/> does not know: the tables of a keyspace, a table without its keyspace, or one with another case or epoch. The last first.</summary>
+    /// <summary>
+    /// Suggests matches, newest first, for a name that <see cref="Find"/> does not know: a keyspace's tables, an unqualified table, or a
+    /// different case or epoch.
+    /// </summary>
     public static IReadOnlyList<DroppedName> Like(ClusterMetadata metadata, string name)
     {
         var parts = name.Split('.', 2);
@@ -48,6 +51,6 @@ public sealed record DroppedThing(DroppedName Name, DateTimeOffset DroppedAt, bo
 
     private static bool IsMeant(string name, string dropped) => name == dropped || name == DroppedNames.Original(dropped);
 
-    /// <summary>Its tables, each by itself.</summary>
+    /// <summary>Splits this drop into one entry per table.</summary>
     private IEnumerable<DroppedThing> Each() => Name.Table is not null ? [this] : Tables.Select(table => this with { Name = Name with { Table = table.Name }, Tables = [table] });
 }

@@ -3,10 +3,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Model.Metadata.Drops;
 
-/// <summary>The user-defined types of a table that comes back, from a drop or from a backup: those of its keyspace, which may have changed since. Pure.</summary>
+/// <summary>Checks a table being undropped or restored against its keyspace's user-defined types, which may have changed. Pure.</summary>
 public static class DroppedTypes
 {
-    /// <summary>Why the table's rows cannot be read with the keyspace's types, nested ones included; null: they can.</summary>
+    /// <summary>Returns why the table's rows cannot be read with the keyspace's types, including nested ones; null if they can.</summary>
     public static string? Problem(KeyspaceSchema keyspace, TableSchema table)
     {
         foreach (var column in table.Columns)
@@ -16,7 +16,8 @@ public static class DroppedTypes
             {
                 if (!keyspace.Types.TryGetValue(type.Name, out var now))
                 {
-                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which was dropped. Create it again first: CREATE TYPE {keyspace.Name}.{CqlText.Name(type.Name)} ({FieldsOf(type)})";
+                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which was dropped. "
+                        + $"Create it again first: CREATE TYPE {keyspace.Name}.{CqlText.Name(type.Name)} ({FieldsOf(type)})";
                 }
 
                 if (!Reads(now, type, isKey || TypeChanges.IsInElementKey(column.Type, type.Name)))
@@ -29,7 +30,7 @@ public static class DroppedTypes
         return null;
     }
 
-    /// <summary>Fields are only ever added at the end; where the bytes are those of a key, not even that.</summary>
+    /// <summary>Whether the current type can read old values. Fields may only be appended, and not to a type in a key.</summary>
     private static bool Reads(UserType now, UserType then, bool inKey) =>
         (inKey ? now.Fields.Length == then.Fields.Length : now.Fields.Length >= then.Fields.Length)
         && then.FieldTypes.Zip(now.FieldTypes).All(static pair => pair.First.AsFrozen().CqlName == pair.Second.AsFrozen().CqlName);

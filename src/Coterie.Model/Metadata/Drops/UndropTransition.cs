@@ -3,10 +3,13 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Drops;
 
-/// <summary>Applies what is done with dropped keyspaces and tables, as <see cref="MetadataTransition"/> does all others: pure, total, and the same on every node.</summary>
+/// <summary>
+/// Restores or permanently deletes dropped keyspaces and tables. Like <see cref="MetadataTransition"/>, it is pure, total and the same on
+/// every node.
+/// </summary>
 internal static class UndropTransition
 {
-    /// <param name="metadata">Of the epoch that the change makes.</param>
+    /// <param name="metadata">The metadata, already advanced to the change's epoch.</param>
     public static ChangeOutcome Apply(ClusterMetadata metadata, DropChange change) => change switch
     {
         UndropKeyspace undrop => Undrop(metadata, undrop),
@@ -26,7 +29,7 @@ internal static class UndropTransition
         var before = metadata;
         if (metadata.DroppedKeyspaces.TryGetValue(name, out var dropped))
         {
-            // The rows are where the keyspace had them: it comes back around the table, and what else it had can follow.
+            // The rows are placed by the dropped keyspace, so restore it too. Its other tables can be restored later.
             if (KeyspaceProblem(metadata, undrop.ToKeyspace) is { } refusal)
             {
                 return refusal;
@@ -57,8 +60,8 @@ internal static class UndropTransition
             : WithinLimit(before, 1) ?? Done(With(metadata, keyspace with { Dropped = keyspace.Dropped.Remove(table) }, current.WithName(name, undrop.To).WithId(undrop.Id)));
     }
 
-    /// <summary>The keyspace as it was when its last table was dropped, too.</summary>
-    /// <param name="table">One of them, by the name that it has before and afterwards.</param>
+    /// <summary>Returns the keyspace with all of its tables marked as dropped.</summary>
+    /// <param name="table">One table's name, updated to its dropped name.</param>
     private static KeyspaceSchema AllDropped(KeyspaceSchema keyspace, Epoch epoch, ref string? table)
     {
         var name = table;
@@ -79,7 +82,7 @@ internal static class UndropTransition
         Ring = DropTransition.Renamed(metadata.Ring, keyspace.Name, name),
     };
 
-    /// <summary>Its indexes have their names, unless others have them by now.</summary>
+    /// <summary>Adds the restored table. Its indexes keep their names, unless other indexes have taken them.</summary>
     private static ClusterMetadata With(ClusterMetadata metadata, KeyspaceSchema keyspace, TableSchema table)
     {
         var bare = table.WithIndexes(table.Indexes.Clear());

@@ -2,8 +2,8 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>Where a keyspace has copies, each on a node of its own: so many nodes must be there.</summary>
-/// <param name="Datacenter">Null: anywhere in the cluster.</param>
+/// <summary>The number of replicas, each on its own node, that a keyspace needs in one data centre or in the whole cluster.</summary>
+/// <param name="Datacenter">Null for anywhere in the cluster.</param>
 public readonly record struct CopyPlace(string? Datacenter, int Copies)
 {
     public string Name => Datacenter is null ? "cluster" : $"data centre '{Datacenter}'";
@@ -17,6 +17,6 @@ public readonly record struct CopyPlace(string? Datacenter, int Copies)
 
     public bool Has(NodeInfo node) => Datacenter is null || node.Datacenter == Datacenter;
 
-    /// <summary>How many of them can have a copy.</summary>
+    /// <summary>The number of replicas that can be placed on these nodes.</summary>
     public int CopiesOn(IEnumerable<NodeInfo> nodes) => Math.Min(Copies, nodes.Count(Has));
 }

@@ -4,10 +4,13 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>How many copies the groups of leader-based keyspaces have, and how many users have asked for. Pure.</summary>
+/// <summary>Compares the sizes of a leader-based keyspace's Raft groups with its requested replication factor. Pure.</summary>
 public static class GroupCopies
 {
-    /// <summary>How many members a group lacks, and where, as far as there are nodes; below 0: so many are too many. Only where something is to change.</summary>
+    /// <summary>
+    /// How many members a Raft group is missing per location, limited by the available nodes; negative if it has too many. Locations that
+    /// need no change are omitted.
+    /// </summary>
     public static List<(CopyPlace Place, int Lacking)> Missing(ClusterMetadata metadata, ReplicationStrategy asked, IEnumerable<NodeId> members)
     {
         var there = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id)).ToList();
@@ -17,7 +20,10 @@ public static class GroupCopies
         return [.. places.Select(place => (Place: place, Lacking: place.CopiesOn(there) - kept.Count(place.Has))).Where(static one => one.Lacking != 0)];
     }
 
-    /// <summary>Whether a node may come into a group, or go, without taking another's place, or giving it up: only if it lacks one, or has one too many. Two may have worked that out from the same metadata.</summary>
+    /// <summary>
+    /// Allows adding or removing a Raft member without a replacement only if the group has too few or too many. Two nodes may have planned
+    /// the same move from the same metadata.
+    /// </summary>
     internal static bool Allow(ClusterMetadata metadata, SeatMove move, GroupSeats seats)
     {
         if (move is { From: not null, To: not null })
@@ -35,14 +41,16 @@ public static class GroupCopies
         return keyspaces.All(keyspace => Missing(metadata, keyspace.Asked, seats.In(seats.Wanted)).Exists(one => one.Place.Has(known) && (move.To is null ? one.Lacking < 0 : one.Lacking > 0)));
     }
 
-    /// <summary>Keyspaces whose groups have the copies that were asked for by now have them from here on.</summary>
+    /// <summary>Makes the pending replication current for keyspaces whose Raft groups have reached the requested size.</summary>
     internal static ClusterMetadata Settled(ClusterMetadata metadata)
     {
-        var settled = metadata.Stored.Values.Where(keyspace => keyspace is { IsLeaderBased: true, ToCome: not null } && IsSettled(metadata, keyspace)).Select(static keyspace => keyspace.Name).ToList();
+        var settled = metadata.Stored.Values
+            .Where(keyspace => keyspace is { IsLeaderBased: true, ToCome: not null } && IsSettled(metadata, keyspace))
+            .Select(static keyspace => keyspace.Name).ToList();
         return settled.Count == 0 ? metadata : metadata with { Keyspaces = WithAsked(metadata.Keyspaces, settled), DroppedKeyspaces = WithAsked(metadata.DroppedKeyspaces, settled) };
     }
 
-    /// <summary>The keyspaces of these names are replicated as was asked for.</summary>
+    /// <summary>Makes the requested replication current for the named keyspaces.</summary>
     internal static ImmutableSortedDictionary<string, KeyspaceSchema> WithAsked(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces, IEnumerable<string> names) =>
         keyspaces.SetItems(names.Where(keyspaces.ContainsKey).Select(name => KeyValuePair.Create(name, keyspaces[name] with { Replication = keyspaces[name].Asked, ToCome = null })));
 

@@ -4,47 +4,49 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>Whose ranges a group has a part of.</summary>
-/// <param name="Since">Of the entry that divided them.</param>
-/// <param name="Begun">Of the entry that says that it has a leader; null: until then its rows are also that group's.</param>
+/// <summary>The parent from which a Raft group was split.</summary>
+/// <param name="Since">The epoch of the metadata entry that split it.</param>
+/// <param name="Begun">
+/// The epoch of the entry that records its first leader. While this is null, its rows also belong to the parent group.
+/// </param>
 public readonly record struct GroupPart(GroupId Group, Epoch Since, Epoch? Begun = null);
 
 /// <summary>
-/// Who sits in a group of replicas that agree by Raft. Each node has a seat, by whose number the group's log knows it; another node gets another seat, so that nothing that was said from one is ever taken for
-/// something that was said from the next.
+/// The membership of a Raft group. The log knows each node by a member id, and a replacement node gets a different id, so that one node's
+/// messages are never mistaken for its successor's.
 /// </summary>
-/// <param name="Roster">The node of each seat: of those that are taken now, and of those that were.</param>
-/// <param name="Founders">So many seats, from the first on, were taken when the group began.</param>
-/// <param name="Present">The seats whose nodes keep the group's rows and answer: a bit for each.</param>
-/// <param name="ToCome">The seats that are to be taken instead; 0: the present ones stay.</param>
+/// <param name="Roster">The node for each member id, current or former.</param>
+/// <param name="Founders">The number of founding members, which have the lowest member ids.</param>
+/// <param name="Present">A bit mask of the current members, which store the group's rows and serve requests.</param>
+/// <param name="ToCome">A bit mask of the target membership; 0 if no change is under way.</param>
 public sealed record GroupSeats(ImmutableArray<NodeId> Roster, int Founders, ulong Present, ulong ToCome)
 {
     public const int Max = 64;
 
-    /// <summary>The group whose ranges were divided, of which this one has a part: it begins, at each founder, where that one's log says so. Null: it began with nothing.</summary>
+    /// <summary>The Raft group that this one was split from, whose log sets its starting point. Null if it started empty.</summary>
     public GroupPart? Parent { get; init; }
 
-    /// <summary>The seats that were to be taken and are not any more: the group's log may still count on their nodes, so these take part until it does not.</summary>
+    /// <summary>A bit mask of abandoned target members. They take part as long as the Raft log may still count on them.</summary>
     public ulong Past { get; init; }
 
-    /// <summary>Where the group is to be, sooner or later.</summary>
+    /// <summary>A bit mask of the members once any pending change has finished.</summary>
     public ulong Wanted => ToCome == 0 ? Present : ToCome;
 
     public bool IsMoving => ToCome != 0;
 
-    /// <summary>Its members are those that they should be, and it has begun.</summary>
+    /// <summary>Whether the group has started and has no membership change under way.</summary>
     public bool IsAtRest => ToCome == 0 && HasBegun;
 
     public bool HasBegun => Parent is null or { Begun: not null };
 
-    /// <summary>A group that begins with these nodes, in whatever order.</summary>
+    /// <summary>Creates the membership of a new group from its founders, in any order.</summary>
     public static GroupSeats Of(IEnumerable<NodeId> nodes)
     {
         ImmutableArray<NodeId> founders = [.. nodes.Order()];
         return new GroupSeats(founders, founders.Length, ulong.MaxValue >> (Max - founders.Length), 0);
     }
 
-    /// <summary>In order of the seats.</summary>
+    /// <summary>The nodes of a member bit mask, in member id order.</summary>
     public IEnumerable<NodeId> In(ulong seats)
     {
         for (; seats != 0; seats &= seats - 1)
@@ -53,7 +55,7 @@ public sealed record GroupSeats(ImmutableArray<NodeId> Roster, int Founders, ulo
         }
     }
 
-    /// <summary>The seat that the node has, or is to have; -1: none.</summary>
+    /// <summary>The node's current or pending member id; -1 if it has none.</summary>
     public int SeatOf(NodeId node)
     {
         for (var seats = Present | ToCome | Past; seats != 0; seats &= seats - 1)
@@ -72,13 +74,16 @@ public sealed record GroupSeats(ImmutableArray<NodeId> Roster, int Founders, ulo
 
     public bool IsFounder(int seat) => seat >= 0 && seat < Founders;
 
-    /// <summary>The same when these seats are taken, and the group has a leader.</summary>
-    /// <param name="epoch">Of the entry that says so.</param>
+    /// <summary>Returns the membership after the given members have taken over and the group has a leader.</summary>
+    /// <param name="epoch">The epoch of the metadata entry that records this.</param>
     internal GroupSeats Settled(ulong taken, Epoch epoch) => this with { Present = taken, ToCome = 0, Past = 0, Parent = Parent is { } part ? part with { Begun = part.Begun ?? epoch } : null };
 
-    /// <summary>The same, with one node on its way to the place of another. Null: one is not there, the other is, or there is no seat left, or nobody.</summary>
-    /// <param name="from">Null: nobody goes.</param>
-    /// <param name="to">Null: nobody comes.</param>
+    /// <summary>
+    /// Starts replacing one node with another. Null if the old node is not a member, the new one already is, no member id is free, or no
+    /// member would remain.
+    /// </summary>
+    /// <param name="from">The node to remove, or null.</param>
+    /// <param name="to">The node to add, or null.</param>
     public GroupSeats? Replace(NodeId? from, NodeId? to)
     {
         var wanted = Wanted;
@@ -120,7 +125,7 @@ public sealed record GroupSeats(ImmutableArray<NodeId> Roster, int Founders, ulo
         return this with { ToCome = wanted == Present && past == 0 ? 0 : wanted, Past = past };
     }
 
-    /// <summary>One that was never taken, as long as there are any; then one that has been free, and that another node had.</summary>
+    /// <summary>Picks a never-used member id, or else a free one that last belonged to another node; -1 if there is none.</summary>
     private int NextSeat(NodeId node)
     {
         if (Roster.Length < Max)

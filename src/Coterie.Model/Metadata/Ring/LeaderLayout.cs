@@ -3,20 +3,20 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>The tokens up to <paramref name="End"/>, from where the span before it ends, and the group that keeps them.</summary>
+/// <summary>A token range, from the previous span's end to <paramref name="End"/>, and the Raft group that owns it.</summary>
 public readonly record struct GroupSpan(Token End, GroupId Group);
 
 /// <summary>
-/// Which groups keep the rows of leader-based keyspaces, and who sits in them. Until ranges first move both follow from the tokens of the nodes, and nothing is written down; from then on a group keeps its
-/// ranges, and other nodes come into it. Immutable.
+/// Maps the ranges of leader-based keyspaces to Raft groups, and groups to members. Until ranges first move, this is derived from the
+/// nodes' tokens and not stored. After that, a group keeps its ranges and its members change instead. Immutable.
 /// </summary>
-/// <param name="Groups">Those that keep something.</param>
-/// <param name="Keyspaces">By name, in order of tokens; the last ends with the ring.</param>
+/// <param name="Groups">The Raft groups that own at least one range.</param>
+/// <param name="Keyspaces">Each keyspace's spans in token order; the last ends at the end of the ring.</param>
 public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats> Groups, ImmutableSortedDictionary<string, ImmutableArray<GroupSpan>> Keyspaces)
 {
     private static LeaderLayout Empty { get; } = new(ImmutableSortedDictionary<GroupId, GroupSeats>.Empty, ImmutableSortedDictionary.Create<string, ImmutableArray<GroupSpan>>(StringComparer.Ordinal));
 
-    /// <summary>What follows from the tokens, written down before they change.</summary>
+    /// <summary>Derives the layout from the tokens, so that it can be stored before they change.</summary>
     public static LeaderLayout Of(ClusterMetadata metadata)
     {
         var layout = Empty;
@@ -28,7 +28,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
         return layout;
     }
 
-    /// <summary>As of other metadata: who has been dropped goes, and what has no tables yet is placed by the tokens as they are now.</summary>
+    /// <summary>Updates the layout: removes dropped keyspaces, and places those without tables by the current tokens.</summary>
     public LeaderLayout After(ClusterMetadata metadata)
     {
         var layout = this with { Keyspaces = Keyspaces.RemoveRange(Keyspaces.Keys.Where(name => !IsKept(metadata, name))) };
@@ -44,30 +44,38 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
         return IsSame(layout) ? this : layout;
     }
 
-    /// <summary>The same when the keyspace has another name.</summary>
+    /// <summary>Returns the layout with a keyspace renamed.</summary>
     internal LeaderLayout Renamed(string name, string to) => Keyspaces.TryGetValue(name, out var spans) ? this with { Keyspaces = Keyspaces.Remove(name).Add(to, spans) } : this;
 
-    /// <summary>A part of the group's ranges is another's that has not begun: so long its members stay, and it is not divided again.</summary>
+    /// <summary>Whether a group split from this one has yet to start. Until then, this one cannot change members or split.</summary>
     public bool IsDividing(GroupId group) => DividedSince(group) is not null;
 
-    /// <summary>Since when that is so; null: it is not.</summary>
+    /// <summary>The epoch at which the group's unfinished split began; null if there is none.</summary>
     public Epoch? DividedSince(GroupId group) => Groups.Values.Where(seats => !seats.HasBegun && seats.Parent?.Group == group).Max(static seats => seats.Parent?.Since);
 
-    /// <summary>When another group last got a part of this one's ranges, or began with it: by both, who has them is agreed between two nodes.</summary>
-    public Epoch PartsChangedAt(GroupId group) => Groups.Values.Where(seats => seats.Parent?.Group == group).Select(static seats => seats.Parent?.Begun ?? seats.Parent?.Since ?? Epoch.Zero).DefaultIfEmpty(Epoch.Zero).Max();
+    /// <summary>The last epoch at which a child group was split off or started. Both events change range ownership.</summary>
+    public Epoch PartsChangedAt(GroupId group) => Groups.Values
+        .Where(seats => seats.Parent?.Group == group)
+        .Select(static seats => seats.Parent?.Begun ?? seats.Parent?.Since ?? Epoch.Zero).DefaultIfEmpty(Epoch.Zero).Max();
 
-    /// <summary>The same with a group divided. Null: there is none such, or its members are changing, or that would not divide it.</summary>
-    /// <param name="epoch">Of the entry that does it.</param>
+    /// <summary>
+    /// Returns the layout with a Raft group split. Null if the group is unknown, is changing members, or would not be split.
+    /// </summary>
+    /// <param name="epoch">The epoch of the metadata entry that splits it.</param>
     internal LeaderLayout? After(DivideGroup divide, Epoch epoch)
     {
         var (group, at, name) = divide;
-        if (!Groups.TryGetValue(group, out var seats) || !seats.IsAtRest || IsDividing(group) || at.IsEmpty == name is null || !at.Zip(at.Skip(1)).All(static pair => pair.First.CompareTo(pair.Second) < 0))
+        if (!Groups.TryGetValue(group, out var seats) || !seats.IsAtRest || IsDividing(group)
+            || at.IsEmpty == name is null || !at.Zip(at.Skip(1)).All(static pair => pair.First.CompareTo(pair.Second) < 0))
         {
             return null;
         }
 
         var founders = GroupSeats.Of(seats.In(seats.Present)) with { Parent = new GroupPart(group, epoch) };
-        var keyspaces = Keyspaces.ToImmutableSortedDictionary(static pair => pair.Key, pair => name is null ? Divided(pair.Value, group, at, epoch) : pair.Key == name ? Given(pair.Value, group, epoch) : pair.Value, StringComparer.Ordinal);
+        var keyspaces = Keyspaces.ToImmutableSortedDictionary(
+            static pair => pair.Key,
+            pair => name is null ? Divided(pair.Value, group, at, epoch) : pair.Key == name ? Given(pair.Value, group, epoch) : pair.Value,
+            StringComparer.Ordinal);
         var parts = keyspaces.Values.SelectMany(static spans => spans).Select(static span => span.Group).Distinct().Where(one => !Groups.ContainsKey(one));
         return keyspaces.Values.All(spans => spans.All(span => span.Group != group)) ? null : new LeaderLayout(Groups.AddRange(parts.Select(part => KeyValuePair.Create(part, founders))), keyspaces);
     }
@@ -98,7 +106,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
         GroupId PartOf(Token last) => at.Count(end => end.CompareTo(last) < 0) is > 0 and var part ? group.Part(epoch, part) : group;
     }
 
-    /// <summary>The fraction of the ring that the group keeps, over all keyspaces.</summary>
+    /// <summary>The fraction of the ring that each Raft group owns, summed over all keyspaces.</summary>
     public ImmutableSortedDictionary<GroupId, double> Weights()
     {
         var weights = new SortedDictionary<GroupId, double>();
@@ -115,7 +123,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
         return weights.ToImmutableSortedDictionary();
     }
 
-    /// <summary>Where the group that a part is from keeps nothing any more, the part is from that one's.</summary>
+    /// <summary>If the group's parent owns no ranges any more, links the group to its nearest ancestor that does.</summary>
     private GroupSeats WithParent(GroupSeats seats, HashSet<GroupId> kept)
     {
         while (seats.Parent is { } parent && !kept.Contains(parent.Group))

@@ -6,12 +6,12 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>The bytes of a <see cref="LeaderLayout"/>. Described in <c>docs/formats.md</c>.</summary>
+/// <summary>Serializes a <see cref="LeaderLayout"/>. See <c>docs/formats.md</c>.</summary>
 internal static class LeaderLayoutCodec
 {
     private const int KeyspaceBytesMax = 65_536;
 
-    /// <summary>Beside the number of founders: behind the roster stands more.</summary>
+    /// <summary>A flag in the founder count byte: more fields follow the roster.</summary>
     private const byte HasMore = 0x80;
 
     public static void Write(IBufferWriter<byte> writer, LeaderLayout layout)
@@ -51,7 +51,7 @@ internal static class LeaderLayoutCodec
         }
     }
 
-    /// <exception cref="MalformedDataException">Not the bytes of a layout.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid layout.</exception>
     public static LeaderLayout Read(ref ByteReader reader)
     {
         var groups = ImmutableSortedDictionary.CreateBuilder<GroupId, GroupSeats>();
@@ -79,7 +79,7 @@ internal static class LeaderLayoutCodec
         return new LeaderLayout(groups.ToImmutable(), keyspaces.ToImmutable());
     }
 
-    /// <summary>The next of several, in order of their ids.</summary>
+    /// <summary>Reads the next group id of a list, checking that the ids ascend.</summary>
     public static GroupId ReadGroup(ref ByteReader reader, ref GroupId? last)
     {
         var group = new GroupId(reader.ReadUInt64());

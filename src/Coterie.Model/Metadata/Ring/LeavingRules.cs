@@ -2,10 +2,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>What nodes that leave and copies that are asked for have to do with each other: each copy is on a node of its own.</summary>
+/// <summary>Checks that enough nodes remain for the replication factors when nodes leave. Each replica needs its own node.</summary>
 public static class LeavingRules
 {
-    /// <summary>Why the node must stay; null: it may go.</summary>
+    /// <summary>Returns why the node cannot leave; null if it can.</summary>
     internal static string? Problem(ClusterMetadata metadata, NodeInfo node)
     {
         var left = metadata.Nodes.Values.Where(other => other.Id != node.Id && !metadata.Ring.Leaving.Contains(other.Id)).ToList();
@@ -14,7 +14,8 @@ public static class LeavingRules
             return "It is the last node of the cluster";
         }
 
-        // Of what was dropped fewer copies do until it goes for good, but where a group agrees, each place must be taken by somebody. What was asked for will be so before the node is gone.
+        // A dropped keyspace may have fewer replicas, unless it is leader-based: a Raft member must be replaced.
+        // Check the requested replication, since it takes effect before the node is gone.
         return
         (
             from keyspace in metadata.Stored.Values
@@ -22,11 +23,13 @@ public static class LeavingRules
             from place in CopyPlace.Of(keyspace.Asked)
             let there = left.Count(place.Has)
             where place.Has(node) && there < place.Copies
-            select $"Keyspace '{keyspace.Name}' keeps {place.Copies} replicas in the {place.Name}, which would have {there} {Nodes(there)} left{(LeavingIn(metadata, place) is { Length: > 0 } others ? $" when {others} gone, too" : "")}"
+            select $"Keyspace '{keyspace.Name}' keeps {place.Copies} replicas in the {place.Name}, "
+                + $"which would have {there} {Nodes(there)} left"
+                + $"{(LeavingIn(metadata, place) is { Length: > 0 } others ? $" when {others} gone, too" : "")}"
         ).FirstOrDefault();
     }
 
-    /// <summary>What to tell who has asked for copies that need nodes which are to leave; null: there are no such copies.</summary>
+    /// <summary>Returns a warning if the requested replication needs nodes that are leaving; otherwise null.</summary>
     public static string? Warning(ClusterMetadata metadata, KeyspaceSchema keyspace) =>
     (
         from place in CopyPlace.Of(keyspace.Asked)
@@ -37,7 +40,7 @@ public static class LeavingRules
 
     private static string Nodes(int count) => count == 1 ? "node" : "nodes";
 
-    /// <summary>Whoever is in their way can be told which they are, and keep them instead.</summary>
+    /// <summary>Lists the leaving nodes for a message, so that the operator can choose to keep them.</summary>
     private static string LeavingIn(ClusterMetadata metadata, CopyPlace place) =>
         metadata.Ring.Leaving.Select(id => metadata.Nodes[id]).Where(place.Has).Select(static node => $"{node.CqlAddress}").ToList() is { Count: > 0 } leaving
             ? $"{string.Join(" and ", leaving)} {(leaving.Count == 1 ? "is" : "are")}"

@@ -4,76 +4,84 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>A change of who the members are, or of which ranges they keep.</summary>
+/// <summary>A metadata change to the cluster's members or to their token ranges.</summary>
 public abstract record MembershipChange : MetadataChange
 {
-    /// <summary>The format level that brought them. Members of an older program cannot read them.</summary>
+    /// <summary>The format level that introduced membership changes. Older nodes cannot read them.</summary>
     public static FormatLevel Since { get; } = new(7);
 
     public override FormatLevel LeastLevel => Since;
 }
 
-/// <summary>A new member. It has no tokens, and so keeps nothing, until a <see cref="BeginRingChange"/> gives it some.</summary>
-/// <param name="Replaces">A member that is gone for good, whose place it takes; null: it comes in addition.</param>
+/// <summary>Adds a member. It has no tokens, and so no data, until a <see cref="BeginRingChange"/> assigns some.</summary>
+/// <param name="Replaces">The permanently dead member that it replaces; null if it is an additional node.</param>
 public sealed record AddNode(NodeInfo Node, NodeId? Replaces = null) : MembershipChange;
 
-/// <summary>A member is to go: when others have what it keeps, or at once if it keeps nothing.</summary>
-/// <param name="IsGone">It will not come back: nobody waits for what only it may have.</param>
+/// <summary>Removes a member once its data has moved to other nodes, or at once if it has none.</summary>
+/// <param name="IsGone">Whether the node is permanently dead, so that the cluster does not wait for data that only it may have.</param>
 public sealed record RemoveNode(NodeId Node, bool IsGone) : MembershipChange;
 
-/// <summary>A member that was to go stays after all. Refused if it has gone, or will not come back.</summary>
+/// <summary>Cancels a member's removal. Refused if it has already left or was declared permanently dead.</summary>
 public sealed record KeepNode(NodeId Node) : MembershipChange;
 
-/// <summary>Ranges begin to move. Refused if the ring, or who is a member, has changed since the tokens were worked out.</summary>
-/// <param name="Ring">The epoch of the ring that they are for.</param>
-/// <param name="Tokens">Of each member that will have some: all that have tokens and stay, and those new ones that are there.</param>
+/// <summary>Starts moving ranges. Refused if the ring or the membership has changed since the tokens were computed.</summary>
+/// <param name="Ring">The ring epoch for which the tokens were computed.</param>
+/// <param name="Tokens">
+/// The new tokens of every member that will have any: all token owners that stay, plus the new nodes that are available.
+/// </param>
 public sealed record BeginRingChange(Epoch Ring, ImmutableSortedDictionary<NodeId, ImmutableArray<Token>> Tokens) : MembershipChange;
 
-/// <summary>The next step of a change of the ring. Refused if another has been taken first.</summary>
-/// <param name="Ring">The epoch of the step before.</param>
+/// <summary>Advances a ring change by one step. Refused if another step was taken first.</summary>
+/// <param name="Ring">The ring epoch of the previous step.</param>
 public sealed record StepRingChange(Epoch Ring, RingMove Move) : MembershipChange;
 
 /// <summary>
-/// Some members do not answer: the ranges that need them wait for a later change of the ring, and this one goes on without them. Refused if it has taken another step first.
+/// Defers the ranges that need unreachable members to a later ring change, so that this one can continue. Refused if another step was taken
+/// first.
 /// </summary>
-/// <param name="Ring">The epoch of the step before.</param>
-/// <param name="Absent">Those of them that were to get their first ranges get none.</param>
+/// <param name="Ring">The ring epoch of the previous step.</param>
+/// <param name="Absent">The unreachable members. New nodes among them get no ranges.</param>
 public sealed record HoldRangesBack(Epoch Ring, ImmutableSortedSet<NodeId> Absent) : MembershipChange;
 
-/// <summary>A member was started in another rack. It counts as being where it was until rows have moved for it.</summary>
+/// <summary>Records that a member has started in another rack. Placement uses the old rack until the data has moved.</summary>
 public sealed record ChangeRack(NodeId Node, string Rack) : MembershipChange;
 
-/// <summary>Nodes are to take the places of others in groups of leader-based keyspaces, or to come in addition, or to go. Refused as a whole if one of them cannot.</summary>
+/// <summary>Replaces, adds or removes members of Raft groups. Refused as a whole if any move is invalid.</summary>
 public sealed record MoveSeats(ImmutableArray<SeatMove> Moves) : MembershipChange;
 
-/// <param name="From">Null: nobody goes.</param>
-/// <param name="To">Null: nobody comes.</param>
+/// <param name="From">The node to remove, or null.</param>
+/// <param name="To">The node to add, or null.</param>
 public readonly record struct SeatMove(GroupId Group, NodeId? From, NodeId? To);
 
-/// <summary>The groups have begun, or have the members that they were to have: those before need not keep anything of them any more.</summary>
-/// <param name="Seats">Of each group, those that are taken.</param>
+/// <summary>Records that Raft groups have started or reached their target membership, so former members can discard their data.</summary>
+/// <param name="Seats">The bit mask of each group's members.</param>
 public sealed record TakeSeats(ImmutableSortedDictionary<GroupId, ulong> Seats) : MembershipChange;
 
-/// <summary>A group of a leader-based keyspace is divided: its members go on with the first part of its ranges, and as further groups with the others, which can then go to other nodes.</summary>
-/// <param name="Ends">The last token of each part but the last, in order.</param>
-/// <param name="Keyspace">Null: it keeps the first part of the ranges of all its keyspaces. Else it is divided by no token, and another group gets what it keeps of this one.</param>
+/// <summary>
+/// Splits a Raft group. It keeps the first part of its ranges, and its members form new groups for the other parts, which can then move to
+/// other nodes.
+/// </summary>
+/// <param name="Ends">The last token of each part except the final one, in order.</param>
+/// <param name="Keyspace">
+/// Null to split all of the group's keyspaces by token. Otherwise no tokens are given, and this keyspace's ranges go to a new group.
+/// </param>
 public sealed record DivideGroup(GroupId Group, ImmutableArray<Token> Ends, string? Keyspace = null) : MembershipChange;
 
-/// <summary>A member has lost its store, and with it what it promised and accepted as a voter. It votes again on what comes after this entry.</summary>
+/// <summary>Records that a member lost its store, with its Paxos promises and accepted values. It votes again on later entries.</summary>
 public sealed record LoseVotes(NodeId Node) : MembershipChange;
 
-/// <summary>Where a change of the ring goes next.</summary>
+/// <summary>The transitions of a ring change.</summary>
 public enum RingMove : byte
 {
-    /// <summary>To <see cref="RingStep.Joint"/>: the replicas to come have what the present ones had.</summary>
+    /// <summary>To <see cref="RingStep.Joint"/>: the pending replicas have caught up with the current ones.</summary>
     Join = 1,
 
-    /// <summary>Back to <see cref="RingStep.Filling"/>: a replica to come does not answer, and requests must not wait for it.</summary>
+    /// <summary>Back to <see cref="RingStep.Filling"/>: a pending replica is unreachable, and requests must not wait for it.</summary>
     GoBack = 2,
 
-    /// <summary>The ring to come is the present one.</summary>
+    /// <summary>Makes the pending ring the current one.</summary>
     Finish = 3,
 
-    /// <summary>The present ring stays.</summary>
+    /// <summary>Abandons the change and keeps the current ring.</summary>
     Cancel = 4,
 }

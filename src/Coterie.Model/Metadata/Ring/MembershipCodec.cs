@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>The bytes of changes of membership and of what the metadata says of the ring, as parts of <see cref="MetadataCodec"/>'s. Described in <c>docs/formats.md</c>.</summary>
+/// <summary>Serializes membership changes and the ring state for <see cref="MetadataCodec"/>. See <c>docs/formats.md</c>.</summary>
 internal static class MembershipCodec
 {
     private const int NameBytesMax = 65_536;
@@ -121,7 +121,7 @@ internal static class MembershipCodec
         }
     }
 
-    /// <exception cref="MalformedDataException">Not the bytes of such a change.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid membership change.</exception>
     public static MembershipChange Read(ref ByteReader reader)
     {
         var kind = (Kind)reader.ReadByte();
@@ -210,7 +210,7 @@ internal static class MembershipCodec
             LeaderLayoutCodec.Write(writer, layout);
         }
 
-        // Keyspaces that are replicated alike have the same.
+        // Keyspaces with the same replication share a tenure map, so write each map once.
         var distinct = ring.Tenures.Values.Distinct().ToList();
         writer.WriteInt32(distinct.Count);
         distinct.ForEach(tenures => WriteTenures(writer, tenures));
@@ -235,12 +235,14 @@ internal static class MembershipCodec
         return keyspaces.ToImmutable();
     }
 
-    /// <exception cref="MalformedDataException">Not the bytes of a ring.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid ring state.</exception>
     public static RingState ReadRing(ref ByteReader reader)
     {
         var (epoch, leastPlaced) = (new Epoch(reader.ReadInt64()), new Epoch(reader.ReadInt64()));
         var step = reader.ReadByte();
-        var change = step == 0 ? null : new RingChange(Known((RingStep)step), ReadTokens(ref reader), ReadKeyspaces(ref reader), ReadRacks(ref reader)) { Absent = ReadNodes(ref reader), Gone = ReadNodes(ref reader) };
+        var change = step == 0 ? null
+            : new RingChange(Known((RingStep)step), ReadTokens(ref reader), ReadKeyspaces(ref reader), ReadRacks(ref reader))
+            { Absent = ReadNodes(ref reader), Gone = ReadNodes(ref reader) };
         var leaving = ReadNodes(ref reader);
         var gone = ReadNodes(ref reader);
         var racks = ReadRacks(ref reader);
@@ -343,7 +345,7 @@ internal static class MembershipCodec
         return [.. nodes];
     }
 
-    /// <summary>Each tenure once, in the order in which they come first, then the spans.</summary>
+    /// <summary>Writes each distinct tenure in order of first appearance, then the spans.</summary>
     private static void WriteTenures(IBufferWriter<byte> writer, TenureMap tenures)
     {
         var distinct = tenures.Spans.Select(static span => span.Tenure).DistinctBy(static tenure => tenure.Name).ToList();
@@ -433,7 +435,7 @@ internal static class MembershipCodec
     private static T Known<T>(T value)
         where T : struct, Enum => Enum.IsDefined(value) ? value : throw new MalformedDataException($"{typeof(T).Name}: {value} is not known");
 
-    /// <summary>Null: nobody.</summary>
+    /// <summary>Reads a node id; all zeros mean null.</summary>
     private static NodeId? ReadAnyone(ref ByteReader reader) => reader.ReadNode() is var node && node == default ? null : node;
 
     private static void Rises(bool rises)

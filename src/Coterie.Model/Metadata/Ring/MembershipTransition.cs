@@ -4,10 +4,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>Applies changes of membership, as <see cref="MetadataTransition"/> does all others: pure, total, and the same on every node.</summary>
+/// <summary>Applies membership changes. Like <see cref="MetadataTransition"/>, it is pure, total and the same on every node.</summary>
 internal static class MembershipTransition
 {
-    /// <param name="metadata">Of the epoch that the change makes.</param>
+    /// <param name="metadata">The metadata, already advanced to the change's epoch.</param>
     public static ChangeOutcome Apply(ClusterMetadata metadata, MembershipChange change) => change switch
     {
         AddNode add => Add(metadata, add),
@@ -22,20 +22,21 @@ internal static class MembershipTransition
         DivideGroup divide => Divide(metadata, divide),
         TakeOver taking => Remove(metadata, taking),
 
-        // That it is decided is what it is for.
+        // This entry changes no state; it only needs to be decided.
         LoseVotes => Done(metadata),
         _ => Refused(metadata, $"Unknown change of membership {change.GetType().Name}"),
     };
 
     /// <summary>
-    /// Other copies are asked for. A keyspace without tables has them at once; else rows move first, and the replicas to come are made before they count. What was asked for before and is on its way is cancelled.
+    /// Changes a keyspace's replication: at once if it has no tables, otherwise after the new replicas have been filled. Cancels any ring
+    /// change that is under way for an earlier request.
     /// </summary>
     public static ClusterMetadata Replicate(ClusterMetadata metadata, KeyspaceSchema keyspace, ReplicationStrategy asked)
     {
         var isEmpty = keyspace.Tables.IsEmpty && keyspace.Dropped.IsEmpty;
         if (keyspace.IsLeaderBased && !isEmpty && metadata.Ring.Leaders is null)
         {
-            // What follows from the tokens now is written down, and the groups change from there.
+            // Store the layout that the current tokens imply; the Raft groups change from there.
             metadata = metadata with { Ring = metadata.Ring with { Leaders = LeaderLayout.Of(metadata) } };
         }
 
@@ -45,7 +46,7 @@ internal static class MembershipTransition
         return isEmpty ? next with { Ring = next.Ring with { Tenures = next.Ring.Tenures.Remove(keyspace.Name) } } : next;
     }
 
-    /// <summary>Ranges stay where they were, and what has come elsewhere goes.</summary>
+    /// <summary>Cancels the ring change: ranges stay on their current replicas, and data already copied elsewhere is discarded.</summary>
     public static ClusterMetadata Cancelled(ClusterMetadata metadata) => WithoutIdle(TenureKeeping.Moved(metadata, With(metadata, null)));
 
     private static ChangeOutcome Add(ClusterMetadata metadata, AddNode add)
@@ -62,7 +63,7 @@ internal static class MembershipTransition
             : Replace(metadata, metadata with { Nodes = metadata.Nodes.Add(node.Id, node) }, add.Replaces);
     }
 
-    /// <summary>Both, or neither.</summary>
+    /// <summary>Adds the new node and removes the one that it replaces, atomically.</summary>
     private static ChangeOutcome Replace(ClusterMetadata metadata, ClusterMetadata added, NodeId? replaced)
     {
         if (replaced is not { } gone || added.Ring.Gone.Contains(gone))
@@ -118,7 +119,7 @@ internal static class MembershipTransition
             return new ChangeOutcome(metadata, false, ChangeRefusal.None, "");
         }
 
-        // What is on its way from it stays where it is. If its ranges have moved already, it is given a share as a new member is.
+        // Cancel any move of ranges away from the node. If they have already moved, it gets a share like a new member.
         var kept = metadata with { Ring = ring with { Leaving = ring.Leaving.Remove(node.Id) } };
         return Done(WithVoters(!node.Tokens.IsEmpty && ring.Change?.Tokens.ContainsKey(node.Id) == false ? Cancelled(kept) : kept));
     }
@@ -135,7 +136,7 @@ internal static class MembershipTransition
             return new ChangeOutcome(metadata, false, ChangeRefusal.None, "");
         }
 
-        // What moves for a rack in which the node is no more stays where it is.
+        // Cancel any move for a rack that the node has since left.
         var stopped = metadata.Ring.Change?.Racks.ContainsKey(node.Id) == true ? Cancelled(metadata) : metadata;
         var racks = node.Rack == change.Rack ? stopped.Ring.Racks.Remove(node.Id) : stopped.Ring.Racks.SetItem(node.Id, change.Rack);
         return Done(stopped with { Ring = stopped.Ring with { Racks = racks } });
@@ -213,7 +214,9 @@ internal static class MembershipTransition
         var groups = layout.Groups;
         foreach (var one in move.Moves)
         {
-            if (!groups.TryGetValue(one.Group, out var seats) || !seats.HasBegun || layout.IsDividing(one.Group) || !GroupCopies.Allow(metadata, one, seats) || seats.Replace(one.From, one.To) is not { } moved || (one.To is { } to && (!metadata.Nodes.ContainsKey(to) || metadata.Ring.Leaving.Contains(to))))
+            if (!groups.TryGetValue(one.Group, out var seats) || !seats.HasBegun || layout.IsDividing(one.Group)
+                || !GroupCopies.Allow(metadata, one, seats) || seats.Replace(one.From, one.To) is not { } moved
+                || (one.To is { } to && (!metadata.Nodes.ContainsKey(to) || metadata.Ring.Leaving.Contains(to))))
             {
                 return Refused(metadata, $"{one.To?.ToString() ?? "Nobody"} cannot take the place of {one.From?.ToString() ?? "nobody"} in group {one.Group}");
             }
@@ -224,7 +227,7 @@ internal static class MembershipTransition
         return Done(metadata with { Ring = metadata.Ring with { Leaders = layout with { Groups = groups } } });
     }
 
-    /// <summary>Requests that were placed before are refused from here on: they may have been sent to a node that keeps nothing of it any more.</summary>
+    /// <summary>Completes Raft membership changes. Requests routed earlier are then rejected: they may target a former member.</summary>
     private static ChangeOutcome Take(ClusterMetadata metadata, TakeSeats take)
     {
         if (metadata.Ring.Leaders is not { } layout || !take.Seats.All(pair => layout.Groups.TryGetValue(pair.Key, out var seats) && !seats.IsAtRest && seats.Wanted == pair.Value))
@@ -260,7 +263,7 @@ internal static class MembershipTransition
     private static ImmutableSortedSet<string> AlteredIn(ClusterMetadata metadata) =>
         metadata.Stored.Values.Where(static keyspace => keyspace is { IsLeaderBased: false, ToCome: not null }).Select(static keyspace => keyspace.Name).ToImmutableSortedSet(StringComparer.Ordinal);
 
-    /// <summary>Without those that are to go and keep nothing any more.</summary>
+    /// <summary>Removes the leaving nodes that own no data any more.</summary>
     private static ClusterMetadata WithoutIdle(ClusterMetadata metadata)
     {
         var ring = metadata.Ring;
@@ -280,7 +283,8 @@ internal static class MembershipTransition
     }
 
     /// <summary>
-    /// Voters stay, unless they are gone; there are as many as there can be, spread over racks. Only who keeps something votes: a new node that never comes up must not count.
+    /// Keeps the existing voters unless they are gone, and adds more up to the limit, spread over racks. Only token owners are added: a new
+    /// node that never comes up must not count.
     /// </summary>
     private static ClusterMetadata WithVoters(ClusterMetadata metadata)
     {

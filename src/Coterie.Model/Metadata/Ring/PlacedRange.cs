@@ -4,24 +4,24 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>A range of tokens of one keyspace, and who keeps it.</summary>
-/// <param name="End">The last token that belongs to it. The one before it in order ends where it begins.</param>
-/// <param name="Present">In placement order.</param>
-/// <param name="ToCome">Who will keep it when ranges have moved; null: the same.</param>
-/// <param name="Step">How far that is; null: it does not move.</param>
-/// <param name="Tenure">Since when the same nodes have kept it.</param>
+/// <summary>A token range of one keyspace, with its replicas.</summary>
+/// <param name="End">The range's last token. It starts after the end of the previous range.</param>
+/// <param name="Present">The current replicas, in placement order.</param>
+/// <param name="ToCome">The replicas after the pending move; null if they do not change.</param>
+/// <param name="Step">The progress of the move; null if the range is not moving.</param>
+/// <param name="Tenure">The period during which the range has had the same replicas.</param>
 public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IReadOnlyList<NodeInfo>? ToCome, RingStep? Step, Tenure Tenure)
 {
-    /// <summary>Of a leader-based keyspace, the group that keeps it; null: of a leaderless one.</summary>
+    /// <summary>The Raft group that owns the range; null in a leaderless keyspace.</summary>
     public (GroupId Id, GroupSeats Seats)? Group { get; init; }
 
-    /// <summary>It moves, and waits for somebody who does not answer, while others take their steps.</summary>
+    /// <summary>Whether the range's move is waiting for an unreachable node while other ranges proceed.</summary>
     public bool IsHeldBack { get; init; }
 
-    /// <summary>Who will keep it when somebody is back in whose place another is to come; null: those to come.</summary>
+    /// <summary>The final replicas, if a substitute stands in for an absent node until it returns; otherwise null.</summary>
     public IReadOnlyList<NodeInfo>? Later { get; init; }
 
-    /// <summary>All ranges of a keyspace, in order of tokens; the last ends with the ring. Empty before formation.</summary>
+    /// <summary>All ranges of a keyspace in token order; the last ends at the end of the ring. Empty before bootstrap.</summary>
     public static IReadOnlyList<PlacedRange> AllOf(ClusterMetadata metadata, KeyspaceSchema keyspace)
     {
         if (keyspace.IsLeaderBased)
@@ -39,21 +39,25 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
 
         var change = metadata.Ring.Change;
         var toCome = change is null ? null : new Placement(change.NodesToCome(metadata.Nodes.Values), change.ReplicationOf(keyspace));
-        var substitutes = change is null || change.Absent.IsEmpty ? null : new Placement(change.NodesToCome(metadata.Nodes.Values).Where(node => !change.Absent.Contains(node.Id)), change.ReplicationOf(keyspace));
+        var substitutes = change is null || change.Absent.IsEmpty
+            ? null
+            : new Placement(change.NodesToCome(metadata.Nodes.Values).Where(node => !change.Absent.Contains(node.Id)), change.ReplicationOf(keyspace));
         var tenures = metadata.Ring.TenuresOf(keyspace.Name);
         IEnumerable<Token> ends = present.Ring.Select(static place => place.Token);
         ends = ends.Concat(toCome?.Ring.Select(static place => place.Token) ?? []).Concat(tenures.Ends).Append(new Token(long.MaxValue));
         return [.. ends.Distinct().Order().Select(end => Of(end, present, toCome, substitutes, metadata, tenures.Of(end)))];
     }
 
-    /// <summary>The same of a ring that is at rest, and always was.</summary>
+    /// <summary>All ranges of a ring in which no range has ever moved.</summary>
     public static IReadOnlyList<PlacedRange> AllOf(IEnumerable<NodeInfo> nodes, ReplicationStrategy strategy)
     {
         var placement = new Placement(nodes, strategy);
-        return placement.Ring.IsEmpty ? [] : [.. placement.Ring.Select(static place => place.Token).Append(new Token(long.MaxValue)).Distinct().Select(end => new PlacedRange(end, placement.ReplicasAt(placement.PlaceOf(end)), null, null, Tenure.First))];
+        return placement.Ring.IsEmpty ? [] : [.. placement.Ring.Select(static place => place.Token)
+            .Append(new Token(long.MaxValue)).Distinct()
+            .Select(end => new PlacedRange(end, placement.ReplicasAt(placement.PlaceOf(end)), null, null, Tenure.First))];
     }
 
-    /// <summary>The nodes with other tokens than they have, and some of them in other racks.</summary>
+    /// <summary>Returns the nodes with the given tokens and racks.</summary>
     internal static IEnumerable<NodeInfo> WithPlaces(
         IEnumerable<NodeInfo> nodes, ImmutableSortedDictionary<NodeId, ImmutableArray<Token>> tokens, ImmutableSortedDictionary<NodeId, string> racks) =>
         nodes.Select(node => node with { Tokens = tokens.GetValueOrDefault(node.Id, []), Rack = racks.GetValueOrDefault(node.Id, node.Rack) });
@@ -85,7 +89,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
             return metadata.Ring.Change is { } going ? range with { Step = going.Step } : range with { IsHeldBack = true };
         }
 
-        // Who leaves does not wait until somebody is back who is to keep its ranges, or to give up some of them: another takes its place until then.
+        // A leaving node does not wait for an absent node that must receive or give up ranges: a substitute stands in until it returns.
         var stay = now.FindAll(node => change.Tokens.ContainsKey(node.Id));
         var heirs = substitutes.Ring.IsEmpty ? [] : next.Concat(substitutes.ReplicasAt(substitutes.PlaceOf(end))).Where(node => !change.Absent.Contains(node.Id));
         var detour = range with { ToCome = [.. stay.Concat(heirs).DistinctBy(static node => node.Id).Take(next.Count)], Later = next, Step = change.Step };

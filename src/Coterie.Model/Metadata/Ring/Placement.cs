@@ -5,22 +5,22 @@ using Coterie.Model.Schema;
 namespace Coterie.Model.Metadata.Ring;
 
 /// <summary>
-/// Which nodes keep the keys of each arc of one ring, exactly as Cassandra places them, so that token-aware drivers, which compute
-/// the same, send requests to a replica. Immutable.
+/// Computes the replicas of each token range exactly as Cassandra does, so that token-aware drivers, which do the same computation, send
+/// requests to a replica. Immutable.
 /// </summary>
 /// <remarks>
-/// The owner of a token t is the node with the first token ≥ t, wrapping at the end of the ring. Both strategies walk the ring clockwise
-/// from there. SimpleStrategy takes the next distinct nodes. NetworkTopologyStrategy fills each data centre named with its own number,
-/// passing over a node whose rack it has met already, unless there are fewer racks than copies: then as many repeats are taken,
-/// as they come, as there are racks too few. (The rules are those of Cassandra's <c>org.apache.cassandra.locator</c>.)
+/// A token t is owned by the node with the first token ≥ t, wrapping around. Both strategies walk the ring clockwise from there.
+/// SimpleStrategy takes the next distinct nodes. NetworkTopologyStrategy fills each data centre up to its replication factor and skips
+/// racks that are already used. With fewer racks than replicas, it accepts as many repeats as there are racks missing, in ring order.
+/// (These are the rules of Cassandra's <c>org.apache.cassandra.locator</c>.)
 /// </remarks>
 public sealed class Placement
 {
     private readonly ReplicationStrategy _strategy;
     private readonly List<Quota> _quotas = [];
 
-    /// <param name="nodes">Those without tokens keep nothing.</param>
-    /// <param name="strategy">How many copies, and where.</param>
+    /// <param name="nodes">The members. Those without tokens get no replicas.</param>
+    /// <param name="strategy">The keyspace's replication strategy.</param>
     public Placement(IEnumerable<NodeInfo> nodes, ReplicationStrategy strategy)
     {
         _strategy = strategy;
@@ -32,13 +32,13 @@ public sealed class Placement
         }
     }
 
-    /// <summary>In order of tokens: one element for each token of each node.</summary>
+    /// <summary>Every token with its node, in token order.</summary>
     public ImmutableArray<(Token Token, NodeInfo Node)> Ring { get; }
 
-    /// <summary>The index in <see cref="Ring"/> of the place that owns the token.</summary>
+    /// <summary>The index in <see cref="Ring"/> of the entry that owns the token.</summary>
     public int PlaceOf(Token token) => token.FindRange(Ring.AsSpan(), static place => place.Token) is var at && at < Ring.Length ? at : 0;
 
-    /// <summary>The replicas of the arc that ends at a place of the ring, in placement order.</summary>
+    /// <summary>The replicas of the range that ends at this ring index, in placement order.</summary>
     public List<NodeInfo> ReplicasAt(int place) => _strategy switch
     {
         SimpleStrategy simple => Next(place, simple.ReplicationFactor),
@@ -81,16 +81,16 @@ public sealed class Placement
 
     private static bool Has(List<NodeInfo> chosen, NodeInfo node) => chosen.Exists(other => other.Id == node.Id);
 
-    /// <summary>What belongs into one data centre, wherever the walk begins.</summary>
-    /// <param name="Replicas">No more than it has nodes.</param>
-    /// <param name="RackRepeats">How many of them may be in a rack that has one already.</param>
+    /// <summary>The replica quota of one data centre, the same for every range.</summary>
+    /// <param name="Replicas">The replication factor, capped at the data centre's node count.</param>
+    /// <param name="RackRepeats">How many replicas may share a rack with an earlier one.</param>
     private sealed record Quota(string Datacenter, int Replicas, int RackRepeats)
     {
         public static Quota Of(string datacenter, int factor, IReadOnlyList<NodeInfo> members) =>
             new(datacenter, Math.Min(factor, members.Count), factor - members.Select(static node => node.Rack).Distinct(StringComparer.Ordinal).Count());
     }
 
-    /// <summary>What is still to be placed in one data centre.</summary>
+    /// <summary>The unfilled part of a data centre's quota during one walk of the ring.</summary>
     private sealed class OpenQuota(Quota quota)
     {
         private readonly HashSet<string> _racksMet = new(StringComparer.Ordinal);

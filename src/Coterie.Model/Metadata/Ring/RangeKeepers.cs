@@ -4,27 +4,32 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>Who keeps a range, in order of ids.</summary>
-/// <param name="Present">Who keeps it by the present ring.</param>
-/// <param name="ToCome">Who will, by the ring to come; empty: the same, or nothing is to come.</param>
-/// <param name="Step">How far that is; null: the range does not move.</param>
+/// <summary>The current and pending replicas of a range, sorted by id.</summary>
+/// <param name="Present">The replicas in the current ring.</param>
+/// <param name="ToCome">The replicas in the pending ring; empty if they do not change.</param>
+/// <param name="Step">The progress of the move; null if the range is not moving.</param>
 public sealed record RangeKeepers(ImmutableArray<NodeId> Present, ImmutableArray<NodeId> ToCome, RingStep? Step)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>The union of the current and pending replicas.</summary>
     public ImmutableArray<NodeId> All { get; } = ToCome.IsEmpty ? Present : [.. Present.Union(ToCome).Order()];
 
     /// <summary>
-    /// Those that must have everything before the range takes its next step: who is new; and where there will be fewer copies, who stays, too, since fewer are asked from then on.
+    /// The replicas that need all data before the move's next step: the new ones and, if the replication factor falls, also the remaining
+    /// ones, since quorums get smaller.
     /// </summary>
     public IEnumerable<NodeId> Receiving => ToCome.Length < Present.Length ? ToCome : ToCome.Except(Present);
 
     public static RangeKeepers Of(PlacedRange range) => new(
         Sorted(range.Present), range.ToCome is { } toCome ? Sorted(toCome) : [], range.Step);
 
-    /// <summary>Whether the range cannot take its next step if some nodes do not answer: who gives it up, who must have everything first, or a majority of those that know what was acknowledged.</summary>
-    /// <param name="gone">Nodes that will not come back: nobody waits for them.</param>
+    /// <summary>
+    /// Whether absent nodes block the move's next step. It needs the outgoing replicas, the receiving ones, and a majority of the current
+    /// ones, which know what was acknowledged.
+    /// </summary>
+    /// <param name="gone">Permanently dead nodes, which are not waited for.</param>
     /// <param name="late">
-    /// Nodes that have been absent for long. If there are to be more copies, and as many as now without theirs, theirs are made when they are back: until then they answer no reads, as if they had lost their disks.
+    /// Long-absent nodes. If the replication factor rises and does not fall below the current one without them, they are filled when they
+    /// return. Until then they serve no reads, as if they had lost their disks.
     /// </param>
     public bool Need(ImmutableSortedSet<NodeId> absent, ImmutableSortedSet<NodeId> gone, ImmutableSortedSet<NodeId> late)
     {

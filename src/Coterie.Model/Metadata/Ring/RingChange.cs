@@ -4,32 +4,35 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>How far the cluster is on its way from one ring to the next. See docs/decisions/0022-moving-ranges.md.</summary>
+/// <summary>The phase of a ring change. See docs/decisions/0022-moving-ranges.md.</summary>
 public enum RingStep : byte
 {
-    /// <summary>The replicas to come are given what the present ones have, and whatever is written meanwhile. The present ones alone answer.</summary>
+    /// <summary>Pending replicas receive the existing data and all new writes. Only the current replicas serve requests.</summary>
     Filling = 1,
 
-    /// <summary>Every request needs as many of the present replicas as of those to come.</summary>
+    /// <summary>Every request must meet its consistency level among both the current and the pending replicas.</summary>
     Joint = 2,
 }
 
-/// <summary>The ring that is to come, while ranges move to it.</summary>
-/// <param name="Tokens">Of each member that will have some; who is not named here keeps nothing in the end.</param>
-/// <param name="Altered">Names of keyspaces that will have the copies that were asked for.</param>
-/// <param name="Racks">Of members that will be in another rack.</param>
+/// <summary>The pending ring while ranges are moving.</summary>
+/// <param name="Tokens">Each member's new tokens. A member that is not listed ends up with no data.</param>
+/// <param name="Altered">The keyspaces that switch to their requested replication with this change.</param>
+/// <param name="Racks">The new racks of the members that change rack.</param>
 public sealed record RingChange(
     RingStep Step, ImmutableSortedDictionary<NodeId, ImmutableArray<Token>> Tokens, ImmutableSortedSet<string> Altered, ImmutableSortedDictionary<NodeId, string> Racks)
 {
-    /// <summary>Members that do not answer. The ranges that need them stay in the first step, and where they are when the others have moved.</summary>
+    /// <summary>Unreachable members. Ranges that need them stay in the filling step and do not move with the others.</summary>
     public ImmutableSortedSet<NodeId> Absent { get; init; } = [];
 
-    /// <summary>Those of them of whom it was known that they will not come back. Who is removed later is one of the absent until this change has ended: ranges take their steps by entries of their own.</summary>
+    /// <summary>
+    /// The absent members that were known to be permanently dead. One removed later still counts as just absent until this change ends,
+    /// because ranges advance only through their own log entries.
+    /// </summary>
     public ImmutableSortedSet<NodeId> Gone { get; init; } = [];
 
-    /// <summary>The nodes as they will be when ranges have moved.</summary>
+    /// <summary>The nodes with the tokens and racks that they will have after the move.</summary>
     public IEnumerable<NodeInfo> NodesToCome(IEnumerable<NodeInfo> nodes) => PlacedRange.WithPlaces(nodes, Tokens, Racks);
 
-    /// <summary>How the keyspace is replicated when ranges have moved.</summary>
+    /// <summary>The keyspace's replication after the move.</summary>
     public ReplicationStrategy ReplicationOf(KeyspaceSchema keyspace) => Altered.Contains(keyspace.Name) ? keyspace.Asked : keyspace.Replication;
 }

@@ -3,42 +3,43 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>What the metadata says of ranges that move, or have moved: beside the tokens of the nodes, which say who keeps what now. Immutable.</summary>
+/// <summary>The immutable state of current and past range moves. It supplements the tokens, which define current ownership.</summary>
 public sealed record RingState
 {
-    /// <summary>No range has ever moved.</summary>
+    /// <summary>The initial state, in which no range has ever moved.</summary>
     public static RingState AtRest { get; } = new();
 
-    /// <summary>Of the last entry that changed who keeps a range, or in which role.</summary>
+    /// <summary>The epoch of the last entry that changed a range's replicas or their roles.</summary>
     public Epoch Epoch { get; init; }
 
     /// <summary>
-    /// Of the last entry from which on replicas to come answer, too. What was sent by an earlier one is refused: it counts on the old replicas alone, and who reads from here on does not.
+    /// The lowest epoch under which a request may have been routed: the last one at which pending replicas began to serve. Older requests
+    /// are rejected, since they rely on the old replicas alone and new reads do not.
     /// </summary>
     public Epoch LeastPlaced { get; init; }
 
-    /// <summary>Null: nothing moves.</summary>
+    /// <summary>The ring change in progress; null if there is none.</summary>
     public RingChange? Change { get; init; }
 
-    /// <summary>Members that are to go. They keep and answer until others have what they have.</summary>
+    /// <summary>The members being removed. They keep serving their data until other nodes have it.</summary>
     public ImmutableSortedSet<NodeId> Leaving { get; init; } = [];
 
-    /// <summary>Those among <see cref="Leaving"/> that will not come back: what only they have is given up.</summary>
+    /// <summary>The <see cref="Leaving"/> members that are permanently dead. Data that only they have is given up.</summary>
     public ImmutableSortedSet<NodeId> Gone { get; init; } = [];
 
-    /// <summary>Of members that were started in another rack: the one that they will be in when rows have moved for it.</summary>
+    /// <summary>The new racks of members that were started in another rack. Each takes effect once the data has moved.</summary>
     public ImmutableSortedDictionary<NodeId, string> Racks { get; init; } = ImmutableSortedDictionary<NodeId, string>.Empty;
 
-    /// <summary>By keyspace, of those of which a range has moved.</summary>
+    /// <summary>The tenure map of each keyspace in which a range has moved.</summary>
     public ImmutableSortedDictionary<string, TenureMap> Tenures { get; init; } = ImmutableSortedDictionary.Create<string, TenureMap>(StringComparer.Ordinal);
 
-    /// <summary>Who keeps leader-based keyspaces; null: it follows from the tokens, since no range has ever moved.</summary>
+    /// <summary>The Raft groups of leader-based keyspaces; null while no range has ever moved and they follow from the tokens.</summary>
     public LeaderLayout? Leaders { get; init; }
 
-    /// <summary>Ranges are on their way to other replicas, though they may wait for somebody.</summary>
+    /// <summary>Whether any range is moving to other replicas, or is waiting for an absent node to do so.</summary>
     public bool IsMoving => Change is not null || IsHoldingBack;
 
-    /// <summary>Ranges have stayed where they were when others moved, and are to follow.</summary>
+    /// <summary>Whether some ranges were deferred in a ring change and still have to move.</summary>
     public bool IsHoldingBack => Tenures.Values.Any(static tenures => tenures.HeldBack.Any());
 
     public TenureMap TenuresOf(string keyspace) => Tenures.GetValueOrDefault(keyspace, TenureMap.First);

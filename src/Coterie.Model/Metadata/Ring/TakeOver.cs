@@ -6,39 +6,44 @@ using Coterie.Model.Ids;
 namespace Coterie.Model.Metadata.Ring;
 
 /// <summary>
-/// The voters cannot decide anything any more, since a majority of them is gone for good or has lost its votes: the members that remain go on without them. It takes the place of the next entry of the log, and all
-/// that remain must agree on it. See docs/decisions/0001-metadata-log.md.
+/// Forced recovery of the metadata log after a majority of voters is permanently dead or has lost its Paxos state. It replaces the next log
+/// entry, and all remaining members must agree to it. See docs/decisions/0001-metadata-log.md.
 /// </summary>
-/// <param name="Gone">Members that will not come back. They are removed, even if fewer nodes are left than there are to be copies.</param>
-/// <param name="Forgotten">Voters that remain, and do not know what they have promised and accepted.</param>
+/// <param name="Gone">The permanently dead members. They are removed even if fewer nodes remain than the replication factor needs.</param>
+/// <param name="Forgotten">The remaining voters that have lost their Paxos promises and accepted values.</param>
 public sealed record TakeOver(ImmutableSortedSet<NodeId> Gone, ImmutableSortedSet<NodeId> Forgotten) : MembershipChange
 {
-    /// <summary>More entries than those who are left behind can have decided on their own.</summary>
+    /// <summary>The epoch jump of a takeover: more entries than the excluded members can have decided on their own.</summary>
     private const long EpochsAhead = 1_000_000;
 
-    /// <summary>Votes on it are for an epoch that the log itself never comes to, so that they are not taken for votes on the next entry.</summary>
+    /// <summary>Takeover votes use an epoch this far ahead, which the log never reaches, to keep them apart from normal votes.</summary>
     private const long VotedAhead = 1L << 40;
 
-    /// <summary>Less than <see cref="EpochsAhead"/>, and never the same: if two parts of a cluster that are cut off from each other both go on alone, neither takes the other's entries for its own.</summary>
+    /// <summary>
+    /// A varying epoch offset below <see cref="EpochsAhead"/>. If both sides of a partition take over, neither mistakes the other's entries
+    /// for its own.
+    /// </summary>
     public long Tie { get; init; }
 
-    /// <summary>The epoch that is voted on when the remaining members take over after this one.</summary>
+    /// <summary>The epoch used for voting on a takeover that follows the given epoch.</summary>
     public static Epoch VotedAfter(Epoch last) => new(last.Value + VotedAhead);
 
-    /// <summary>The epoch after which the remaining members would take over; null: the votes are on an entry like any other.</summary>
+    /// <summary>The epoch that the takeover being voted on would follow; null if the vote is on an ordinary entry.</summary>
     public static Epoch? LastBefore(Epoch voted) => voted.Value >= VotedAhead ? new Epoch(voted.Value - VotedAhead) : null;
 
-    /// <summary>Whether others have taken over between the two.</summary>
+    /// <summary>Whether a takeover happened between the two epochs.</summary>
     public static bool IsBetween(Epoch before, Epoch after) => after.Value - before.Value >= EpochsAhead;
 
     public override MetadataChange At(DateTimeOffset now, Formats.FormatLevel level) => this with { Tie = now.UtcTicks / TimeSpan.TicksPerMicrosecond % EpochsAhead };
 
-    /// <summary>Those who must all agree.</summary>
-    public ImmutableArray<IPEndPoint> Remaining(ClusterMetadata metadata) => [.. metadata.Nodes.Values.Where(node => !Gone.Contains(node.Id) && !metadata.Ring.Gone.Contains(node.Id)).Select(static node => node.PeerAddress)];
+    /// <summary>The peer addresses of the remaining members, which must all agree.</summary>
+    public ImmutableArray<IPEndPoint> Remaining(ClusterMetadata metadata) =>
+        [.. metadata.Nodes.Values.Where(node => !Gone.Contains(node.Id) && !metadata.Ring.Gone.Contains(node.Id))
+        .Select(static node => node.PeerAddress)];
 
     public Epoch EpochAfter(Epoch last) => new(last.Value + EpochsAhead + Tie);
 
-    /// <summary>Why the remaining members must not take over; null: they may.</summary>
+    /// <summary>Returns why the takeover is not allowed; null if it is.</summary>
     public string? Problem(ClusterMetadata metadata)
     {
         var needed = ReplicaCounts.Majority(metadata.Voters.Length);

@@ -7,34 +7,37 @@ using Coterie.Model.Ids;
 namespace Coterie.Model.Metadata.Ring;
 
 /// <summary>
-/// The time in which the same nodes keep the same ranges. What is known about deletes belongs to one (<c>Coterie.Replica.Deletes</c>): a range that comes to nodes which
-/// keep others already has not been through the same exchanges, and must not be taken for one that has.
+/// A period during which the same nodes hold the same ranges. Tombstone GC state belongs to one tenure (<c>Coterie.Replica.Deletes</c>): a
+/// range that moves to nodes has not been through the same repair exchanges as their other ranges, and must not be treated as if it had.
 /// </summary>
-/// <param name="Name">Never given twice. 0: they have kept them ever since the cluster was formed, and are name enough.</param>
-/// <param name="Began">The epoch that began it.</param>
-/// <param name="Table">The first storage id that had not been given then.</param>
-/// <param name="Before">Those that came before for these ranges, the last first; not all of them, if there were many.</param>
-/// <param name="Joined">Who has come to these ranges, and when. All others have kept them from the beginning.</param>
+/// <param name="Name">
+/// A unique id. 0 if the replicas have held the ranges since bootstrap, in which case their node ids identify the tenure.
+/// </param>
+/// <param name="Began">The epoch at which the tenure began.</param>
+/// <param name="Table">The next unassigned storage id when the tenure began.</param>
+/// <param name="Before">The earlier tenures of these ranges, newest first; the oldest may be omitted.</param>
+/// <param name="Joined">The replicas that joined these ranges, and when. All others have held them from the start.</param>
 public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArray<PastTenure> Before, ImmutableSortedDictionary<NodeId, Joining> Joined)
 {
-    /// <summary>So many are remembered: a node that has been away for longer has its ranges filled anew.</summary>
+    /// <summary>The number of past tenures kept. A node that has missed more has its ranges refilled.</summary>
     public const int BeforeMax = 12;
 
     /// <summary>
-    /// Who keeps its ranges and who will, whatever the tokens say: when others moved, somebody did not answer without whom these cannot. Null: it follows from the tokens.
+    /// The current and pending replicas, overriding the tokens, if the move was deferred because a node was unreachable. Null if the tokens
+    /// determine them.
     /// </summary>
     public RangeKeepers? HeldBack { get; init; }
 
-    /// <summary>Of all ranges that have never moved.</summary>
+    /// <summary>The tenure of all ranges that have never moved.</summary>
     public static Tenure First { get; } = new(0, Epoch.Zero, 0, [], ImmutableSortedDictionary<NodeId, Joining>.Empty);
 
-    /// <summary>The name of those that have kept ranges ever since the cluster was formed.</summary>
-    /// <param name="nodes">In order of their ids.</param>
+    /// <summary>Computes the tenure id of replicas that have held their ranges since bootstrap.</summary>
+    /// <param name="nodes">The replicas, sorted by id.</param>
     public static UInt128 NameOf(IEnumerable<NodeId> nodes) => BinaryPrimitives.ReadUInt128BigEndian(XxHash128.Hash(Encoding.UTF8.GetBytes(string.Join(' ', nodes))));
 
-    /// <summary>Others keep these ranges from now on, or the same in another role.</summary>
-    /// <param name="epoch">Of the entry that says so.</param>
-    /// <param name="nextStorageId">Tables from this one on do not exist yet.</param>
+    /// <summary>Starts the next tenure, after the ranges' replicas or their roles have changed.</summary>
+    /// <param name="epoch">The epoch of the metadata entry that changes them.</param>
+    /// <param name="nextStorageId">The next unassigned storage id; tables from it on do not exist yet.</param>
     internal Tenure Next(Epoch epoch, uint nextStorageId, RangeKeepers before, RangeKeepers after)
     {
         var last = new PastTenure(Name == 0 ? NameOf(before.All) : Name, Began);
@@ -61,6 +64,6 @@ public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArra
 /// <summary>A <see cref="Tenure"/> that is over.</summary>
 public readonly record struct PastTenure(UInt128 Name, Epoch Began);
 
-/// <summary>When a node came to keep a range.</summary>
-/// <param name="Table">The first storage id that had not been given then: of tables from there on it has missed nothing.</param>
+/// <summary>When a node became a replica of a range.</summary>
+/// <param name="Table">The next unassigned storage id at that time. The node has missed no writes of tables from this id on.</param>
 public readonly record struct Joining(Epoch Epoch, uint Table);

@@ -3,11 +3,11 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>Has the tenures of all leaderless keyspaces follow their ranges. Keyspaces that are replicated alike share theirs.</summary>
+/// <summary>Updates the tenures of leaderless keyspaces as ranges move. Keyspaces with equal replication share tenures.</summary>
 internal static class TenureKeeping
 {
-    /// <summary>Others answer for some ranges from an entry on.</summary>
-    /// <param name="after">What it makes of the metadata, but for the tenures.</param>
+    /// <summary>Starts new tenures for the ranges whose replicas a metadata entry has changed.</summary>
+    /// <param name="after">The metadata after the entry, with the tenures not yet updated.</param>
     public static ClusterMetadata Moved(ClusterMetadata before, ClusterMetadata after) => after with
     {
         Ring = after.Ring with
@@ -20,7 +20,7 @@ internal static class TenureKeeping
         },
     };
 
-    /// <summary>A change of the ring ends: what is held back in it stays where it is, and what went to others in the place of somebody who is absent stays with them.</summary>
+    /// <summary>The tenures after a ring change: deferred ranges keep their replicas, and substitutes keep their ranges.</summary>
     public static ImmutableSortedDictionary<string, TenureMap> HoldingBack(ClusterMetadata metadata) => ForEach(
         metadata,
         keyspace => Ways.Of(metadata, keyspace),
@@ -30,7 +30,7 @@ internal static class TenureKeeping
         : range.Later is { } later ? RangeKeepers.Of(range with { Present = range.ToCome!, ToCome = later, Step = RingStep.Filling })
         : null;
 
-    /// <param name="key">What the result follows from.</param>
+    /// <param name="key">The cache key: all inputs that determine a keyspace's result.</param>
     private static ImmutableSortedDictionary<string, TenureMap> ForEach<TKey>(ClusterMetadata metadata, Func<KeyspaceSchema, TKey> key, Func<KeyspaceSchema, TenureMap> next)
         where TKey : notnull
     {
@@ -57,7 +57,7 @@ internal static class TenureKeeping
         return tenures.ToImmutable();
     }
 
-    /// <summary>All that says who keeps the ranges of one keyspace, and not those of another.</summary>
+    /// <summary>The keyspace-specific inputs that determine the replicas of its ranges.</summary>
     private sealed record Ways(TenureMap Tenures, ReplicationStrategy Present, ReplicationStrategy ToCome)
     {
         public static Ways Of(ClusterMetadata metadata, KeyspaceSchema keyspace) =>

@@ -4,14 +4,16 @@ using Coterie.Model.Ids;
 namespace Coterie.Model.Metadata.Ring;
 
 /// <summary>The <see cref="Tenure"/> of each range of a keyspace. Immutable.</summary>
-/// <param name="Spans">In order of tokens, each up to its end; neighbours differ, and the last ends with the ring. Empty: no range has ever moved.</param>
+/// <param name="Spans">
+/// The spans in token order, to the end of the ring; adjacent ones have different tenures. Empty if no range has ever moved.
+/// </param>
 public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
 {
     public static TenureMap First { get; } = new([]);
 
     public IEnumerable<Token> Ends => Spans.Select(static span => span.End);
 
-    /// <summary>The tenures of ranges that were held back when others moved.</summary>
+    /// <summary>The tenures of the ranges whose move was deferred.</summary>
     public IEnumerable<Tenure> HeldBack => Spans.Select(static span => span.Tenure).Where(static tenure => tenure.HeldBack is not null);
 
     public Tenure Of(Token token) => token.FindRange(Spans.AsSpan(), static span => span.End) is var at && at < Spans.Length ? Spans[at].Tenure : Tenure.First;
@@ -20,11 +22,11 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
 
     public override int GetHashCode() => Spans.Length;
 
-    /// <summary>After an entry: what others keep than before, or the same in another role, begins anew.</summary>
-    /// <param name="before">All ranges before it.</param>
-    /// <param name="after">All ranges after it, as far as who keeps them is concerned.</param>
-    /// <param name="epoch">Of the entry.</param>
-    /// <param name="nextStorageId">As of the entry.</param>
+    /// <summary>Computes the map after a metadata entry: a range whose replicas or their roles changed starts a new tenure.</summary>
+    /// <param name="before">All ranges before the entry.</param>
+    /// <param name="after">All ranges after the entry, with their new replicas but their old tenures.</param>
+    /// <param name="epoch">The entry's epoch.</param>
+    /// <param name="nextStorageId">The next unassigned storage id at that epoch.</param>
     internal static TenureMap After(IReadOnlyList<PlacedRange> before, IReadOnlyList<PlacedRange> after, Epoch epoch, uint nextStorageId)
     {
         var next = new Dictionary<(UInt128, RangeKeepers, RangeKeepers), Tenure>();
@@ -40,7 +42,7 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
             var tenure = now.Tenure;
             if (!from.Equals(to))
             {
-                // One for all ranges that have been together and stay so, and for no others.
+                // Ranges share a new tenure only if they shared the old one and make the same move.
                 var known = next.TryGetValue((tenure.Name, from, to), out var same);
                 tenure = known ? same! : next[(tenure.Name, from, to)] = tenure.Next(epoch, nextStorageId, from, to);
             }
@@ -59,5 +61,5 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
     }
 }
 
-/// <summary>The tokens up to <paramref name="End"/>, from where the span before it ends.</summary>
+/// <summary>A token range, from the previous span's end to <paramref name="End"/>, and its tenure.</summary>
 public readonly record struct TenureSpan(Token End, Tenure Tenure);
