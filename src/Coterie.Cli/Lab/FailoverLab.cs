@@ -1,41 +1,50 @@
 using System.Diagnostics;
 using System.Globalization;
+using Coterie.Host.Admin;
+using Coterie.Model.Consistency;
 using Coterie.Tools.Lab;
+using Coterie.WebConsole;
+using Coterie.WebConsole.Lab;
 
 namespace Coterie.Cli.Lab;
 
 /// <summary>
-/// Writes the same stream to a leaderless and to a leader-based keyspace while the node that leads is taken down again and again, and then looks for every
-/// write that was acknowledged. Both keyspaces feel the same fault of the same node, and so do conditional writes to the leaderless one. Beside them a few registers of each keyspace are read and written, and
-/// their histories must be linearizable.
+/// The scripted lab. It runs <see cref="LabStreams"/> and injects a fault into the leader in each round. At the end it verifies every
+/// acknowledged write, and checks that the history of each register is linearizable.
 /// </summary>
 internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Action<string> say)
 {
     private readonly long _began = Stopwatch.GetTimestamp();
-    private List<LabFault> _faults = [];
+    private List<LabRound> _faults = [];
 
-    /// <exception cref="IOException">A node did not do what it was told, or nobody answers.</exception>
+    /// <exception cref="IOException">A fault could not be injected or undone, or the cluster does not answer.</exception>
     public async Task<LabReport> RunAsync(CancellationToken cancellationToken)
     {
-        using var leaders = new LabLeaders(cluster);
-        await leaders.ReadyAsync(cancellationToken);
-        var tables = await LabTables.CreateAsync(cluster, settings, cancellationToken);
-        await leaders.LeaderAsync(cancellationToken);
-        var servers = cluster.Nodes.Select(static node => node.Cql).ToList();
+        using var leaders = new LabLeaders(AdminClient.UsualPatience, TimeProvider.System);
+        await leaders.ReadyAsync(cluster.Nodes, cancellationToken);
+        var servers = cluster.Nodes.Select(static node => node.Cql.Address).ToList();
+        var workload = settings.Workload.ToString().ToLowerInvariant();
+        var suffix = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         var load = new LabLoad(servers, settings.Rate);
-        await using var leaderless = new LabWrites(tables.Leaderless, load, _began);
-        await using var leaderBased = new LabWrites(tables.LeaderBased, load, _began);
-        await using var conditional = new LabWrites(tables.Conditional, load, _began);
-        LabWrites[] streams = [leaderless, leaderBased, conditional];
-        foreach (var stream in streams)
+        await using var streams = new LabStreams(settings.Workload, $"{workload}_{suffix}", $"conditional_{suffix}", load, _began)
         {
-            await stream.ConnectedAsync(servers.Count, cancellationToken);
-        }
+            Registers =
+            [
+                new($"{LabStreams.LeaderBasedKeyspace}.registers_{suffix}", servers, settings.RegisterReads),
+                new($"{LabStreams.LeaderlessKeyspace}.registers_{suffix}", servers, ConsistencyLevel.Serial, isLeaderless: true),
+            ],
+        };
+        await streams.CreateTablesAsync(servers[0], cancellationToken);
+        await leaders.LeaderAsync(cluster.Nodes, cancellationToken);
+        await streams.ConnectedAsync(servers.Count, cancellationToken);
 
         var offset = Stopwatch.GetElapsedTime(_began);
-        say(string.Create(CultureInfo.InvariantCulture, $"{settings.Rate:0} writes a second ({settings.Workload.ToString().ToLowerInvariant()}) to each keyspace at QUORUM, and as many conditional ones to the leaderless keyspace; {settings.Rounds} rounds"));
+        say(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{settings.Rate:0} writes a second ({workload}) to each keyspace at QUORUM, "
+            + $"and as many conditional ones to the leaderless keyspace; {settings.Rounds} rounds"));
         using var writing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var written = Task.WhenAll([.. streams.Select(stream => stream.RunAsync(writing.Token)), tables.Registers.RunAsync(writing.Token), tables.LeaderlessRegisters.RunAsync(writing.Token)]);
+        var written = streams.RunAsync(writing.Token);
         try
         {
             await RoundsAsync(leaders, streams, cancellationToken);
@@ -47,59 +56,65 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         }
 
         var end = Stopwatch.GetElapsedTime(_began);
-        _faults = [.. _faults.Select(fault => fault with { From = fault.From - offset, Back = fault.Back - offset, To = fault.To - offset })];
+        _faults = [.. _faults.Select(one => one with { From = one.From - offset, Back = one.Back - offset, To = one.To - offset })];
         var report = new LabReport(
             settings.Fault.Name(),
-            settings.Workload.ToString().ToLowerInvariant(),
+            workload,
             settings.Rounds,
             settings.Rate,
             Math.Round((end - offset).TotalSeconds, 2),
-            await ReadBackAsync(leaderless, "writes to the leaderless keyspace", offset, end, cancellationToken),
-            await ReadBackAsync(leaderBased, "writes to the leader-based keyspace", offset, end, cancellationToken),
-            await ReadBackAsync(conditional, "conditional writes to the leaderless keyspace", offset, end, cancellationToken),
-            HistoryOf(tables.Registers),
-            HistoryOf(tables.LeaderlessRegisters),
+            await ReadBackAsync(streams.Leaderless, "writes to the leaderless keyspace", offset, end, cancellationToken),
+            await ReadBackAsync(streams.LeaderBased, "writes to the leader-based keyspace", offset, end, cancellationToken),
+            await ReadBackAsync(streams.Conditional, "conditional writes to the leaderless keyspace", offset, end, cancellationToken),
+            HistoryOf(streams.Registers[0]),
+            HistoryOf(streams.Registers[1]),
             [.. _faults.Select(FaultReport.Of)]);
         if (report.IsRight && settings.Contact is not null)
         {
-            await tables.DropAsync(cluster.Nodes[0], cancellationToken);
+            await streams.DropTablesAsync(servers[0], cancellationToken);
         }
 
         return report;
     }
 
-    /// <summary>Times from when the writes began.</summary>
+    /// <summary>Makes the times count from the start of the writes.</summary>
     private static List<LabWrite> Shift(IReadOnlyList<LabWrite> writes, TimeSpan offset) =>
         [.. writes.Select(write => write with { Due = write.Due - offset, Ended = write.Ended - offset })];
 
-    private async Task RoundsAsync(LabLeaders leaders, LabWrites[] streams, CancellationToken cancellationToken)
+    private async Task RoundsAsync(LabLeaders leaders, LabStreams streams, CancellationToken cancellationToken)
     {
         await Task.Delay(LabFigures.Settling, cancellationToken);
         for (var round = 1; round <= settings.Rounds; round++)
         {
             await Task.Delay(settings.Calm, cancellationToken);
-            var victim = await leaders.LeaderAsync(cancellationToken);
+            var victim = await leaders.LeaderAsync(cluster.Nodes, cancellationToken);
             var from = Stopwatch.GetElapsedTime(_began);
             var back = await FaultAsync(victim, cancellationToken);
-            await leaders.ReadyAsync(cancellationToken);
-            var fault = new LabFault(round, victim.Cql.ToString(), from, back, Stopwatch.GetElapsedTime(_began));
+            await leaders.ReadyAsync(cluster.Nodes, cancellationToken);
+            var fault = new LabRound(round, victim.Cql.ToString(), from, back, Stopwatch.GetElapsedTime(_began));
             _faults.Add(fault);
-            Say(fault, [.. streams.Select(stream => Gap(stream, fault))]);
+            var gaps = streams.All.Select(stream => stream.Timeline.LongestGap(from, back).TotalMilliseconds).ToList();
+            say(string.Create(
+                CultureInfo.InvariantCulture,
+                $"round {round}: {fault.Node} was the leader and was {settings.Fault.Done()}, "
+                + $"ready again after {(fault.To - from).TotalSeconds:0.0} s; longest time without a write: "
+                + $"leaderless {gaps[0]:0} ms, leader-based {gaps[1]:0} ms, leaderless IF {gaps[2]:0} ms"));
             await Task.Delay(LabFigures.Settling, cancellationToken);
         }
 
         await Task.Delay(settings.Calm, cancellationToken);
     }
 
-    /// <returns>When the node was told to come back.</returns>
-    private async Task<TimeSpan> FaultAsync(LabTarget victim, CancellationToken cancellationToken)
+    /// <returns>When the fault was undone.</returns>
+    private async Task<TimeSpan> FaultAsync(ConsoleNode victim, CancellationToken cancellationToken)
     {
-        await (settings.Fault switch
+        var (inject, undo) = settings.Fault switch
         {
-            LabFaultKind.Kill => cluster.KillAsync(victim, cancellationToken),
-            LabFaultKind.Pause => cluster.PauseAsync(victim, cancellationToken),
-            _ => cluster.CutOffAsync(victim, cancellationToken),
-        });
+            LabFaultKind.Kill => (LabAction.Kill, LabAction.Start),
+            LabFaultKind.Pause => (LabAction.Pause, LabAction.Resume),
+            _ => (LabAction.CutOff, LabAction.Join),
+        };
+        await cluster.DoAsync(victim.Name, inject, cancellationToken);
         TimeSpan back;
         try
         {
@@ -108,32 +123,26 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         finally
         {
             back = Stopwatch.GetElapsedTime(_began);
-            await (settings.Fault switch
+
+            // A cancelled lab still undoes a pause or a partition, but does not restart a node.
+            if (undo != LabAction.Start || !cancellationToken.IsCancellationRequested)
             {
-                LabFaultKind.Kill => cancellationToken.IsCancellationRequested ? Task.CompletedTask : cluster.StartAsync(victim, cancellationToken),
-                LabFaultKind.Pause => cluster.ResumeAsync(victim, CancellationToken.None),
-                _ => cluster.HealAsync(victim, CancellationToken.None),
-            });
+                await cluster.DoAsync(victim.Name, undo, undo == LabAction.Start ? cancellationToken : CancellationToken.None);
+            }
         }
 
         return back;
     }
 
-    private static double Gap(LabWrites writes, LabFault fault) => LabFigures.LongestGap(
-        [.. writes.Written.Where(static write => write.Outcome == LabOutcome.Acknowledged).Select(static write => write.Ended).Order()], fault.From, fault.Back).TotalMilliseconds;
-
-    private void Say(LabFault fault, double[] gaps) => say(string.Create(
-        CultureInfo.InvariantCulture,
-        $"round {fault.Round}: {fault.Node} was the leader and was {settings.Fault.Done()}, ready again after {(fault.To - fault.From).TotalSeconds:0.0} s; longest time without a write: leaderless {gaps[0]:0} ms, leader-based {gaps[1]:0} ms, leaderless IF {gaps[2]:0} ms"));
-
-    /// <param name="offset">When the writes began; times in the report are from there.</param>
-    private async Task<KeyspaceReport> ReadBackAsync(LabWrites writes, string what, TimeSpan offset, TimeSpan end, CancellationToken cancellationToken)
+    /// <param name="offset">The start of the writes. Times in the report count from there.</param>
+    private async Task<LabFigures> ReadBackAsync(
+        LabStream stream, string what, TimeSpan offset, TimeSpan end, CancellationToken cancellationToken)
     {
-        say(string.Create(CultureInfo.InvariantCulture, $"verifying {writes.Written.Count:N0} {what} at QUORUM"));
-        var findings = await writes.CheckAsync(cancellationToken);
-        return KeyspaceReport.Of(LabFigures.Of(Shift(writes.Written, offset), _faults, end - offset), findings);
+        say(string.Create(CultureInfo.InvariantCulture, $"verifying {stream.Writes.Count:N0} {what} at QUORUM"));
+        var findings = await stream.CheckAsync(cancellationToken);
+        return LabFigures.Of(Shift(stream.Writes.Written, offset), _faults, end - offset).ForReport(findings);
     }
 
-    private HistoryReport HistoryOf(LabRegisters registers) =>
-        HistoryReport.Of(LabHistory.Of(registers.Calls, _began, [.. cluster.Nodes.Select(static node => node.Cql.ToString())]), registers.Reads);
+    private HistoryReport HistoryOf(LabRegisters registers) => HistoryReport.Of(
+        LabHistory.Of(registers.Calls, _began, [.. cluster.Nodes.Select(static node => node.Cql.ToString())]), registers.Reads);
 }

@@ -5,7 +5,7 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
 
-/// <summary>Says what a lab found: for people a timeline and a table, for programs one JSON object. With JSON, progress goes to standard error.</summary>
+/// <summary>Prints a lab's report as a timeline and a table, or as JSON. With JSON, progress goes to standard error.</summary>
 internal sealed class LabOutput(bool json)
 {
     private const int WidthMax = 100;
@@ -70,7 +70,7 @@ internal sealed class LabOutput(bool json)
             Row("p99.9 over all (ms)", static one => Time(one.P999Ms)),
         ];
 
-        string[] Row(string name, Func<KeyspaceReport, string> read) => [name, .. report.Streams.Select(stream => read(stream.Writes))];
+        string[] Row(string name, Func<LabFigures, string> read) => [name, .. report.Streams.Select(stream => read(stream.Writes))];
     }
 
     private static string Count(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
@@ -88,7 +88,7 @@ internal sealed class LabOutput(bool json)
 
     private static int Width(bool isTerminal) => isTerminal ? Math.Clamp((Console.WindowWidth - Margin) / 10 * 10, WidthLeast, WidthMax) : WidthMax;
 
-    private static void Complain(string name, KeyspaceReport report)
+    private static void Complain(string name, LabFigures report)
     {
         foreach (var (reason, count) in report.Reasons)
         {

@@ -1,10 +1,12 @@
 using System.Globalization;
 using System.Text;
+using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
 
 /// <summary>
-/// Draws a lab's report as SVG, for documents: a bar a second for each stream of writes, and the longest gap at each fault. Light or dark as the reader has it.
+/// Draws a lab's report as SVG: one bar per second for each stream, and the longest gap at each fault. The picture follows the reader's
+/// light or dark theme.
 /// </summary>
 internal sealed class LabPicture
 {
@@ -19,10 +21,12 @@ internal sealed class LabPicture
     private const double GapsHeight = 96;
     private const double DotsApart = 8;
 
-    /// <summary>What was due in a second fills so much of the height; the rest is for what was held up and came on top of it.</summary>
+    /// <summary>
+    /// The share of the height that the target rate fills. The rest leaves room for delayed writes that arrive in a burst.
+    /// </summary>
     private const double Full = 0.8;
 
-    /// <summary>Without variables, which some renderers do not know.</summary>
+    /// <summary>The style sheet uses no CSS variables, because some renderers do not support them.</summary>
     private const string Style = """
         <style>
           text { font: 13px system-ui, "DejaVu Sans", sans-serif; fill: #1f2933; }
@@ -37,7 +41,7 @@ internal sealed class LabPicture
         </style>
         """;
 
-    /// <summary>Of each stream of the report, in their order.</summary>
+    /// <summary>The CSS class of each stream, in the report's order.</summary>
     private static readonly string[] Styles = ["leaderless", "led", "agreed"];
 
     private readonly StringBuilder _svg = new();
@@ -113,7 +117,7 @@ internal sealed class LabPicture
         }
     }
 
-    private void Bars(double top, string name, string style, KeyspaceReport keyspace)
+    private void Bars(double top, string name, string style, LabFigures keyspace)
     {
         var bottom = top + BarsHeight;
         Text(Left - 14, top + 30, "end", name);
@@ -156,7 +160,7 @@ internal sealed class LabPicture
         {
             var middle = (At(_report.Faults[i].FromSeconds) + At(_report.Faults[i].BackSeconds)) / 2;
 
-            // Side by side, since the two without a leader are often alike.
+            // The dots are side by side, because the two leaderless streams often have the same gap.
             for (var stream = 0; stream < Styles.Length; stream++)
             {
                 Line($"""<circle class="{Styles[stream]}" cx="{middle + ((stream - 1) * DotsApart):0.0}" cy="{bottom - (GapsHeight * _report.Streams[stream].Writes.GapsMs[i] / most):0.0}" r="5"/>""");
@@ -175,7 +179,7 @@ internal sealed class LabPicture
         Text(Width - Right, GapsTop + GapsHeight + 38, "faint end", "seconds");
     }
 
-    /// <summary>The next of 1, 2 and 5 with zeros behind it.</summary>
+    /// <summary>Rounds up to 1, 2 or 5 times a power of ten.</summary>
     private static double Ceiling(double value)
     {
         var power = Math.Pow(10, Math.Floor(Math.Log10(Math.Max(1, value))));

@@ -1,19 +1,21 @@
 using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cli.Dev;
+using Coterie.Tools.Lab;
+using Coterie.WebConsole;
 
 namespace Coterie.Cli.Lab;
 
 /// <summary>
-/// Three nodes of the lab's own, in a temporary directory and on loopback addresses that nothing listens on. Removed at the end, unless somebody wants to
-/// look at what they hold.
+/// Three nodes that the lab starts in a temporary directory, on free loopback addresses. The directory is deleted at the end, unless <see
+/// cref="IsKept"/> is set.
 /// </summary>
 internal sealed class OwnLabCluster : ILabCluster
 {
     private const int NodeCount = 3;
     private const int PlacesTried = 20;
 
-    /// <summary>Away from where development clusters are.</summary>
+    /// <summary>This range does not overlap the addresses of development clusters.</summary>
     private static readonly IPAddress FirstAddress = IPAddress.Parse("127.0.40.1");
 
     private readonly ImmutableArray<DevNode> _plan;
@@ -24,17 +26,17 @@ internal sealed class OwnLabCluster : ILabCluster
         Directory = directory;
         _plan = plan;
         _processes = new NodeProcess?[plan.Length];
-        Nodes = [.. plan.Select(static node => new LabTarget(node.Name, node.Cql, node.Admin))];
+        Nodes = [.. plan.Select(static node => new ConsoleNode(node.Name, node.Cql, node.Admin))];
     }
 
-    public ImmutableArray<LabTarget> Nodes { get; }
+    public ImmutableArray<ConsoleNode> Nodes { get; }
 
     public string Directory { get; }
 
-    /// <summary>What the nodes hold stays, and their logs.</summary>
+    /// <summary>Whether the nodes' data and logs are kept.</summary>
     public bool IsKept { get; set; }
 
-    /// <exception cref="IOException">It did not come up.</exception>
+    /// <exception cref="IOException">The cluster did not start.</exception>
     public static async Task<OwnLabCluster> StartAsync(Action<string> say, CancellationToken cancellationToken)
     {
         var directory = System.IO.Directory.CreateTempSubdirectory("coterie-lab-").FullName;
@@ -51,7 +53,7 @@ internal sealed class OwnLabCluster : ILabCluster
                 cluster.Start(node);
             }
 
-            await new ReadyCheck(cluster._plan, node => cluster._processes[node.Index - 1] is { HasEnded: false } process ? process.Id : null, static _ => { }).RunAsync(cancellationToken);
+            await new ReadyCheck(cluster._plan, cluster.ProcessOf, static _ => { }).RunAsync(cancellationToken);
             say($"three nodes on {string.Join(", ", cluster.Nodes.Select(static node => node.Cql))}, in {directory}");
             return cluster;
         }
@@ -62,39 +64,33 @@ internal sealed class OwnLabCluster : ILabCluster
         }
     }
 
-    public async Task KillAsync(LabTarget node, CancellationToken cancellationToken)
+    public async Task DoAsync(string name, LabAction action, CancellationToken cancellationToken)
     {
-        if (Running(node) is { } process)
+        var node = _plan.First(one => one.Name == name);
+        var process = _processes[node.Index - 1];
+        switch (action)
         {
-            process.Kill();
-            await process.DisposeAsync();
-            _processes[Nodes.IndexOf(node)] = null;
-        }
-    }
+            case LabAction.Kill when process is not null:
+                process.Kill();
+                await process.DisposeAsync();
+                _processes[node.Index - 1] = null;
+                break;
+            case LabAction.Start:
+                Start(node);
+                break;
+            case LabAction.Pause or LabAction.Resume:
+                var signal = action == LabAction.Pause ? NodeSignal.Stop : NodeSignal.Continue;
+                NodeSignals.Send(process?.Id ?? throw new IOException($"{name} is not running"), signal);
+                break;
+            case LabAction.CutOff or LabAction.Join:
+                foreach (var other in _plan.Where(other => other.Name != name))
+                {
+                    await (action == LabAction.CutOff
+                        ? PrivateNetwork.CutAsync(node.Cql.Address, other.Cql.Address)
+                        : PrivateNetwork.HealAsync(node.Cql.Address, other.Cql.Address));
+                }
 
-    public Task StartAsync(LabTarget node, CancellationToken cancellationToken)
-    {
-        Start(_plan[Nodes.IndexOf(node)]);
-        return Task.CompletedTask;
-    }
-
-    public Task PauseAsync(LabTarget node, CancellationToken cancellationToken) => SignalAsync(node, NodeSignal.Stop);
-
-    public Task ResumeAsync(LabTarget node, CancellationToken cancellationToken) => SignalAsync(node, NodeSignal.Continue);
-
-    public async Task CutOffAsync(LabTarget node, CancellationToken cancellationToken)
-    {
-        foreach (var other in Nodes.Where(other => other != node))
-        {
-            await PrivateNetwork.CutAsync(node.Cql.Address, other.Cql.Address);
-        }
-    }
-
-    public async Task HealAsync(LabTarget node, CancellationToken cancellationToken)
-    {
-        foreach (var other in Nodes.Where(other => other != node))
-        {
-            await PrivateNetwork.HealAsync(node.Cql.Address, other.Cql.Address);
+                break;
         }
     }
 
@@ -102,7 +98,7 @@ internal sealed class OwnLabCluster : ILabCluster
     {
         foreach (var process in _processes)
         {
-            // Killed: nobody needs what they hold, and one that is paused would not drain.
+            // This kills the process. Its data is no longer needed, and a paused node could not drain.
             if (process is not null)
             {
                 await process.DisposeAsync();
@@ -131,13 +127,7 @@ internal sealed class OwnLabCluster : ILabCluster
         throw new IOException($"no loopback addresses are free for the lab's cluster; the last attempt: {problems[0]}");
     }
 
+    private int? ProcessOf(DevNode node) => _processes[node.Index - 1] is { HasEnded: false } process ? process.Id : null;
+
     private void Start(DevNode node) => _processes[node.Index - 1] = NodeProcess.Start(node);
-
-    private NodeProcess? Running(LabTarget node) => _processes[Nodes.IndexOf(node)];
-
-    private Task SignalAsync(LabTarget node, NodeSignal signal)
-    {
-        NodeSignals.Send(Running(node)?.Id ?? throw new IOException($"{node.Name} is not running"), signal);
-        return Task.CompletedTask;
-    }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Coterie.Tools.Lab;
 using Coterie.Tools.Workloads;
 using Coterie.WebConsole.Lab;
 using Microsoft.AspNetCore.Builder;
@@ -7,9 +8,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary>
-/// <c>/api/lab</c>: the lab for programs, where there is one. To look is free; to change anything takes the token of a page.
-/// </summary>
+/// <summary><c>/api/lab</c>: the lab's HTTP API, if the console has a lab. Only changes need a page token.</summary>
 internal static class LabApi
 {
     public const string State = "/api/lab";
@@ -65,7 +64,7 @@ internal static class LabApi
 
     private static Refusal? Conflict(string? problem) => problem is null ? null : new Refusal(StatusCodes.Status409Conflict, problem);
 
-    /// <summary>Words and not numbers.</summary>
+    /// <summary>Parses the lower-case name of a value, and refuses numbers.</summary>
     private static bool TryParse<TEnum>(string word, out TEnum value)
         where TEnum : struct, Enum
     {
@@ -87,7 +86,7 @@ internal static class LabApi
         };
     }
 
-    /// <param name="refusals">Besides what every change has: the status, and what it means.</param>
+    /// <param name="refusals">The error statuses of this change, with their meanings, besides those that every change has.</param>
     private static JsonObject DescribeChange(string id, string summary, (string Status, string Meaning)[] refusals, params JsonNode[] parameters)
     {
         var change = Describe(id, summary, parameters);
@@ -110,10 +109,10 @@ internal static class LabApi
         ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("The state of the lab", LabJson.Default.LabSnapshot) },
     };
 
-    /// <summary>Why something is not done.</summary>
+    /// <summary>The reason why a request is refused.</summary>
     private sealed record Refusal(int Status, string Reason);
 
-    /// <summary>Something that takes the token.</summary>
+    /// <summary>A request that needs the page token.</summary>
     private sealed record Change(ILabDesk Desk, Func<HttpContext, ILabDesk, Task<Refusal?>> Do)
     {
         public Task AnswerAsync(HttpContext context) => ChangeAsync(context, Desk, Do);

@@ -1,14 +1,15 @@
+using Coterie.Tools.Lab;
 using Coterie.Tools.Workloads;
 
 namespace Coterie.WebConsole.Lab;
 
-/// <summary>What the page and the API ask of the lab. What changes something answers with the reason why it was not done; null: it was.</summary>
+/// <summary>The lab as the page and the API use it. Each command returns the reason why it was refused, or null on success.</summary>
 public interface ILabDesk
 {
-    /// <summary>How it stands. Whoever asks counts as somebody who looks: nobody for a minute, and the writes end.</summary>
+    /// <summary>Returns the current state. The writes stop if the state is not requested for a minute.</summary>
     LabSnapshot Look();
 
-    /// <summary>The same for a first look: the nodes are not asked while nobody looks, so this waits until they have been.</summary>
+    /// <summary>Like <see cref="Look"/>, but first waits for a poll of the nodes, because an unwatched lab does not poll them.</summary>
     Task<LabSnapshot> LookAsync();
 
     Task<string?> StartAsync(WorkloadKind workload);
@@ -17,15 +18,4 @@ public interface ILabDesk
 
     /// <param name="node">The name of one of <see cref="LabSnapshot.Nodes"/>.</param>
     Task<string?> DoAsync(string node, LabAction action);
-}
-
-/// <summary>What can be done to a node.</summary>
-public enum LabAction
-{
-    Kill,
-    Pause,
-    Resume,
-    CutOff,
-    Join,
-    Start,
 }

@@ -1,13 +1,14 @@
 using System.Threading.Channels;
 using Coterie.Clients.Cql;
 using Coterie.Model.Threading;
+using Coterie.Tools.Lab;
 using Coterie.Tools.Workloads;
 
 namespace Coterie.WebConsole.Lab;
 
 /// <summary>
-/// The lab: at most one run of writes, and the nodes. All that changes something is done by one loop, one after another, and a second one looks at the nodes while
-/// somebody looks at the lab. Both begin with the console and not in a page, whose turn they would otherwise wait for.
+/// The interactive lab, with at most one run at a time. One loop executes the commands in order, and a second polls the nodes while the lab
+/// is watched. Both start with the console, so that they never wait for a page's dispatcher.
 /// </summary>
 internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 {
@@ -17,15 +18,18 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LookPatience = TimeSpan.FromSeconds(3);
 
-    /// <summary>So long without anybody who looks, and the writes end.</summary>
+    /// <summary>A node that answers more slowly counts as not ready until the next poll.</summary>
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>The writes stop when the state has not been requested for this long.</summary>
     private static readonly TimeSpan Unwatched = TimeSpan.FromMinutes(1);
 
-    /// <summary>A run remembers all of its writes, so it must end at some time.</summary>
+    /// <summary>A run keeps all of its writes in memory, so its length is limited.</summary>
     private static readonly TimeSpan RunMax = TimeSpan.FromMinutes(30);
 
     private readonly ILabNodes _nodes;
     private readonly TimeProvider _time;
-    private readonly LabLeaders _leaders = new();
+    private readonly LabLeaders _leaders;
     private readonly CancellationTokenSource _ending = new();
     private readonly Channel<(Func<Task<string?>> What, TaskCompletionSource<string?> Done)> _commands =
         Channel.CreateBounded<(Func<Task<string?>>, TaskCompletionSource<string?>)>(CommandsMax);
@@ -45,6 +49,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     {
         _nodes = nodes;
         _time = time;
+        _leaders = new LabLeaders(StatusTimeout, time);
         _looked = time.GetTimestamp();
         _loops = Task.WhenAll(ObeyAsync(), WatchAsync());
     }
@@ -63,11 +68,11 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
                 "",
                 _problem,
                 nodes,
-                _run?.Leaderless.Report(_run.Now) ?? LabStreamReport.Nothing,
-                _run?.LeaderBased.Report(_run.Now) ?? LabStreamReport.Nothing,
+                _run?.Streams.Leaderless.Report(_run.Now) ?? LabStreamReport.Nothing,
+                _run?.Streams.LeaderBased.Report(_run.Now) ?? LabStreamReport.Nothing,
                 faults)
             {
-                Conditional = _run?.Conditional.Report(_run.Now) ?? LabStreamReport.Nothing,
+                Conditional = _run?.Streams.Conditional.Report(_run.Now) ?? LabStreamReport.Nothing,
             };
             return snapshot with { Sentence = LabSentence.Of(snapshot) };
         }
@@ -103,7 +108,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, _ending.Token);
         try
         {
-            SetRun(await LabRun.StartAsync(workload, _nodes.Places, name => _nodes.StateOf(name) == LabProcess.Running, _time, either.Token), null);
+            SetRun(await LabRun.StartAsync(workload, _nodes, _time, either.Token), null);
             return null;
         }
         catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
@@ -134,15 +139,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
         Begin(node, action);
         try
         {
-            await (action switch
-            {
-                LabAction.Kill => _nodes.KillAsync(node),
-                LabAction.Pause => _nodes.PauseAsync(node),
-                LabAction.Resume => _nodes.ResumeAsync(node),
-                LabAction.CutOff => _nodes.CutOffAsync(node),
-                LabAction.Join => _nodes.JoinAsync(node),
-                _ => _nodes.StartAsync(node),
-            });
+            await _nodes.DoAsync(node, action, CancellationToken.None);
             return null;
         }
         catch (IOException e)
@@ -193,7 +190,9 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     private Task<string?> AskAsync(Func<Task<string?>> what)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        return _commands.Writer.TryWrite((what, done)) ? done.Task : Task.FromResult<string?>("The lab is busy. Try again in a moment.");
+        return _commands.Writer.TryWrite((what, done))
+            ? done.Task
+            : Task.FromResult<string?>("The lab is busy. Try again in a moment.");
     }
 
     private async Task ObeyAsync()
@@ -206,7 +205,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
             }
             catch (Exception e)
             {
-                // The one who asked gets it, and the next are served.
+                // The caller gets the exception, and the loop continues with the next command.
                 done.SetException(e);
             }
         }
@@ -233,7 +232,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
         }
     }
 
-    /// <param name="asked">When the nodes were asked, by the time of the run.</param>
+    /// <param name="asked">When the poll began, on the run's clock.</param>
     private void Note(Dictionary<string, LabHealth> health, int groups, TimeSpan? asked)
     {
         using (_gate.Enter())
@@ -253,7 +252,9 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
             var unwatched = _time.GetElapsedTime(_looked) > Unwatched;
             if (_run is { Phase: LabPhase.Writing } writing && (unwatched || writing.Now > RunMax))
             {
-                Stop(unwatched ? "The writes stopped because nobody was watching for a minute." : $"The writes stopped after {RunMax.TotalMinutes:0} minutes.");
+                Stop(unwatched
+                    ? "The writes stopped because nobody was watching for a minute."
+                    : $"The writes stopped after {RunMax.TotalMinutes:0} minutes.");
             }
 
             _asked.TrySetResult();
@@ -269,7 +270,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
     {
         if (run.Open(node) is { } open)
         {
-            // An answer to what was asked before says nothing of what came after.
+            // A poll that began before the fault cannot show that the node has recovered.
             if (state == LabProcess.Running && asked > open.From && health.TryGetValue(node, out var now) && now.IsReady)
             {
                 run.Close(node);
@@ -288,8 +289,10 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
             _changing.Add(node);
             if (action is LabAction.Kill or LabAction.Pause or LabAction.CutOff && _run is { Phase: LabPhase.Writing } run)
             {
-                // A node that was away already has led before that, if at all.
-                run.Begin(node, action switch { LabAction.Kill => "killed", LabAction.Pause => "paused", _ => "cut off" }, _nodes.StateOf(node) == LabProcess.Running && Leads(node) > 0);
+                var what = action switch { LabAction.Kill => "killed", LabAction.Pause => "paused", _ => "cut off" };
+
+                // A node that was already down does not count as a leader.
+                run.Begin(node, what, _nodes.StateOf(node) == LabProcess.Running && Leads(node) > 0);
             }
         }
     }
@@ -301,7 +304,7 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
             _changing.Remove(node);
             _seen[node] = _nodes.StateOf(node);
 
-            // What it said before is not true any more.
+            // The node's last status is out of date now.
             _health = _health.Where(one => one.Key != node).ToDictionary(StringComparer.Ordinal);
         }
     }
@@ -344,9 +347,9 @@ internal sealed class LabDesk : ILabDesk, IAsyncDisposable
 
     private static List<LabFaultReport> Faults(LabRun run)
     {
-        var leaderless = run.Leaderless.Timeline.CostsOf(run.Faults, run.Now);
-        var leaderBased = run.LeaderBased.Timeline.CostsOf(run.Faults, run.Now);
-        var conditional = run.Conditional.Timeline.CostsOf(run.Faults, run.Now);
+        var leaderless = run.Streams.Leaderless.Timeline.CostsOf(run.Faults, run.Now);
+        var leaderBased = run.Streams.LeaderBased.Timeline.CostsOf(run.Faults, run.Now);
+        var conditional = run.Streams.Conditional.Timeline.CostsOf(run.Faults, run.Now);
         return [.. run.Faults.Select((fault, place) => new LabFaultReport(
             fault.Node,
             fault.What,

@@ -2,24 +2,28 @@ using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole.Lab;
 
-/// <summary>What a node said when it was asked; null: it did not.</summary>
-/// <param name="IsAlone">It has been up for a while, and sees no majority of the nodes alive.</param>
-/// <param name="Leads">Groups that it leads, in the latest term that anyone has heard of.</param>
-internal readonly record struct LabHealth(bool IsReady, bool IsAlone, int Leads);
+/// <summary>The status of a node that answered.</summary>
+/// <param name="IsAlone">The node has been up for a while, and does not see a majority of the nodes as up.</param>
+/// <param name="Leads">The number of groups that the node leads in their latest known term.</param>
+public readonly record struct LabHealth(bool IsReady, bool IsAlone, int Leads);
 
-/// <summary>Asks the nodes at their admin addresses whether they serve clients, and who leads.</summary>
-internal sealed class LabLeaders : IDisposable
+/// <summary>Polls the nodes' admin addresses for readiness and group leadership. Both labs use it.</summary>
+/// <param name="timeout">The timeout of one request to a node.</param>
+public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposable
 {
-    /// <summary>A node that has just started has not heard from those that live yet.</summary>
+    /// <summary>A node that has been up for less than this may not have heard from its peers yet.</summary>
     private const double SettledSeconds = 5;
 
-    // Who takes longer is not well, and the next question comes soon.
-    private readonly AdminClient _admin = new(TimeSpan.FromSeconds(1));
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    /// <returns>Of each node, and how many groups there are.</returns>
-    public async Task<(Dictionary<string, LabHealth> Nodes, int Groups)> AskAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken)
+    private readonly AdminClient _admin = new(timeout);
+
+    /// <returns>The status of each node that answered, and the number of groups.</returns>
+    public async Task<(Dictionary<string, LabHealth> Nodes, int Groups)> AskAsync(
+        IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken)
     {
-        var reports = await Task.WhenAll(places.Select(place => ReportAsync(place, cancellationToken)));
+        var reports = await ReportsAsync(places, cancellationToken);
         var leaders = new GroupLeaders(reports.OfType<StatusReport>());
         var nodes = new Dictionary<string, LabHealth>(StringComparer.Ordinal);
         for (var i = 0; i < places.Count; i++)
@@ -33,20 +37,72 @@ internal sealed class LabLeaders : IDisposable
         return (nodes, leaders.Groups);
     }
 
-    public void Dispose() => _admin.Dispose();
+    /// <summary>Waits until the members of every group agree on its leader, and returns the node that leads the most groups.</summary>
+    /// <exception cref="IOException">They did not agree within a minute.</exception>
+    public async Task<ConsoleNode> LeaderAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken)
+    {
+        const string What = "every group has a leader that all its members know";
+        return AgreedLeader(places, await UntilAsync(places, What, all => AgreedLeader(places, all) is not null, cancellationToken))!;
+    }
 
-    private static bool IsAlone(StatusReport report) =>
-        !report.Ready && report.UptimeSeconds > SettledSeconds && 2 * report.Nodes.Count(static node => node.Up) <= report.Nodes.Count;
+    /// <summary>Waits until every node serves clients and sees all others as up.</summary>
+    /// <exception cref="IOException">That did not happen within a minute.</exception>
+    public Task ReadyAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken) => UntilAsync(
+        places,
+        "all nodes are ready and see each other",
+        static reports => reports.All(static report => report is { Ready: true } && report.Nodes.All(static node => node.Up)),
+        cancellationToken);
 
-    private async Task<StatusReport?> ReportAsync(ConsoleNode place, CancellationToken cancellationToken)
+    /// <returns>The node's status, or null if it does not answer.</returns>
+    public static async Task<StatusReport?> ReportAsync(AdminClient admin, ConsoleNode place, CancellationToken cancellationToken)
     {
         try
         {
-            return await _admin.GetAsync(place.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
+            return await admin.GetAsync(place.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
         }
         catch (IOException)
         {
             return null;
         }
     }
+
+    public void Dispose() => _admin.Dispose();
+
+    private static bool IsAlone(StatusReport report) =>
+        !report.Ready && report.UptimeSeconds > SettledSeconds && 2 * report.Nodes.Count(static node => node.Up) <= report.Nodes.Count;
+
+    private static ConsoleNode? AgreedLeader(IReadOnlyList<ConsoleNode> places, StatusReport?[] reports)
+    {
+        var groups = reports.SelectMany(static report => report?.Groups ?? []).GroupBy(static group => group.Id).ToList();
+        if (groups.Count == 0 || groups.Any(static members =>
+            members.Count() < members.First().Members.Count || members.Select(static member => member.Leader).Distinct().Count() != 1))
+        {
+            return null;
+        }
+
+        var most = groups.GroupBy(static members => members.First().Leader).MaxBy(static led => led.Count())!.Key;
+        var index = Array.FindIndex(reports, report => report?.Node == most);
+        return most is null || index < 0 ? null : places[index];
+    }
+
+    private async Task<StatusReport?[]> UntilAsync(
+        IReadOnlyList<ConsoleNode> places, string what, Func<StatusReport?[], bool> condition, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        StatusReport?[] reports;
+        while (!condition(reports = await ReportsAsync(places, cancellationToken)))
+        {
+            if (time.GetElapsedTime(started) >= WaitTimeout)
+            {
+                throw new IOException($"timed out after {WaitTimeout.TotalSeconds} s waiting until {what}");
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+
+        return reports;
+    }
+
+    private Task<StatusReport?[]> ReportsAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken) =>
+        Task.WhenAll(places.Select(place => ReportAsync(_admin, place, cancellationToken)));
 }

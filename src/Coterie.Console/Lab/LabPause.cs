@@ -1,6 +1,8 @@
+using Coterie.Tools.Lab;
+
 namespace Coterie.WebConsole.Lab;
 
-/// <summary>The colour of a time without an acknowledged write, by its length. The same for the large number, the timeline and the table of faults.</summary>
+/// <summary>The colour of a gap, by its length. The large number, the timeline and the table of faults all use it.</summary>
 internal static class LabPause
 {
     public const string Brief = "good";
@@ -11,7 +13,7 @@ internal static class LabPause
 
     public static double NoticeableMs => LabTimeline.GapDrawn.TotalMilliseconds;
 
-    /// <summary>A class of the style sheet. The length is rounded as it is shown, so that a number never contradicts the legend.</summary>
+    /// <summary>Returns a CSS class. The length is rounded as it is displayed, so that a number never contradicts the legend.</summary>
     public static string ClassOf(double milliseconds) => Math.Round(milliseconds) switch
     {
         >= OutageMs => Outage,

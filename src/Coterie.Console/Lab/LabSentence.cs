@@ -1,20 +1,23 @@
 using System.Globalization;
+using Coterie.Tools.Lab;
 
 namespace Coterie.WebConsole.Lab;
 
-/// <summary>What happens in the lab, in a sentence or three. It changes when something happens and not with every number, since it is also read out.</summary>
+/// <summary>
+/// Describes the lab's state in a few sentences. Screen readers read them out, so they change with events and not with every number.
+/// </summary>
 public static class LabSentence
 {
-    /// <summary>So long without an acknowledgement, and a keyspace is said to wait.</summary>
+    /// <summary>A keyspace is described as waiting after this long without an acknowledgement.</summary>
     private const double WaitsMs = 400;
 
-    /// <summary>What was acknowledged lately is of so many seconds, and not of the time before the last fault.</summary>
+    /// <summary>The window for recent writes. It never reaches back before the last fault.</summary>
     private const double LatelySeconds = 10;
 
-    /// <summary>With fewer outcomes nothing is said of them.</summary>
+    /// <summary>The fewest outcomes from which a share is reported.</summary>
     private const int OutcomesMin = LabRun.Rate / 2;
 
-    /// <summary>So many are in flight when nothing is wrong.</summary>
+    /// <summary>The number of writes in flight in a healthy cluster.</summary>
     private const int InFlightUsual = LabRun.Rate / 5;
 
     public static string Of(LabSnapshot lab) => lab.Phase switch
@@ -27,7 +30,7 @@ public static class LabSentence
             : $"{Away(lab)} Start the writes to see what that costs.",
     };
 
-    /// <summary>Which of the two takes no write at the moment.</summary>
+    /// <summary>Which of the two keyspaces currently acknowledges no writes.</summary>
     public static (bool Leaderless, bool LeaderBased) Waits(LabSnapshot lab) => lab.Phase == LabPhase.Writing
         ? (lab.Leaderless.CurrentGapMs > WaitsMs, lab.LeaderBased.CurrentGapMs > WaitsMs)
         : (false, false);
@@ -36,7 +39,7 @@ public static class LabSentence
 
     private static bool ConditionalWaits(LabSnapshot lab) => lab.Phase == LabPhase.Writing && lab.Conditional.CurrentGapMs > WaitsMs;
 
-    /// <summary>They are spoken of where they stop and other writes to their keyspace go on.</summary>
+    /// <summary>Conditional writes are mentioned only when they wait while other writes to their keyspace continue.</summary>
     private static string Conditional(LabSnapshot lab) => ConditionalWaits(lab) && !Waits(lab).Leaderless ? " Conditional writes to the leaderless keyspace are waiting." : "";
 
     private static string Writing(LabSnapshot lab)
@@ -55,7 +58,7 @@ public static class LabSentence
             return lab.Faults is [.., var last] ? $"{last.Node} is back. {Leader(lab)}{calm}" : $"{Leader(lab)}{calm}";
         }
 
-        if (lab.Nodes.Count > LabRun.Replicas)
+        if (lab.Nodes.Count > LabStreams.Replicas)
         {
             return OfMany(lab, away, waits);
         }
@@ -68,7 +71,7 @@ public static class LabSentence
         return OfOne(lab, waits);
     }
 
-    /// <summary>With more nodes than replicas some rows can be written and others cannot, so what was measured is said, and nothing is concluded.</summary>
+    /// <summary>With more nodes than replicas, only some rows may be writable, so the text reports only what was measured.</summary>
     private static string OfMany(LabSnapshot lab, int away, (bool Leaderless, bool LeaderBased) waits)
     {
         var fault = lab.Faults is [.., var last] ? last.From : 0;
@@ -98,7 +101,7 @@ public static class LabSentence
         return $"{Away(lab)} {why} {Share(leaderless)} of the leaderless and {Share(leaderBased)} of the leader-based writes were not acknowledged.{wait}";
     }
 
-    /// <summary>Which part of the writes since then was not acknowledged; null: there are too few to say.</summary>
+    /// <summary>The share of unacknowledged writes since the given time, or null if there are too few writes.</summary>
     private static double? Missing(LabStreamReport stream, double from)
     {
         var old = Math.Max(0, (int)Math.Ceiling(from * LabTimeline.BarsPerSecond) - stream.FirstBar);
@@ -107,7 +110,7 @@ public static class LabSentence
         return acknowledged + missing < OutcomesMin ? null : (double)missing / (acknowledged + missing);
     }
 
-    /// <summary>In words, which change less often than a number.</summary>
+    /// <summary>The share in words, which change less often than a number.</summary>
     private static string Share(double share) => share switch
     {
         0 => "none",
@@ -144,7 +147,7 @@ public static class LabSentence
         var leaderless = Waited(LabStreamKind.Leaderless);
         var conditional = Waited(LabStreamKind.Conditional);
 
-        // With several groups only the writes of those that it led have waited: together the others fill the gap.
+        // With several groups, only writes to the failed leader's groups waited. Writes to the other groups hide that gap.
         return lab.Nodes.Max(static node => node.Groups) > 1
             ? $"The leader, {fault.Node}, {did}. {Leader(lab)}Writes to its groups waited for an election. Longest pauses: leader-based {leaderBased}, leaderless {leaderless}, conditional {conditional}."
             : $"The leader, {fault.Node}, {did}. {Leader(lab)}Leader-based writes waited {leaderBased}, leaderless writes {leaderless}, conditional ones {conditional}.";
@@ -167,7 +170,7 @@ public static class LabSentence
             : $"Of {count} acknowledged writes, {findings.Sum(static one => one.Lost)} are lost, {findings.Sum(static one => one.Unread)} could not be read, and {findings.Sum(static one => one.Wrong)} should not be there.";
     }
 
-    /// <summary>With a space behind it; empty: nobody knows of a leader.</summary>
+    /// <summary>Names the leader, with a trailing space. The result is empty if no leader is known.</summary>
     private static string Leader(LabSnapshot lab)
     {
         var leader = lab.Nodes.Where(static node => node.Leads > 0).MaxBy(static node => node.Leads);

@@ -1,12 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Coterie.Tools.Lab;
 
 namespace Coterie.WebConsole.Lab;
 
 /// <summary>The lab at one moment. Times are seconds since the writes began.</summary>
-/// <param name="Sentence">What happens now, for people.</param>
-/// <param name="Workload">plain, carts or events; null: nothing was written yet.</param>
-/// <param name="Problem">Why the writes have ended by themselves; null: they have not.</param>
+/// <param name="Sentence">A description of the current state, for display.</param>
+/// <param name="Workload">plain, carts or events; null before the first run.</param>
+/// <param name="Problem">Why the writes stopped on their own, or null if they did not.</param>
 public sealed record LabSnapshot(
     LabPhase Phase,
     string? Workload,
@@ -18,7 +19,7 @@ public sealed record LabSnapshot(
     LabStreamReport LeaderBased,
     IReadOnlyList<LabFaultReport> Faults)
 {
-    /// <summary>Conditional writes to the leaderless keyspace, whose replicas agree on each.</summary>
+    /// <summary>Conditional writes to the leaderless keyspace. Its replicas reach consensus on each one.</summary>
     public LabStreamReport Conditional { get; init; } = LabStreamReport.Nothing;
 
     public LabStreamReport Of(LabStreamKind stream) => stream switch
@@ -28,7 +29,10 @@ public sealed record LabSnapshot(
         _ => Conditional,
     };
 
-    /// <summary>The fault for which is counted what a fault has cost: itself, or, if it came while an outage went on, the one before it, if that was longer.</summary>
+    /// <summary>
+    /// The fault that this fault's outage is charged to. If it began during an outage, that is the fault of the outage with the longest
+    /// gap; otherwise it is the fault itself.
+    /// </summary>
     public LabFaultReport Charged(LabFaultReport fault, LabStreamKind stream)
     {
         var charged = fault;
@@ -41,7 +45,7 @@ public sealed record LabSnapshot(
     }
 }
 
-/// <summary>What is written, and where.</summary>
+/// <summary>The three streams of writes.</summary>
 public enum LabStreamKind
 {
     Leaderless,
@@ -51,80 +55,44 @@ public enum LabStreamKind
     Conditional,
 }
 
-/// <summary>Where a run of writes is.</summary>
+/// <summary>The phase of a run.</summary>
 public enum LabPhase
 {
     Idle,
     Writing,
 
-    /// <summary>No more is written; what was acknowledged is looked for.</summary>
+    /// <summary>The writes have stopped, and the acknowledged ones are being verified.</summary>
     Checking,
     Done,
 }
 
-/// <param name="Leads">Groups of replicas that it leads.</param>
-/// <param name="Groups">Groups that there are.</param>
+/// <param name="Leads">The number of replica groups that the node leads.</param>
+/// <param name="Groups">The total number of groups.</param>
 public sealed record LabNodeReport(string Name, string Address, LabNodeState State, int Leads, int Groups);
 
-/// <summary>A node as somebody at the machine and the node itself say.</summary>
+/// <summary>The state of a node, from its process and its status report.</summary>
 public enum LabNodeState
 {
     Up,
 
-    /// <summary>It is up, and sees no majority of the nodes alive.</summary>
+    /// <summary>The node is up, but does not see a majority of the nodes as up.</summary>
     Alone,
 
-    /// <summary>Its process runs, and it does not serve clients.</summary>
+    /// <summary>The process runs, but does not serve clients yet.</summary>
     Starting,
     Paused,
 
-    /// <summary>It runs, and is cut off from the other nodes.</summary>
+    /// <summary>The process runs, but is cut off from the other nodes.</summary>
     CutOff,
     Dead,
 }
 
-/// <summary>One stream of writes.</summary>
-/// <param name="Waiting">Sent, and without an answer so far.</param>
-/// <param name="LongestGapMs">The longest time between two acknowledgements, from two seconds after the first on; it goes on counting while none comes.</param>
-/// <param name="CurrentGapMs">Since the last one.</param>
-/// <param name="FirstBar">The place of the first of the bars, each a tenth of a second.</param>
-/// <param name="Bars">Acknowledged in each.</param>
-/// <param name="RedBars">Failed or unknown in each.</param>
-/// <param name="Gaps">Times without an acknowledgement that are long enough to draw.</param>
-/// <param name="Finding">What was found of the acknowledged writes; null: not looked for yet.</param>
-public sealed record LabStreamReport(
-    long Acknowledged,
-    long Failed,
-    long Unknown,
-    long Waiting,
-    double LongestGapMs,
-    double CurrentGapMs,
-    int FirstBar,
-    IReadOnlyList<int> Bars,
-    IReadOnlyList<int> RedBars,
-    IReadOnlyList<LabGap> Gaps,
-    LabFinding? Finding)
-{
-    public static LabStreamReport Nothing { get; } = new(0, 0, 0, 0, 0, 0, 0, [], [], [], null);
-}
-
-/// <param name="To">Null: it goes on.</param>
-public sealed record LabGap(double From, double? To);
-
-/// <param name="Lost">Acknowledged, and not there as written.</param>
-/// <param name="Unread">Acknowledged, and the cluster does not say whether it is there.</param>
-/// <param name="Wrong">There, and must not be.</param>
-public sealed record LabFinding(long Lost, long Unread, long Wrong)
-{
-    public bool IsRight => Lost == 0 && Unread == 0 && Wrong == 0;
-}
-
-/// <param name="What">killed, paused, or died: that is by another hand.</param>
-/// <param name="Led">It led a group.</param>
-/// <param name="To">When it served clients again, or something else happened to it; null: neither yet.</param>
-/// <param name="LeaderlessGapMs">The longest time without an acknowledged write that is its doing.</param>
-/// <param name="LeaderlessInOutage">It came while an outage went on that is counted for a fault before it.</param>
-/// <param name="Next">What happened to the node next, before it served clients again; null: it came back, or is still away.</param>
+/// <param name="What">killed, paused, cut off, or died if the lab did not cause it.</param>
+/// <param name="Led">Whether the node led a group.</param>
+/// <param name="To">When the node served clients again or had another fault; null until then.</param>
+/// <param name="LeaderlessGapMs">The longest gap between acknowledged writes that is charged to this fault.</param>
+/// <param name="LeaderlessInOutage">The fault began during an outage that is charged to an earlier fault.</param>
+/// <param name="Next">The node's next fault, if that came before it served clients again; otherwise null.</param>
 public sealed record LabFaultReport(
     string Node,
     string What,
@@ -154,7 +122,7 @@ public sealed record LabFaultReport(
     };
 }
 
-/// <summary>Why something was not done.</summary>
+/// <summary>The reason why a request was refused.</summary>
 public sealed record LabProblem(string Problem);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]

@@ -1,9 +1,10 @@
+using Coterie.Tools.Lab;
 using Coterie.Tools.Workloads;
 using Coterie.WebConsole.Lab;
 
 namespace Coterie.WebConsole.Pages;
 
-/// <summary>The lab, live. The page only looks and asks: what runs belongs to the desk and goes on when the page is closed, for a minute.</summary>
+/// <summary>The lab page. The run belongs to <see cref="ILabDesk"/>, and continues for a minute after the page is closed.</summary>
 public sealed partial class LabPage
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(250);
@@ -31,7 +32,7 @@ public sealed partial class LabPage
             return;
         }
 
-        // The page is there at once, for the focus to go to its heading.
+        // The page renders at once, so that the focus can move to its heading.
         _lab = _desk.Look();
         _lab = await _desk.LookAsync();
     }
@@ -55,7 +56,7 @@ public sealed partial class LabPage
         }
         catch (OperationCanceledException)
         {
-            // The page is left.
+            // The user has left the page.
         }
     }
 

@@ -3,24 +3,23 @@ using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
 using Coterie.Model.Consistency;
+using Coterie.Tools.Lab;
 using Coterie.WebConsole.Lab;
 using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>
-/// Makes replicas of a table of its own differ, for real, so that one can watch what catches it. Only where the console is handed the nodes of a development cluster.
-/// </summary>
-/// <remarks>One thing at a time: what is asked for while another is under way is refused.</remarks>
+/// <summary>Makes the replicas of its own table diverge, to show which mechanism repairs them. It needs a development cluster.</summary>
+/// <remarks>It runs one action at a time, and refuses others meanwhile.</remarks>
 internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplicaTrees trees, TimeProvider time) : IRepairLab, IDisposable
 {
     public static TableName Table { get; } = new("coterie_lab_repair", "notes");
 
-    /// <summary>Some leaves of about 256 rows each: a tree with something to descend.</summary>
+    /// <summary>Enough rows for a tree with several leaves of about 256 rows each.</summary>
     private const int Rows = 2_000;
     private const int RowsPerBatch = 100;
 
-    /// <summary>From one row to the next that is made to differ: all over the table, and each once before any comes again.</summary>
+    /// <summary>The step between the rows that diverge. It spreads them over the table, and visits every row before it repeats.</summary>
     private const int RowStep = 797;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan CutPatience = TimeSpan.FromSeconds(15);
@@ -62,7 +61,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
             return "No node is waiting to be started.";
         }
 
-        await nodes.StartAsync(last.Node);
+        await nodes.DoAsync(last.Node, LabAction.Start, CancellationToken.None);
         return null;
     });
 
@@ -107,7 +106,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         }
     }
 
-    /// <summary>The keyspace, the table and its rows, as far as they are not there yet. At ALL: every replica begins with the same.</summary>
+    /// <summary>Creates the keyspace, table and rows if they are missing. It writes at ALL, so the replicas start out equal.</summary>
     private async Task PrepareAsync(CancellationToken cancellationToken)
     {
         await using var connection = await CqlClientConnection.ConnectAsync(nodes.Places[0].Cql, cancellationToken);
@@ -130,7 +129,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         await UntilCutAsync(cancellationToken);
     }
 
-    /// <summary>A table that has just been filled is one leaf, until its nodes have read it and cut it. If that takes long, it is one leaf for now.</summary>
+    /// <summary>Waits until the nodes have split the new table's tree into leaves. After a timeout it continues with one leaf.</summary>
     private async Task UntilCutAsync(CancellationToken cancellationToken)
     {
         var overview = await trees.OverviewAsync();
@@ -147,7 +146,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         }
     }
 
-    /// <summary>For read repair and the trees: no hint may be there before them.</summary>
+    /// <summary>Writes to one replica only. This leaves no hint, so read repair or anti-entropy must find the difference.</summary>
     private async Task<string> WriteAloneAsync(ConsoleNode node, string key, string value, CancellationToken cancellationToken)
     {
         var request = new DivergeRequest(Table.Keyspace, Table.Table, key, "note", value);
@@ -155,10 +154,10 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         return $"{node.Name} alone was sent a write to row {key}, through its admin address. No other replica got it, and there is no hint.";
     }
 
-    /// <summary>As it happens in life: a replica is away during a write.</summary>
+    /// <summary>Kills a replica and then writes, so that the replica misses the write.</summary>
     private async Task<string> MissAsync(ConsoleNode node, string key, string value, CancellationToken cancellationToken)
     {
-        await nodes.KillAsync(node.Name);
+        await nodes.DoAsync(node.Name, LabAction.Kill, CancellationToken.None);
         var outcome = await queries.AskAsync(new QueryRequest($"INSERT INTO {Table} (id, note) VALUES ('{key}', '{value}')", nameof(ConsistencyLevel.Quorum).ToUpperInvariant()), cancellationToken);
         return outcome.Problem is { } problem
             ? throw new IOException($"{node.Name} was killed, and the write failed: {problem.Message}")

@@ -9,11 +9,13 @@ using Coterie.Tools.Workloads;
 namespace Coterie.Tools.Lab;
 
 /// <summary>
-/// A few registers, rows of one table, that clients of every node read, write, and write under the condition that what they saw last is still there, while a lab goes on. Each client stays with its node, whatever is done to that, as one
-/// does that is cut off together with it; so a node that should not answer any more is asked. Every call is recorded, and the history of each register is looked at in the end.
+/// A few registers, stored as rows of one table, that clients read, write and compare-and-set during a lab. Each client uses one node
+/// throughout, so a node that is cut off still gets requests. Every call is recorded for the linearizability check.
 /// </summary>
-/// <param name="reads">The level of the reads; the writes are at QUORUM.</param>
-/// <param name="isLeaderless">Then all writes are conditional: others are ordered by their timestamps and not by agreement.</param>
+/// <param name="reads">The consistency level of the reads. Writes use QUORUM.</param>
+/// <param name="isLeaderless">
+/// If true, all writes are conditional, because plain writes are ordered by timestamp and not by consensus.
+/// </param>
 public sealed class LabRegisters(string table, IReadOnlyList<IPEndPoint> servers, ConsistencyLevel reads, bool isLeaderless = false)
 {
     public const int Count = 3;
@@ -31,14 +33,17 @@ public sealed class LabRegisters(string table, IReadOnlyList<IPEndPoint> servers
 
     public ConsistencyLevel Reads => reads;
 
+    public string Table => table;
+
     public string TableDefinition => $"CREATE TABLE {table} (id int PRIMARY KEY, value bigint)";
 
-    /// <summary>All that was answered, or may have been done.</summary>
+    /// <summary>The calls that were answered or may have been applied.</summary>
     public IReadOnlyList<LabCall> Calls => [.. _calls];
 
-    /// <summary>Reads and writes until it is told to stop, then waits for what is in flight.</summary>
+    /// <summary>Reads and writes until it is stopped, then waits for the calls in flight.</summary>
     public Task RunAsync(CancellationToken stop) =>
-        Task.WhenAll(Enumerable.Range(0, servers.Count * ClientsOfEach).Select(client => RunAsync(client % servers.Count, new Random(client), stop)));
+        Task.WhenAll(Enumerable.Range(0, servers.Count * ClientsOfEach)
+            .Select(client => RunAsync(client % servers.Count, new Random(client), stop)));
 
     private async Task RunAsync(int node, Random random, CancellationToken stop)
     {
@@ -61,7 +66,8 @@ public sealed class LabRegisters(string table, IReadOnlyList<IPEndPoint> servers
     {
         var value = Interlocked.Increment(ref _value);
         var called = Stopwatch.GetTimestamp();
-        var answer = await session.AskAsync(new WorkloadWrite(new CqlStatement(_insert, WireValue.Int(register), WireValue.Bigint(value))), ConsistencyLevel.Quorum);
+        var statement = new CqlStatement(_insert, WireValue.Int(register), WireValue.Bigint(value));
+        var answer = await session.AskAsync(new WorkloadWrite(statement), ConsistencyLevel.Quorum);
         Add(register, node, answer.Outcome, new RegisterCall(true, value, called, Stopwatch.GetTimestamp()), seen);
     }
 
@@ -96,7 +102,7 @@ public sealed class LabRegisters(string table, IReadOnlyList<IPEndPoint> servers
         }
     }
 
-    /// <summary>What the cluster says was not done is no part of the history: who reads it reads what nobody wrote.</summary>
+    /// <summary>Records a call. A write that failed is left out, so a read of its value shows up as a violation.</summary>
     private void Add(int register, int node, LabOutcome outcome, RegisterCall call, long[] seen)
     {
         if (outcome == LabOutcome.Acknowledged)

@@ -13,7 +13,7 @@ public sealed class LabPictureTests
     [Fact]
     public void A_bar_for_each_second_and_stream_and_red_where_writes_were_not_acknowledged()
     {
-        var picture = Draw("kill", [new LabFault(1, "a", Seconds(1.5), Seconds(2), Seconds(2.5))]);
+        var picture = Draw("kill", [new LabRound(1, "a", Seconds(1.5), Seconds(2), Seconds(2.5))]);
 
         Assert.Equal(1 + 3, Of(picture, "rect", "leaderless").Count);
         Assert.Equal(1 + 3, Of(picture, "rect", "led").Count);
@@ -58,7 +58,7 @@ public sealed class LabPictureTests
         Assert.DoesNotContain("url(", picture.ToString(), StringComparison.Ordinal);
     }
 
-    private static XDocument Draw(string fault, LabFault[] faults)
+    private static XDocument Draw(string fault, LabRound[] faults)
     {
         var writes = Enumerable.Range(0, 15).Select(i => new LabWrite(i, Seconds(i / 10.0), Seconds(i / 10.0), LabOutcome.Acknowledged, null)).ToList();
         var led = writes.Append(new LabWrite(15, Seconds(1.5), Seconds(1.9), LabOutcome.Failed, "Unavailable")).ToList();
@@ -68,9 +68,9 @@ public sealed class LabPictureTests
             faults.Length,
             10,
             3,
-            KeyspaceReport.Of(LabFigures.Of(writes, faults, Seconds(3)), new LabFindings()),
-            KeyspaceReport.Of(LabFigures.Of(led, faults, Seconds(3)), new LabFindings()),
-            KeyspaceReport.Of(LabFigures.Of(writes, faults, Seconds(3)), new LabFindings()),
+            LabFigures.Of(writes, faults, Seconds(3)).ForReport(new LabFindings()),
+            LabFigures.Of(led, faults, Seconds(3)).ForReport(new LabFindings()),
+            LabFigures.Of(writes, faults, Seconds(3)).ForReport(new LabFindings()),
             HistoryReport.Of(new LabHistory(0, 0, 0, []), ConsistencyLevel.Quorum),
             HistoryReport.Of(new LabHistory(0, 0, 0, []), ConsistencyLevel.Serial),
             [.. faults.Select(FaultReport.Of)])));

@@ -1,10 +1,11 @@
 using System.Net;
+using Coterie.Tools.Lab;
 using Coterie.Tools.Workloads;
 using Coterie.WebConsole.Lab;
 
 namespace Coterie.WebConsole.Tests.Lab;
 
-/// <summary>Three nodes that are nothing but their states.</summary>
+/// <summary>Three fake nodes that only keep their state.</summary>
 internal sealed class FakeNodes : ILabNodes
 {
     private readonly Dictionary<string, LabProcess> _states = [];
@@ -15,26 +16,21 @@ internal sealed class FakeNodes : ILabNodes
 
     public LabProcess StateOf(string name) => _states.GetValueOrDefault(name);
 
-    public Task KillAsync(string name) => Become(name, LabProcess.Dead);
-
-    public Task PauseAsync(string name) => Become(name, LabProcess.Paused);
-
-    public Task ResumeAsync(string name) => Become(name, LabProcess.Running);
-
-    public Task CutOffAsync(string name) => Become(name, LabProcess.CutOff);
-
-    public Task JoinAsync(string name) => Become(name, LabProcess.Running);
-
-    public Task StartAsync(string name) => name == "node3" ? throw new IOException("the disk is full") : Become(name, LabProcess.Running);
-
-    private Task Become(string name, LabProcess state)
+    public Task DoAsync(string name, LabAction action, CancellationToken cancellationToken)
     {
-        _states[name] = state;
+        _states[name] = action switch
+        {
+            LabAction.Kill => LabProcess.Dead,
+            LabAction.Pause => LabProcess.Paused,
+            LabAction.CutOff => LabProcess.CutOff,
+            LabAction.Start when name == "node3" => throw new IOException("the disk is full"),
+            _ => LabProcess.Running,
+        };
         return Task.CompletedTask;
     }
 }
 
-/// <summary>A lab that shows what a test wants it to, and remembers what it was asked.</summary>
+/// <summary>A fake lab that returns a given snapshot and records its commands.</summary>
 internal sealed class FakeDesk : ILabDesk
 {
     public LabSnapshot Snapshot { get; set; } = Labs.Calm();
@@ -62,10 +58,10 @@ internal sealed class FakeDesk : ILabDesk
 
 internal static class Labs
 {
-    /// <summary>All is well, and node2 leads.</summary>
+    /// <summary>A healthy cluster in which node2 is the leader.</summary>
     public static LabSnapshot Calm(LabPhase phase = LabPhase.Writing) => With(phase, LabNodeState.Up, 2, null);
 
-    /// <param name="second">How node2 is.</param>
+    /// <param name="second">The state of node2.</param>
     /// <param name="leader">The number of the node that leads; 0: none.</param>
     public static LabSnapshot With(LabPhase phase, LabNodeState second, int leader, LabFaultReport? fault, double waitsMs = 0)
     {

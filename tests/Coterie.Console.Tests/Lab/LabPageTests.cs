@@ -1,4 +1,5 @@
 using Bunit;
+using Coterie.Tools.Lab;
 using Coterie.WebConsole.Access;
 using Coterie.WebConsole.Lab;
 using Coterie.WebConsole.Pages;
@@ -135,7 +136,7 @@ public sealed class LabPageTests : BunitContext
         _desk.Refusal = "The writes cannot start: no node is running.";
         var page = Render<LabPage>();
 
-        // Within a turn of the page: between what is found and what is done to it the page may be drawn anew.
+        // This runs on the page's dispatcher, so that no render comes between finding an element and using it.
         await page.InvokeAsync(() => page.Find("#workload").Change("Carts"));
         await page.InvokeAsync(() => page.Find("#writes").Click());
 

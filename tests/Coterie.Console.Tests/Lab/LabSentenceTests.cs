@@ -1,3 +1,4 @@
+using Coterie.Tools.Lab;
 using Coterie.WebConsole.Lab;
 
 namespace Coterie.WebConsole.Tests.Lab;
@@ -47,7 +48,7 @@ public sealed class LabSentenceTests
     [Fact]
     public void With_more_nodes_than_replicas_it_says_what_was_measured_and_concludes_nothing_from_their_number()
     {
-        // Three of five are away, and rows with two of their replicas go on.
+        // Three of five nodes are down. Rows that still have two replicas can be written.
         Assert.Equal(
             "node1 is dead. node2 is dead. node3 is dead. Rows with two replicas down cannot be written. Recently, about half of the leaderless and about three quarters of the leader-based writes were not acknowledged.",
             LabSentence.Of(OfFive(3, 0.45, 0.7)));
@@ -111,8 +112,8 @@ public sealed class LabSentenceTests
 
     /// <summary>A hundred seconds after the start of writes to five nodes.</summary>
     /// <param name="away">How many of them are dead.</param>
-    /// <param name="leaderless">The part of the writes that failed in all of the last minute.</param>
-    /// <param name="fault">When the last of them went.</param>
+    /// <param name="leaderless">The share of the writes that failed during the last minute.</param>
+    /// <param name="fault">When the last of the nodes went down.</param>
     private static LabSnapshot OfFive(int away, double leaderless, double leaderBased, double leaderlessMs = 5, double leaderBasedMs = 5, double fault = 80)
     {
         var nodes = Enumerable.Range(1, 5).Select(i => new LabNodeReport($"node{i}", $"127.0.0.{i}:9042", i <= away ? LabNodeState.Dead : away > 2 ? LabNodeState.Alone : LabNodeState.Up, 0, 5));

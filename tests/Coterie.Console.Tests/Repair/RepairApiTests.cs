@@ -1,6 +1,7 @@
 using System.Net;
-using Coterie.WebConsole.Tests.Lab;
+using Coterie.Tools.Lab;
 using Coterie.WebConsole.Tests.Http;
+using Coterie.WebConsole.Tests.Lab;
 
 namespace Coterie.WebConsole.Tests.Repair;
 
@@ -63,11 +64,11 @@ public sealed class RepairApiTests : IAsyncLifetime
     [Fact]
     public async Task Nodes_that_are_away_cannot_be_made_to_differ()
     {
-        await _nodes.PauseAsync("node2");
+        await _nodes.DoAsync("node2", LabAction.Pause, CancellationToken.None);
         Assert.Equal(
             (HttpStatusCode.Conflict, "node2 is not running. Start it first."),
             await ProblemAsync("POST", "/api/repair/lab/diverge?net=trees", await _console.TokenAsync()));
-        await _nodes.ResumeAsync("node2");
+        await _nodes.DoAsync("node2", LabAction.Resume, CancellationToken.None);
         Assert.StartsWith("That could not be done: ", (await ProblemAsync("POST", "/api/repair/lab/diverge?net=trees", await _console.TokenAsync())).Problem, StringComparison.Ordinal);
         Assert.Null((await _console.SendAsync("GET", "/api/repair/lab", null)).Answer["divergence"]);
     }

@@ -1,7 +1,6 @@
 using Coterie.Tools.Lab;
-using Coterie.WebConsole.Lab;
 
-namespace Coterie.WebConsole.Tests.Lab;
+namespace Coterie.Tools.Tests.Lab;
 
 public sealed class LabTimelineTests
 {

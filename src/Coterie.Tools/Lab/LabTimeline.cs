@@ -1,28 +1,26 @@
 using Coterie.Model.Threading;
-using Coterie.Tools.Lab;
 
-namespace Coterie.WebConsole.Lab;
+namespace Coterie.Tools.Lab;
 
 /// <summary>
-/// What the writes to one keyspace have come to, moment by moment. Safe from any thread. Invariant: the times of acknowledgements never decrease, as their writes are
-/// added in the order of their ends.
+/// The outcomes of one stream's writes over time. It is thread-safe. Writes are added in the order in which they end, so the times of the
+/// acknowledgements are sorted. A gap is the time between two acknowledgements.
 /// </summary>
-internal sealed class LabTimeline
+public sealed class LabTimeline
 {
-    /// <summary>A minute of bars is shown.</summary>
+    /// <summary>A report has the bars of the last minute.</summary>
     public const int BarsShown = 600;
 
     public const int BarsPerSecond = 10;
 
-    /// <summary>Several times what passes between two writes when nothing is wrong.</summary>
+    /// <summary>The shortest gap that is drawn. It is several times the normal interval between writes.</summary>
     public static readonly TimeSpan GapDrawn = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan Bar = TimeSpan.FromSeconds(1) / BarsPerSecond;
 
-    /// <summary>So long after the first, connections, caches and code are still warming up, and the longest gap is not counted.</summary>
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2);
-
-    /// <summary>What begins later while a node is away is not its doing: the others have agreed on who leads, and nobody asks it any more.</summary>
+    /// <summary>
+    /// A gap that begins later than this after a fault is not charged to it. By then a new leader is elected, and clients avoid the node.
+    /// </summary>
     private static readonly TimeSpan FaultCounted = TimeSpan.FromSeconds(10);
 
     private readonly TrackedLock _gate = new();
@@ -34,7 +32,9 @@ internal sealed class LabTimeline
     private long _failed;
     private long _unknown;
 
-    /// <summary>A write that has ended. One that was not acknowledged is drawn when it was sent: that it failed may be known much later.</summary>
+    /// <summary>
+    /// Adds a write that has ended. An unacknowledged write counts at its due time, because its failure may be known much later.
+    /// </summary>
     public void Add(LabWrite write)
     {
         using (_gate.Enter())
@@ -60,17 +60,18 @@ internal sealed class LabTimeline
     }
 
     /// <param name="sent">How many writes were sent.</param>
-    /// <param name="now">Now; or when it ended.</param>
+    /// <param name="now">The current time, or the end of the run.</param>
     public LabStreamReport Report(long sent, TimeSpan now, LabFinding? finding)
     {
         using (_gate.Enter())
         {
-            // What is acknowledged after the end, since it was in flight, makes what passed until the end no shorter.
-            var until = CountUntil(now);
+            // Writes in flight may be acknowledged after the end. They must not shorten the gap that lasted until the end.
+            var until = CountUntil(_acknowledged, now);
             var last = until == 0 ? TimeSpan.Zero : _acknowledged[until - 1];
             var current = now - last;
             var first = Math.Max(0, (int)(now / Bar) - BarsShown + 1);
-            var gaps = _gaps.Where(gap => gap.To > first * Bar).Select(static gap => new LabGap(gap.From.TotalSeconds, gap.To.TotalSeconds)).ToList();
+            var gaps = _gaps.Where(gap => gap.To > first * Bar)
+                .Select(static gap => new LabGap(gap.From.TotalSeconds, gap.To.TotalSeconds)).ToList();
             if (current >= GapDrawn && until == _acknowledged.Count)
             {
                 gaps.Add(new LabGap(last.TotalSeconds, null));
@@ -91,9 +92,9 @@ internal sealed class LabTimeline
         }
     }
 
-    /// <summary>What each fault has cost so far: every gap is counted whole, and for one fault.</summary>
-    /// <param name="faults">In their order.</param>
-    /// <param name="now">Now; or when it ended. A gap that goes on ends here.</param>
+    /// <summary>The cost of each fault so far. Each gap is counted in full, and is charged to one fault.</summary>
+    /// <param name="faults">The faults in the order of their start.</param>
+    /// <param name="now">The current time, or the end of the run. An open gap ends here.</param>
     public IReadOnlyList<LabCost> CostsOf(IReadOnlyList<LabFault> faults, TimeSpan now)
     {
         using (_gate.Enter())
@@ -102,7 +103,28 @@ internal sealed class LabTimeline
         }
     }
 
-    /// <summary>Until when what begins is the doing of a fault: for a while, or until the node is back or something else happens.</summary>
+    /// <summary>The longest gap so far that overlaps the interval; see <see cref="LabFigures.LongestGap"/>.</summary>
+    public TimeSpan LongestGap(TimeSpan from, TimeSpan to)
+    {
+        using (_gate.Enter())
+        {
+            return LabFigures.LongestGap(_acknowledged, from, to);
+        }
+    }
+
+    /// <summary>The gaps between sorted acknowledgements, starting with the gap that contains <paramref name="from"/>.</summary>
+    /// <param name="start">The beginning of the gap before the first acknowledgement.</param>
+    /// <param name="end">The end of the gap after the last acknowledgement.</param>
+    internal static IEnumerable<(TimeSpan Begin, TimeSpan End)> Gaps(List<TimeSpan> times, TimeSpan from, TimeSpan start, TimeSpan end)
+    {
+        for (var i = CountUntil(times, from) - 1; i < times.Count; i++)
+        {
+            var begin = i < 0 ? start : times[i];
+            yield return (begin, i + 1 < times.Count ? times[i + 1] : Longer(end, begin));
+        }
+    }
+
+    /// <summary>The latest start of a gap that is charged to this fault. The node's return or the next fault makes it earlier.</summary>
     private static TimeSpan CountedUntil(IReadOnlyList<LabFault> faults, int place, TimeSpan now)
     {
         var fault = faults[place];
@@ -112,9 +134,10 @@ internal sealed class LabTimeline
 
     private static bool IsOfTheFaultBefore(IReadOnlyList<LabFault> faults, int place, TimeSpan begin, TimeSpan now) =>
         place > 0
-        && (begin <= faults[place - 1].From || (faults[place].From - begin >= GapDrawn && begin <= CountedUntil(faults, place - 1, now)));
+        && (begin <= faults[place - 1].From
+            || (faults[place].From - begin >= GapDrawn && begin <= CountedUntil(faults, place - 1, now)));
 
-    /// <summary>What went on for less than that had hardly begun when the next fault came, and is the doing of that one.</summary>
+    /// <summary>A gap that began just before the next fault, and outlasts its start, is charged to that fault.</summary>
     private static bool IsOfTheNextFault(IReadOnlyList<LabFault> faults, int place, TimeSpan begin, TimeSpan end) =>
         place + 1 < faults.Count && end > faults[place + 1].From && faults[place + 1].From - begin < GapDrawn;
 
@@ -128,15 +151,8 @@ internal sealed class LabTimeline
         var until = CountedUntil(faults, place, now);
         var longest = TimeSpan.Zero;
         var isInOutage = false;
-        for (var i = CountUntil(from) - 1; i < _acknowledged.Count; i++)
+        foreach (var (begin, end) in Gaps(_acknowledged, from, TimeSpan.Zero, now).TakeWhile(gap => gap.Begin <= Longer(from, until)))
         {
-            var begin = i < 0 ? TimeSpan.Zero : _acknowledged[i];
-            if (begin > Longer(from, until))
-            {
-                break;
-            }
-
-            var end = i + 1 < _acknowledged.Count ? _acknowledged[i + 1] : Longer(now, begin);
             if (begin <= from && IsOfTheFaultBefore(faults, place, begin, now))
             {
                 isInOutage = end - begin >= GapDrawn;
@@ -150,20 +166,20 @@ internal sealed class LabTimeline
         return new LabCost(longest, isInOutage);
     }
 
-    /// <summary>How many acknowledgements there were until then.</summary>
-    private int CountUntil(TimeSpan time)
+    /// <summary>The number of acknowledgements up to and including this time.</summary>
+    private static int CountUntil(List<TimeSpan> times, TimeSpan time)
     {
-        var place = _acknowledged.BinarySearch(time);
+        var place = times.BinarySearch(time);
         return place < 0 ? ~place : place + 1;
     }
 
     private void Acknowledge(TimeSpan at)
     {
-        // What passes until the first says how the writes began, and nothing of the cluster: it is counted while it lasts, and then forgotten.
+        // The wait for the first acknowledgement is startup time. It is reported only while it lasts.
         if (_acknowledged.Count > 0)
         {
             var gap = at - _acknowledged[^1];
-            if (at - _acknowledged[0] > Settling)
+            if (at - _acknowledged[0] > LabFigures.Settling)
             {
                 _longest = Longer(_longest, gap);
             }
@@ -178,7 +194,25 @@ internal sealed class LabTimeline
     }
 }
 
-/// <summary>What a fault has cost a keyspace.</summary>
-/// <param name="LongestGap">The longest time between two acknowledgements that is its doing.</param>
-/// <param name="IsInOutage">It came while an outage went on that is counted for a fault before it.</param>
-internal readonly record struct LabCost(TimeSpan LongestGap, bool IsInOutage);
+/// <summary>The cost of a fault to one stream.</summary>
+/// <param name="LongestGap">The longest gap that is charged to the fault.</param>
+/// <param name="IsInOutage">The fault began during an outage that is charged to an earlier fault.</param>
+public readonly record struct LabCost(TimeSpan LongestGap, bool IsInOutage);
+
+/// <summary>A fault of a node, injected or observed. Times count from the start of the writes.</summary>
+public sealed class LabFault(string node, string what, bool led, TimeSpan from)
+{
+    public string Node => node;
+
+    public string What => what;
+
+    public bool Led => led;
+
+    public TimeSpan From => from;
+
+    /// <summary>When the node served clients again or had another fault; null until then.</summary>
+    public TimeSpan? To { get; set; }
+
+    /// <summary>The node's next fault, if that came before it served clients again; otherwise null.</summary>
+    public string? Next { get; set; }
+}

@@ -1,7 +1,6 @@
-using Coterie.Cli.Lab;
 using Coterie.Tools.Lab;
 
-namespace Coterie.Cli.Tests.Lab;
+namespace Coterie.Tools.Tests.Lab;
 
 public sealed class LabFiguresTests
 {
@@ -62,7 +61,7 @@ public sealed class LabFiguresTests
                 Write(4, 13, 13.4), // Settling.
                 Write(5, 15, 15.03),
             ],
-            [new LabFault(1, "a", Seconds(10), Seconds(11), Seconds(12))],
+            [new LabRound(1, "a", Seconds(10), Seconds(11), Seconds(12))],
             End);
 
         Assert.Equal((10, 30), (Math.Round(figures.P50Ms, 3), Math.Round(figures.P99Ms, 3)));
@@ -74,13 +73,17 @@ public sealed class LabFiguresTests
     {
         var figures = LabFigures.Of(
             [Write(0, 3, 4), Write(1, 3, 6), Write(2, 8, 9), Write(3, 8, 9.5), Write(4, 13, 14), Write(5, 13, 19)],
-            [new LabFault(1, "a", Seconds(5), Seconds(5.5), Seconds(5.7)), new LabFault(2, "b", Seconds(9.2), Seconds(9.4), Seconds(10)), new LabFault(3, "c", Seconds(15), Seconds(16), Seconds(17))],
+            [
+                new LabRound(1, "a", Seconds(5), Seconds(5.5), Seconds(5.7)),
+                new LabRound(2, "b", Seconds(9.2), Seconds(9.4), Seconds(10)),
+                new LabRound(3, "c", Seconds(15), Seconds(16), Seconds(17)),
+            ],
             End);
 
         Assert.Equal([2_000, 500, 5_000], figures.GapsMs);
         Assert.Equal((2_000, 5_000), (figures.MedianGapMs, figures.LongestGapMs));
 
-        // The third came back in the quiet from 14 to 19.
+        // The third node recovered during the gap from 14 to 19.
         Assert.Equal(5_000, figures.ReturnGapMs);
     }
 
@@ -89,7 +92,7 @@ public sealed class LabFiguresTests
     {
         var figures = LabFigures.Of(
             [Write(0, 3, 4), Write(1, 3, 6), Write(2, 8, 9), Write(3, 8, 10)],
-            [new LabFault(1, "a", Seconds(5), Seconds(5.5), Seconds(5.7)), new LabFault(2, "b", Seconds(9.2), Seconds(9.4), Seconds(9.6))],
+            [new LabRound(1, "a", Seconds(5), Seconds(5.5), Seconds(5.7)), new LabRound(2, "b", Seconds(9.2), Seconds(9.4), Seconds(9.6))],
             End);
 
         Assert.Equal([2_000, 1_000], figures.GapsMs);
@@ -106,7 +109,7 @@ public sealed class LabFiguresTests
 
     private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
 
-    private static TimeSpan[] Times(params double[] seconds) => [.. seconds.Select(Seconds)];
+    private static List<TimeSpan> Times(params double[] seconds) => [.. seconds.Select(Seconds)];
 
     private static LabWrite Write(long key, double due, double ended, LabOutcome outcome = LabOutcome.Acknowledged, string? reason = null) =>
         new(key, Seconds(due), Seconds(ended), outcome, reason);
