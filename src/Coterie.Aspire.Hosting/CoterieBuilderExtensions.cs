@@ -8,17 +8,17 @@ using Microsoft.Extensions.Hosting;
 
 namespace Aspire.Hosting;
 
-/// <summary>Adds a Coterie cluster to an app host, and says what it is to be like.</summary>
+/// <summary>Extension methods that add a Coterie cluster to an app host and configure it.</summary>
 public static class CoterieBuilderExtensions
 {
     private const int NodesByDefault = 3;
 
-    /// <summary>They share the memory and the open files of one process.</summary>
+    /// <summary>The nodes share the memory and the open-file limit of one process.</summary>
     private const int NodesMax = 16;
 
     /// <summary>
-    /// Adds a cluster of three nodes, with health checks and a link to its console. The nodes run in the app host's process, on free loopback addresses, and their data goes
-    /// away with it.
+    /// Adds a three-node cluster with health checks and a link to its console. The nodes run in the app host's process on free loopback
+    /// addresses, and their data is deleted when it exits.
     /// </summary>
     /// <remarks>Publishing deploys no nodes. The connection string is then the secret parameter <c>NAME-connection-string</c>, for a cluster that you run yourself.</remarks>
     /// <example>
@@ -28,7 +28,7 @@ public static class CoterieBuilderExtensions
     /// </code>
     /// </example>
     /// <param name="builder">The application.</param>
-    /// <param name="name">Of the resource, and so of its connection string. The nodes are <c>NAME-node1</c>, <c>NAME-node2</c> and so on.</param>
+    /// <param name="name">The name of the resource and its connection string. Nodes are named <c>NAME-node1</c> and so on.</param>
     /// <returns>The cluster.</returns>
     public static IResourceBuilder<CoterieResource> AddCoterie(this IDistributedApplicationBuilder builder, [ResourceName] string name)
     {
@@ -53,7 +53,7 @@ public static class CoterieBuilderExtensions
         builder.Services.AddKeyedSingleton(resource, (services, _) => ActivatorUtilities.CreateInstance<ClusterRunner>(services, resource));
         builder.Services.AddSingleton<IHostedService>(services => ClusterRunner.Of(resource, services));
 
-        // Not before the application is built: WithNodes may still change who the nodes are.
+        // Deferred until the application is built, because WithNodes may still change the list of nodes.
         builder.Services.Configure<HealthCheckServiceOptions>(options =>
         {
             foreach (var one in resource.Nodes.Prepend<IResource>(resource))
@@ -101,7 +101,7 @@ public static class CoterieBuilderExtensions
 
     /// <summary>Keeps the data between runs of the app host. The directory then belongs to a cluster of this name and this number of nodes.</summary>
     /// <param name="builder">The cluster.</param>
-    /// <param name="path">A directory, which is made if it is not there. A relative path begins at the app host's project.</param>
+    /// <param name="path">A directory, created if missing. A relative path is resolved from the app host's project.</param>
     /// <returns>The cluster.</returns>
     public static IResourceBuilder<CoterieResource> WithDataDirectory(this IResourceBuilder<CoterieResource> builder, string path)
     {
@@ -116,7 +116,7 @@ public static class CoterieBuilderExtensions
     /// needs <c>IF NOT EXISTS</c>. Several files run in the order in which they were added. If a statement fails, the cluster fails to start.
     /// </summary>
     /// <param name="builder">The cluster.</param>
-    /// <param name="path">The file. A relative path begins at the app host's project.</param>
+    /// <param name="path">The file. A relative path is resolved from the app host's project.</param>
     /// <returns>The cluster.</returns>
     /// <exception cref="FileNotFoundException">There is no such file.</exception>
     public static IResourceBuilder<CoterieResource> WithInitScript(this IResourceBuilder<CoterieResource> builder, string path)

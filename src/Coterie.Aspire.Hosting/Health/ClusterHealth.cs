@@ -5,17 +5,16 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Coterie.AspireHosting.Health;
 
-/// <summary>The health checks of a cluster and of its nodes. Each asks the nodes at their admin addresses.</summary>
+/// <summary>Health checks for a cluster and its nodes. Each check queries the nodes' admin addresses.</summary>
 internal sealed class ClusterHealth(CoterieResource cluster) : IDisposable
 {
     private readonly AdminClient _admin = new();
 
-    /// <summary>In the order of the nodes; empty until they are chosen.</summary>
+    /// <summary>The nodes' admin addresses, in node order. Empty until addresses are assigned.</summary>
     public IReadOnlyList<IPEndPoint> AdminAddresses { get; set; } = [];
 
     public static string KeyOf(IResource resource) => $"{resource.Name}_check";
 
-    /// <param name="resource">The cluster, or one of its nodes.</param>
     public IHealthCheck CheckOf(IResource resource) => new Check(this, resource);
 
     public Task<NodeAnswer[]> AskAllAsync(CancellationToken cancellationToken) => Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node, cancellationToken)));

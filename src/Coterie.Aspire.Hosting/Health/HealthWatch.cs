@@ -3,12 +3,12 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Coterie.AspireHosting.Health;
 
-/// <summary>Keeps the health in the dashboard fresh. Aspire asks a healthy resource only twice a minute, and would show a cluster as healthy long after its nodes were stopped.</summary>
+/// <summary>Refreshes the dashboard's health, which would go stale: Aspire polls a healthy resource only twice a minute.</summary>
 internal sealed class HealthWatch(CoterieResource cluster, ClusterHealth health, ResourceNotificationService notifications)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Ends only by being cancelled.</summary>
+    /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(Interval);
@@ -30,7 +30,7 @@ internal sealed class HealthWatch(CoterieResource cluster, ClusterHealth health,
         var isShown = notifications.TryGetCurrentState(resource.Name, out var current)
             && current.Snapshot.HealthReports.Any(shown => (shown.Name, shown.Status, shown.Description) == (report.Name, report.Status, report.Description));
 
-        // The reports of checks that the user has added stay.
+        // Keep the reports of health checks that the user added.
         return isShown
             ? Task.CompletedTask
             : notifications.PublishUpdateAsync(resource, snapshot => snapshot.WithHealthReports([.. snapshot.HealthReports.Select(shown => shown.Name == report.Name ? report : shown)]));

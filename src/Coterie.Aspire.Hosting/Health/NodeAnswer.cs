@@ -2,9 +2,9 @@ using Coterie.Host.Admin;
 
 namespace Coterie.AspireHosting.Health;
 
-/// <summary>What a health check has learnt of one node.</summary>
-/// <param name="Problem">Why it cannot serve, as the rest of a sentence that begins with its name; null: it can.</param>
-/// <param name="SeesAll">It takes all other nodes for up.</param>
+/// <summary>The result of a health check on one node.</summary>
+/// <param name="Problem">Why the node cannot serve, worded to follow its name in a sentence. Null if it can.</param>
+/// <param name="SeesAll">True if the node considers all other nodes up.</param>
 internal sealed record NodeAnswer(string Name, string? Problem, bool SeesAll = false)
 {
     public static NodeAnswer Of(string name, StatusReport report) => report switch

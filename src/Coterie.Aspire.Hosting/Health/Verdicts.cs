@@ -2,13 +2,13 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Coterie.AspireHosting.Health;
 
-/// <summary>What the answers of nodes mean for health.</summary>
+/// <summary>Derives health check results from the nodes' status replies.</summary>
 internal static class Verdicts
 {
     public static HealthCheckResult OfNode(NodeAnswer node) =>
         node.Problem is null ? HealthCheckResult.Healthy($"{node.Name} serves clients") : HealthCheckResult.Unhealthy($"{node.Name} {node.Problem}");
 
-    /// <summary>Healthy: a request at ALL can succeed at any node. Degraded: most nodes serve.</summary>
+    /// <summary>Healthy if a request at ALL can succeed on any node; degraded if only a majority of nodes is serving.</summary>
     public static HealthCheckResult OfCluster(IReadOnlyList<NodeAnswer> nodes)
     {
         var problems = nodes.Where(static node => node.Problem is not null).Select(static node => $"{node.Name} {node.Problem}").ToList();

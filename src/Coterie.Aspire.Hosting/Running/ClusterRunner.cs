@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.AspireHosting.Running;
 
-/// <summary>The life of one cluster in the app host's process: starts its nodes and its console, and ends them after the resources that use them.</summary>
+/// <summary>Runs one cluster in the app host: starts its nodes and console, and stops them after the resources that use them.</summary>
 internal sealed class ClusterRunner(
     CoterieResource resource,
     IServiceProvider services,
@@ -33,11 +33,11 @@ internal sealed class ClusterRunner(
 
     public static ClusterRunner Of(CoterieResource resource, IServiceProvider services) => services.GetRequiredKeyedService<ClusterRunner>(resource);
 
-    /// <summary>Returns at once: other resources start meanwhile.</summary>
+    /// <summary>Starts the cluster in the background, so that other resources can start meanwhile.</summary>
     public void Begin() => _life = Task.Run(LiveAsync);
 
-    /// <summary>Does to a node what a command asks for.</summary>
-    /// <exception cref="InvalidOperationException">The cluster does not run.</exception>
+    /// <summary>Applies a dashboard command to a node.</summary>
+    /// <exception cref="InvalidOperationException">The cluster is not running.</exception>
     public async Task ChangeAsync(NodeResource node, Func<NodeRunner, CancellationToken, Task> change, CancellationToken cancellationToken)
     {
         if (!_isUp)
@@ -59,7 +59,7 @@ internal sealed class ClusterRunner(
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>By now Aspire has stopped the programs that may have had something left to write.</summary>
+    /// <summary>Stops the cluster. By this stage Aspire has stopped the programs that might still write to it.</summary>
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync();
@@ -90,7 +90,7 @@ internal sealed class ClusterRunner(
             resource.LocalConnectionString.Fail(e);
             _log.DidNotStart(resource.Name, e.Message);
 
-            // A test has no dashboard in which to read it.
+            // Also write to the host's log, because a test has no dashboard.
             hostLog.DidNotStart(resource.Name, e.Message);
         }
 
@@ -158,7 +158,7 @@ internal sealed class ClusterRunner(
                 }
                 catch
                 {
-                    // The others would wait for it.
+                    // Cancel the other nodes, which would otherwise wait for this one.
                     await patience.CancelAsync();
                     throw;
                 }

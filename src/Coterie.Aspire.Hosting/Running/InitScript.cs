@@ -4,7 +4,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.AspireHosting.Running;
 
-/// <summary>Runs a file of CQL on one connection, so that USE lasts, and stops at the first statement that fails.</summary>
+/// <summary>Runs a CQL file on one connection, so that USE stays in effect. Stops at the first failed statement.</summary>
 internal static class InitScript
 {
     /// <exception cref="InvalidOperationException">A statement failed; the message says which, and why.</exception>

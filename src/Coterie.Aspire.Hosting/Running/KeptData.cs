@@ -5,8 +5,11 @@ namespace Coterie.AspireHosting.Running;
 /// <summary>The directory in which a cluster keeps its data between runs.</summary>
 internal static class KeptData
 {
-    /// <summary>A cluster forms once. With fewer nodes it would lack rows, and further ones would wait for ever to form another.</summary>
-    /// <exception cref="InvalidOperationException">It holds a cluster of another size.</exception>
+    /// <summary>
+    /// Checks that the directory holds no cluster of another size. A cluster bootstraps only once: with fewer nodes, rows would be missing,
+    /// and extra nodes would wait forever to bootstrap another cluster.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The directory holds a cluster of another size.</exception>
     public static void EnsureFits(string directory, int nodes)
     {
         var kept = 0;

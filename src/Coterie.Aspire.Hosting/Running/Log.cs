@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.AspireHosting.Running;
 
-/// <summary>What the app host says of a cluster and its nodes.</summary>
+/// <summary>The app host's log messages about a cluster and its nodes.</summary>
 internal static partial class Log
 {
     [LoggerMessage(LogLevel.Information, "Ready: {ConnectionString}")]

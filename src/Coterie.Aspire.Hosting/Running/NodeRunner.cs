@@ -4,10 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.AspireHosting.Running;
 
-/// <summary>Starts and stops one node, and shows in the dashboard what it does.</summary>
+/// <summary>Starts and stops one node, and shows its state in the dashboard.</summary>
 internal sealed class NodeRunner(NodeResource resource, CoterieClusterNode node, ResourceNotificationService notifications, ILogger log)
 {
-    /// <summary>Completes when it serves clients.</summary>
+    /// <summary>Starts the node. Completes when the node is serving clients.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         if (node.IsRunning)
@@ -45,7 +45,7 @@ internal sealed class NodeRunner(NodeResource resource, CoterieClusterNode node,
         await notifications.PublishUpdateAsync(resource, static snapshot => snapshot with { State = KnownResourceStates.Running });
     }
 
-    /// <summary>What is in flight is answered first.</summary>
+    /// <summary>Stops the node after in-flight requests have been answered.</summary>
     public async Task StopAsync()
     {
         if (!node.IsRunning)

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.AspireHosting.Running;
 
-/// <summary>Leads all that a node or the console logs, from a level on, to the log of one resource in the dashboard.</summary>
+/// <summary>Forwards a node's or the console's logs, from a minimum level, to one resource's dashboard log.</summary>
 internal sealed class ResourceLogs(ILogger resource, LogLevel least) : ILoggerFactory, ILogger
 {
     public ILogger CreateLogger(string categoryName) =>
