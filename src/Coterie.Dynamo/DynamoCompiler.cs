@@ -5,19 +5,19 @@ using Coterie.Model;
 
 namespace Coterie.Dynamo;
 
-/// <summary>From a request of DynamoDB's API to a plan. Pure: the same request in the same scope gives the same plan on every node.</summary>
+/// <summary>Compiles a DynamoDB API request to a plan. Pure: the same request and scope give the same plan on every node.</summary>
 public static class DynamoCompiler
 {
-    /// <summary>Two levels of JSON for each of an item, and room for the request around it.</summary>
+    /// <summary>Two JSON levels for each nesting level of an item, plus room for the enclosing request.</summary>
     private const int JsonDepthMax = (2 * Limits.ItemDepthMax) + 16;
 
     private const int SmallBytesMax = 16 * 1024;
 
-    /// <summary>In the parsed document and the objects made from it.</summary>
+    /// <summary>The memory that one JSON token takes in the parsed document and the objects built from it.</summary>
     public const int TokenBytes = 80;
 
-    /// <param name="operation">Without the API's version before it: <c>PutItem</c>.</param>
-    /// <exception cref="DynamoException">The request is refused.</exception>
+    /// <param name="operation">The operation name without the API version prefix, such as <c>PutItem</c>.</param>
+    /// <exception cref="DynamoException">The request is rejected.</exception>
     public static DynamoPlan Compile(string operation, ReadOnlyMemory<byte> body, DynamoScope scope)
     {
         Func<Fields, DynamoScope, DynamoPlan> bind = operation switch
@@ -55,8 +55,8 @@ public static class DynamoCompiler
         return report is null or "NONE" ? plan : plan with { Report = report == "TOTAL" ? CapacityReport.Total : CapacityReport.Indexes };
     }
 
-    /// <summary>About how much memory compiling a large request takes, found without allocating any. 0 for a small one.</summary>
-    /// <exception cref="DynamoException">It has too many values for any node.</exception>
+    /// <summary>Estimates the memory needed to compile a large request, without allocating. Returns 0 for a small one.</summary>
+    /// <exception cref="DynamoException">The request has more JSON tokens than the limit allows.</exception>
     public static long MemoryFor(ReadOnlySpan<byte> body)
     {
         var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = JsonDepthMax });
@@ -70,7 +70,7 @@ public static class DynamoCompiler
         }
         catch (JsonException)
         {
-            // Compiling stops there too, and says why.
+            // Compilation fails at the same place and reports the error.
         }
 
         return tokens <= DynamoLimits.RequestTokensMax

@@ -3,7 +3,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo;
 
-/// <summary>An error as DynamoDB's clients know it. They decide by <see cref="Type"/> and <see cref="Status"/> what to throw, and whether to try again.</summary>
+/// <summary>A DynamoDB API error. Clients pick an exception, and whether to retry, by <see cref="Type"/> and status.</summary>
 public sealed class DynamoException(string type, string message, int status = 400) : Exception(message)
 {
     public const string ValidationType = "ValidationException";
@@ -18,16 +18,16 @@ public sealed class DynamoException(string type, string message, int status = 40
 
     public int Status => status;
 
-    /// <summary>What was there when a condition failed, if the request asked for it.</summary>
+    /// <summary>The item as it was when a condition failed, if the request asked for it.</summary>
     public Item? Item { get; init; }
 
-    /// <summary>Of a cancelled transaction, one for each action; null: nothing spoke against that one.</summary>
+    /// <summary>The cancellation reasons of a transaction, one per action. An entry is null if its action did not fail.</summary>
     public IReadOnlyList<DynamoException?>? Reasons { get; init; }
 
-    /// <summary>The same request may succeed in a moment.</summary>
+    /// <summary>True if retrying the same request shortly may succeed.</summary>
     public bool IsTransient => Status >= 500 || Type is ThrottlingType or ConflictType;
 
-    /// <summary>What a transaction's answer calls it.</summary>
+    /// <summary>The code for this error in a transaction's CancellationReasons.</summary>
     public string ReasonCode => Type switch
     {
         ConditionFailedType => "ConditionalCheckFailed",
@@ -35,17 +35,17 @@ public sealed class DynamoException(string type, string message, int status = 40
         _ => "ValidationError",
     };
 
-    /// <summary>Unlike other faults of a key, it refuses a transaction instead of cancelling it.</summary>
+    /// <summary>True for an empty key value. Unlike other key errors, it rejects a transaction instead of cancelling it.</summary>
     internal bool IsOfEmptyKey { get; private init; }
 
     public static DynamoException Validation(string message) => new(ValidationType, message);
 
     public static DynamoException EmptyKey(string reason) => new(ValidationType, $"One or more parameter values are not valid. {reason}") { IsOfEmptyKey = true };
 
-    /// <summary>The JSON is broken, or a value in it is of the wrong JSON type.</summary>
+    /// <summary>An error for malformed JSON, or for a value of the wrong JSON type.</summary>
     public static DynamoException Serialization(string message) => new("SerializationException", message);
 
-    /// <summary>DynamoDB has it, and Coterie does not.</summary>
+    /// <summary>An error for a DynamoDB feature that Coterie does not support.</summary>
     public static DynamoException NotSupported(string what, string instead) => Validation($"Coterie does not support {what}: {instead}");
 
     public static DynamoException NotFound(string table) => new(NotFoundType, $"Requested resource not found: Table: {Quoted.Of(table)} not found");
@@ -67,7 +67,7 @@ public sealed class DynamoException(string type, string message, int status = 40
 
     public static DynamoException Throttled(string message) => new(ThrottlingType, message);
 
-    /// <summary>A write may or may not have been applied.</summary>
+    /// <summary>An internal server error. A write may or may not have been applied.</summary>
     public static DynamoException Internal(string message) => new("InternalServerError", message, 500);
 
     public static DynamoException Unavailable(string message) => new("ServiceUnavailable", message, 503);

@@ -1,6 +1,6 @@
 namespace Coterie.Dynamo;
 
-/// <summary>DynamoDB's limits on requests, from "Constraints in Amazon DynamoDB" in its developer guide. Those on what is stored are in <see cref="Model.Limits"/>.</summary>
+/// <summary>Request limits from "Constraints in Amazon DynamoDB". Limits on stored data are in <see cref="Model.Limits"/>.</summary>
 public static class DynamoLimits
 {
     public const int RequestBytesMax = 16 * 1024 * 1024;
@@ -13,20 +13,20 @@ public static class DynamoLimits
 
     public const int AttributeNameBytesMax = 65_535;
 
-    /// <summary>Of tables, indexes, key attributes and placeholders.</summary>
+    /// <summary>The maximum length of table, index, key attribute and placeholder names.</summary>
     public const int NameLengthMax = 255;
 
     public const int ExpressionBytesMax = 4 * 1024;
 
-    /// <summary>Names, values and brackets in a request's JSON: enough for two of the densest items.</summary>
+    /// <summary>The maximum number of names, values and brackets in a request's JSON: enough for two of the densest items.</summary>
     public const int RequestTokensMax = 2_000_000;
 
-    /// <summary>Operators and functions in one expression.</summary>
+    /// <summary>The maximum number of operators and functions in one expression.</summary>
     public const int OperatorsMax = 300;
 
     public const int InOperandsMax = 100;
 
-    /// <summary>What Query and Scan read for one page, before any filter.</summary>
+    /// <summary>The maximum bytes that Query and Scan read for one page, before filtering.</summary>
     public const int PageBytesMax = 1024 * 1024;
 
     public const int SegmentsMax = 1_000_000;

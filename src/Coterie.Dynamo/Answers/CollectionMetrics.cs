@@ -4,7 +4,10 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Answers;
 
-/// <summary>What a write says of the partitions that it touched, if it is asked and their table has a local index. Partitions are not measured one by one, so the upper bound is the table's estimate.</summary>
+/// <summary>
+/// Writes ItemCollectionMetrics for the partitions that a write touched, if requested and the table has a local index. Partitions are not
+/// measured individually, so the upper bound is the table's size estimate.
+/// </summary>
 internal static class CollectionMetrics
 {
     private const string Property = "ItemCollectionMetrics";
@@ -19,7 +22,7 @@ internal static class CollectionMetrics
         }
     }
 
-    /// <summary>By table.</summary>
+    /// <summary>Writes the metrics of a batch or transaction, grouped by table.</summary>
     public static void WriteAll(Utf8JsonWriter writer, WritesPlan plan)
     {
         if (Reported(plan) is not { Length: > 0 } actions)
@@ -42,7 +45,7 @@ internal static class CollectionMetrics
         writer.WriteEndObject();
     }
 
-    /// <summary>One for each partition.</summary>
+    /// <summary>Returns the actions to report, one per partition.</summary>
     private static ItemAction[] Reported(WritesPlan plan) => plan.SizeOf is null ? []
         : [.. plan.Actions.Where(static action => action.Kind != ActionKind.Check && action.Table.Indexes.Any(static index => !index.Definition.IsGlobal))
             .DistinctBy(static action => action.Key.Row, Tables.RowKey.ByPartition)];

@@ -5,13 +5,13 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Answers;
 
-/// <summary>Units that a table, or one of its indexes, has spent.</summary>
-/// <param name="Index">Null: the table itself.</param>
+/// <summary>Capacity units consumed by a table or one of its indexes.</summary>
+/// <param name="Index">Null for the table itself.</param>
 internal readonly record struct Spent(DynamoTable Table, DynamoIndex? Index, double Units);
 
 /// <summary>
-/// The units that DynamoDB would count for the items of a request: one for each 4 KB read, half as many if any replica may answer, and one for each 1 KB written. In a transaction a table counts twice.
-/// Nothing is computed unless the request asks for them.
+/// Computes the capacity units that DynamoDB would charge: one per 4 KB read (half if eventually consistent) and one per 1 KB written.
+/// Table units count double in a transaction. Nothing is computed unless the request asks for it.
 /// </summary>
 internal static class ConsumedCapacity
 {
@@ -22,7 +22,7 @@ internal static class ConsumedCapacity
         yield return new Spent(read.Table, null, ReadUnits(item?.Size ?? 0, read.IsConsistent));
     }
 
-    /// <summary>An index counts what it projects of the whole page, and its table each item that is fetched for more.</summary>
+    /// <summary>An index is charged for its projection of the page, and its table for each item fetched from it.</summary>
     public static IEnumerable<Spent> OfPage(Page page)
     {
         var (table, index, _, isConsistent) = page.Plan;
@@ -33,7 +33,7 @@ internal static class ConsumedCapacity
         }
     }
 
-    /// <summary>An index counts if what it projects has changed, and twice if its key has.</summary>
+    /// <summary>An index is charged if its projected attributes changed, and twice if its key changed.</summary>
     public static IEnumerable<Spent> OfWrite(DynamoTable table, Item? before, Item? after)
     {
         yield return new Spent(table, null, Math.Max(1, Math.Max(WriteUnits(before), WriteUnits(after))));
@@ -48,7 +48,7 @@ internal static class ConsumedCapacity
         }
     }
 
-    /// <summary>Of a request to one table.</summary>
+    /// <summary>Writes the consumed capacity of a single-table request.</summary>
     public static void Write(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> parts)
     {
         if (plan.Report != CapacityReport.None)
@@ -58,7 +58,7 @@ internal static class ConsumedCapacity
         }
     }
 
-    /// <summary>Summed by table.</summary>
+    /// <summary>Writes the consumed capacity of a multi-table request, summed by table.</summary>
     public static void WriteAll(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> parts)
     {
         if (plan.Report == CapacityReport.None)
@@ -81,7 +81,7 @@ internal static class ConsumedCapacity
 
     private static void WriteTable(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> spent)
     {
-        // Only transactions say of which kind their units are.
+        // Only transactions report whether their units are read units or write units.
         var kind = plan is TransactGetPlan ? "ReadCapacityUnits" : plan is TransactWritePlan ? "WriteCapacityUnits" : null;
         var parts = spent.ToList();
         writer.WriteStartObject();

@@ -5,17 +5,17 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Answers;
 
-/// <summary>The HTTP status and the JSON of an answer.</summary>
+/// <summary>The HTTP status and JSON body of a response.</summary>
 public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body)
 {
     private const int Ok = 200;
 
     public bool IsSuccess => Status == Ok;
 
-    /// <summary>An operator should see it counted. A failed condition, also in a transaction, is an outcome, as in CQL.</summary>
+    /// <summary>True if this counts as an error in metrics. As in CQL, a failed condition does not, even in a transaction.</summary>
     public bool IsError { get; private init; }
 
-    /// <summary>As in DynamoDB, an operation on tables that has nothing to say sends no body.</summary>
+    /// <summary>Builds a success response. As in DynamoDB, a table operation with an empty result sends no body.</summary>
     public static DynamoAnswer Of(JsonObject answer) => answer.Count == 0 ? new DynamoAnswer(Ok, default) : Of(writer =>
     {
         foreach (var (name, value) in answer)
@@ -30,7 +30,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
         {
             writer.WriteString("__type", $"{NamespaceOf(error.Type)}#{error.Type}");
 
-            // DynamoDB's model spells it so for these, and some SDKs go by the model.
+            // DynamoDB's service model capitalizes "Message" for these errors, and some SDKs follow the model.
             writer.WriteString(error.Type is "TransactionCanceledException" or "IdempotentParameterMismatchException" or "TransactionInProgressException" ? "Message" : "message", error.Message);
             WriteShown(writer, error);
             if (error.Reasons is { } reasons)
@@ -40,7 +40,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
         },
         error.Status) with { IsError = (error.Reasons ?? [error]).Any(static reason => reason is { Type: not DynamoException.ConditionFailedType }) };
 
-    /// <param name="writeMembers">Writes what is inside the one object.</param>
+    /// <param name="writeMembers">Writes the members of the top-level JSON object.</param>
     internal static DynamoAnswer Of(Action<Utf8JsonWriter> writeMembers, int status = Ok)
     {
         var body = new ArrayBufferWriter<byte>();

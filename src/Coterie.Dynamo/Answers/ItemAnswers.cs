@@ -4,12 +4,12 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Answers;
 
-/// <summary>What became of one part of a batch.</summary>
-/// <param name="Item">What a read found; null: nothing.</param>
-/// <param name="IsProcessed">False: the client is to ask for it again.</param>
+/// <summary>The outcome of one part of a batch.</summary>
+/// <param name="Item">The item that a read found, or null.</param>
+/// <param name="IsProcessed">False if the client must retry this part.</param>
 public readonly record struct BatchPart(Item? Item, bool IsProcessed);
 
-/// <summary>The answers of the operations on items.</summary>
+/// <summary>Builds the responses of item operations.</summary>
 public static class ItemAnswers
 {
     public static DynamoAnswer Answer(this GetPlan plan, Item? item) => DynamoAnswer.Of(writer =>
@@ -22,7 +22,7 @@ public static class ItemAnswers
         ConsumedCapacity.Write(writer, plan, ConsumedCapacity.OfRead(plan.Read, item));
     });
 
-    /// <param name="before">Null also where nobody has looked.</param>
+    /// <param name="before">The item before the write. Null if it did not exist or was not read.</param>
     public static DynamoAnswer Answer(this WritePlan plan, Item? before, Item? after) => DynamoAnswer.Of(writer =>
     {
         if (plan.Action.Returned(before, after) is { } returned)
@@ -51,7 +51,7 @@ public static class ItemAnswers
         ConsumedCapacity.Write(writer, page.Plan, ConsumedCapacity.OfPage(page));
     });
 
-    /// <summary>What would make the answer too large is left unprocessed.</summary>
+    /// <summary>Builds the response. Items that would make it too large are reported as unprocessed.</summary>
     public static DynamoAnswer Answer(this BatchGetPlan plan, IReadOnlyList<BatchPart> parts) => DynamoAnswer.Of(writer =>
     {
         var bytes = 0;
@@ -133,7 +133,7 @@ public static class ItemAnswers
         CollectionMetrics.WriteAll(writer, plan);
     });
 
-    /// <summary>As far as the request alone tells.</summary>
+    /// <summary>Estimates the consumed capacity from the request alone, without the previous item.</summary>
     private static IEnumerable<Spent> SpentOn(ItemAction action) => ConsumedCapacity.OfWrite(action.Table, before: null, action.Item);
 
     private static void WriteItems(Utf8JsonWriter writer, string property, IEnumerable<Item> items)

@@ -5,10 +5,10 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Answers;
 
-/// <summary>What DescribeTable says of a table.</summary>
+/// <summary>Builds the table description that DescribeTable returns.</summary>
 public static class TableDescription
 {
-    /// <summary>The answer of CreateTable, UpdateTable and DeleteTable.</summary>
+    /// <summary>Builds the response of CreateTable, UpdateTable and DeleteTable.</summary>
     public static DynamoAnswer Changed(DynamoTable table, DynamoScope scope, bool isDeleted = false) => DynamoAnswer.Of(new JsonObject { ["TableDescription"] = Of(table, scope, isDeleted) });
 
     internal static JsonObject Of(DynamoTable table, DynamoScope scope, bool isDeleted = false)

@@ -5,7 +5,7 @@ using Coterie.Model.Items;
 namespace Coterie.Dynamo.Expressions;
 
 /// <summary>One step into a document: to a member of a map, or to an element of a list.</summary>
-/// <param name="Name">Null: it is the element at <paramref name="Index"/>.</param>
+/// <param name="Name">The map member's name. Null for the list element at <paramref name="Index"/>.</param>
 internal readonly record struct PathStep(string? Name, int Index = 0)
 {
     public ItemValue? In(ItemValue value) =>
@@ -16,8 +16,8 @@ internal readonly record struct PathStep(string? Name, int Index = 0)
     public override string ToString() => Name is null ? $"[{Index}]" : Quoted.Of(Name);
 }
 
-/// <summary>An attribute, or a place inside one: <c>home.rooms[1]</c>.</summary>
-/// <param name="Steps">The first is a name.</param>
+/// <summary>The path to an attribute, or to a value nested in one: <c>home.rooms[1]</c>.</summary>
+/// <param name="Steps">The steps of the path. The first is always an attribute name.</param>
 internal sealed record AttributePath(ImmutableArray<PathStep> Steps) : Operand
 {
     public AttributePath(string attribute)

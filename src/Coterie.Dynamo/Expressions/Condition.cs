@@ -3,13 +3,13 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Expressions;
 
-/// <summary>A condition, a filter or a condition on keys. Values of types that cannot be compared make it false, and never an error.</summary>
+/// <summary>A condition, filter or key condition. Comparing incompatible types yields false, never an error.</summary>
 internal abstract record Condition
 {
-    /// <summary>All that it reads of an item.</summary>
+    /// <summary>All attribute paths that the condition reads.</summary>
     public abstract IEnumerable<AttributePath> Paths { get; }
 
-    /// <param name="item">Empty where there is none.</param>
+    /// <param name="item">The item to test; empty if it does not exist.</param>
     public abstract bool Holds(Item item);
 }
 
@@ -50,7 +50,7 @@ internal enum Comparator : byte
     Exists,
 }
 
-/// <summary>An operator or a function that holds one operand against others. Made by <see cref="Of"/>.</summary>
+/// <summary>An operator or function that compares one operand with others. Created by <see cref="Of"/>.</summary>
 internal sealed record Comparison : Condition
 {
     private Comparison(Comparator comparator, Operand subject, ImmutableArray<Operand> others) => (Comparator, Subject, Others) = (comparator, subject, others);
@@ -63,8 +63,8 @@ internal sealed record Comparison : Condition
 
     public override IEnumerable<AttributePath> Paths => Others.Prepend(Subject).SelectMany(static operand => operand.Paths);
 
-    /// <summary>Refuses values in the request with which it could never hold.</summary>
-    /// <param name="invalid">Makes the error from its reason.</param>
+    /// <summary>Creates a comparison, rejecting request values with which it could never be true.</summary>
+    /// <param name="invalid">Creates the exception from a reason.</param>
     public static Comparison Of(Comparator comparator, Operand subject, ImmutableArray<Operand> others, Func<string, DynamoException> invalid)
     {
         var problem = others.Prepend(subject).OfType<Constant>().FirstOrDefault(constant => !Takes(comparator, constant.Value.Kind)) is { } misfit
@@ -76,7 +76,9 @@ internal sealed record Comparison : Condition
                 (Comparator.HasType, [Constant { Value: var type }]) when type.Kind != ItemKind.S || ItemKinds.Parse(type.Text) is null => "Invalid attribute type name found",
                 (Comparator.Between, [Constant low, Constant high]) when low.Value.Kind != high.Value.Kind => "The BETWEEN operator requires same data type for lower and upper bounds",
                 (Comparator.Between, [Constant low, Constant high]) when Order(low.Value, high.Value) > 0 => "The BETWEEN operator requires upper bound to be greater than or equal to lower bound",
-                (_, [AttributePath other]) when other.Equals(subject) => $"The first operand must be distinct from the remaining operands for this operator or function; operator: {NameOf(comparator)}, first operand: {other}",
+                (_, [AttributePath other]) when other.Equals(subject) =>
+                    "The first operand must be distinct from the remaining operands for this operator or function; "
+                    + $"operator: {NameOf(comparator)}, first operand: {other}",
                 _ => null,
             };
         return problem is null ? new Comparison(comparator, subject, others) : throw invalid(problem);
@@ -105,7 +107,7 @@ internal sealed record Comparison : Condition
         };
     }
 
-    /// <summary>As an expression writes it.</summary>
+    /// <summary>Returns the comparator as it is spelled in an expression.</summary>
     private static string NameOf(Comparator comparator) => comparator switch
     {
         Comparator.Equal => "=",
@@ -129,7 +131,7 @@ internal sealed record Comparison : Condition
         _ => true,
     };
 
-    /// <summary>Null: they have none.</summary>
+    /// <summary>Compares two values. Returns null unless they are scalars of the same type.</summary>
     private static int? Order(ItemValue left, ItemValue? right) => left.Kind == right?.Kind && left.Kind.IsScalar ? ItemValue.Order.Compare(left, right) : null;
 
     private static bool AreStrings(ItemValue left, ItemValue right) => left.Kind == right.Kind && left.Kind is ItemKind.S or ItemKind.B;

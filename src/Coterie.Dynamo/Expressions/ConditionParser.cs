@@ -1,12 +1,12 @@
 namespace Coterie.Dynamo.Expressions;
 
-/// <summary>Parses conditions, filters and conditions on keys. NOT binds more tightly than AND, and AND more tightly than OR.</summary>
+/// <summary>Parses conditions, filters and key conditions. NOT binds more tightly than AND, and AND more than OR.</summary>
 internal sealed class ConditionParser(ExpressionReader reader)
 {
     private static readonly (string Sign, Comparator Comparator)[] Signs =
         [("=", Comparator.Equal), ("<>", Comparator.Unequal), ("<", Comparator.Less), ("<=", Comparator.AtMost), (">", Comparator.Greater), (">=", Comparator.AtLeast)];
 
-    /// <summary>What the last pair of parentheses held.</summary>
+    /// <summary>The condition inside the most recently closed parentheses, used to detect redundant pairs.</summary>
     private Condition? _enclosed;
     private int _depth;
 

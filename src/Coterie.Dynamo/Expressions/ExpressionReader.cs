@@ -5,7 +5,7 @@ using Coterie.Model;
 
 namespace Coterie.Dynamo.Expressions;
 
-/// <summary>Reads an expression token by token, with what all kinds of expression have in common: paths, placeholders and the limits.</summary>
+/// <summary>Tokenizes an expression and handles what all expression kinds share: paths, placeholders and limits.</summary>
 internal sealed class ExpressionReader
 {
     private readonly string _parameter;
@@ -14,7 +14,7 @@ internal sealed class ExpressionReader
     private int _end;
     private int _operators;
 
-    /// <param name="parameter">The request's name for the expression.</param>
+    /// <param name="parameter">The name of the request parameter that contains the expression.</param>
     public ExpressionReader(string parameter, string text, Placeholders placeholders)
     {
         (_parameter, _text, _placeholders) = (parameter, text, placeholders);
@@ -30,15 +30,15 @@ internal sealed class ExpressionReader
         }
     }
 
-    /// <summary>Empty at the end.</summary>
+    /// <summary>The current token; empty at the end of the expression.</summary>
     public string Token { get; private set; } = "";
 
     public bool IsAtEnd => Token.Length == 0;
 
-    /// <summary>The token is the name of a function.</summary>
+    /// <summary>True if the current token is the name in a function call.</summary>
     public bool IsCall => IsName && _text.AsSpan(_end).TrimStart() is ['(', ..];
 
-    /// <summary>The token opens a pair of parentheses, and this is the token after the pair; empty: there is none.</summary>
+    /// <summary>The token after the ")" that matches the current "(" token. Empty if there is none.</summary>
     public ReadOnlySpan<char> AfterParentheses
     {
         get
@@ -59,7 +59,7 @@ internal sealed class ExpressionReader
 
     public DynamoException SyntaxError() => Invalid($"Syntax error; token: \"{(IsAtEnd ? "<EOF>" : Quoted.Of(Token))}\"");
 
-    /// <summary>Takes a sign, or a keyword in any case, if it is next.</summary>
+    /// <summary>Consumes the given symbol or case-insensitive keyword if it is the current token.</summary>
     public bool TryTake(string token)
     {
         var isNext = Token.Equals(token, StringComparison.OrdinalIgnoreCase);
@@ -71,7 +71,7 @@ internal sealed class ExpressionReader
         return isNext;
     }
 
-    /// <summary>The same, and counts it against the limit.</summary>
+    /// <summary>Like <see cref="TryTake"/>, but also counts the token against the operator limit.</summary>
     public bool TryTakeOperator(string token) =>
         TryTake(token) && (++_operators <= DynamoLimits.OperatorsMax ? true : throw Invalid($"The expression contains too many operators; operator count: {_operators}"));
 
@@ -83,10 +83,10 @@ internal sealed class ExpressionReader
         }
     }
 
-    /// <summary>What has been read, if it is the whole expression.</summary>
+    /// <summary>Returns the parsed value if the whole expression has been consumed; otherwise throws a syntax error.</summary>
     public T AtEnd<T>(T read) => IsAtEnd ? read : throw SyntaxError();
 
-    /// <summary>One or more, with commas between them.</summary>
+    /// <summary>Parses a comma-separated list of one or more elements.</summary>
     public ImmutableArray<T> List<T>(Func<T> read)
     {
         var all = ImmutableArray.CreateBuilder<T>();
@@ -98,7 +98,7 @@ internal sealed class ExpressionReader
         return all.DrainToImmutable();
     }
 
-    /// <summary>The name of a function and its arguments.</summary>
+    /// <summary>Parses a function call and returns its arguments.</summary>
     public ImmutableArray<Operand> Call(int count, Func<Operand> readArgument)
     {
         var name = Token;
@@ -154,7 +154,7 @@ internal sealed class ExpressionReader
 
     private void Advance() => Token = NextToken(ref _end).ToString();
 
-    /// <param name="end">Of the token before it, and then its own.</param>
+    /// <param name="end">On entry, the end offset of the previous token; on return, that of the returned token.</param>
     private ReadOnlySpan<char> NextToken(scoped ref int end)
     {
         var rest = _text.AsSpan(end).TrimStart(" \t\r\n");

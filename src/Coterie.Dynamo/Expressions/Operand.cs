@@ -5,15 +5,15 @@ namespace Coterie.Dynamo.Expressions;
 /// <summary>A part of an expression that has a value.</summary>
 internal abstract record Operand
 {
-    /// <summary>All that it reads of an item.</summary>
+    /// <summary>All attribute paths that the operand reads.</summary>
     public abstract IEnumerable<AttributePath> Paths { get; }
 
-    /// <summary>Null: the item has nothing there.</summary>
-    /// <exception cref="DynamoException">It is part of an update, and the item does not fit it.</exception>
+    /// <summary>Evaluates the operand. Returns null if the item has no such value.</summary>
+    /// <exception cref="DynamoException">In an update, the item lacks an attribute or has one of the wrong type or size.</exception>
     public abstract ItemValue? Evaluate(Item item);
 
-    /// <summary>In an update, where a missing value or one of another type is an error.</summary>
-    /// <param name="kind">Null: any.</param>
+    /// <summary>Evaluates the operand for an update, where a missing or wrongly typed value is an error.</summary>
+    /// <param name="kind">The required type, or null for any.</param>
     public ItemValue Require(Item item, ItemKind? kind = null) => Evaluate(item) is not { } value
         ? throw DynamoException.Validation("The provided expression refers to an attribute that does not exist in the item")
         : Require(value, kind ?? value.Kind);
@@ -54,7 +54,10 @@ internal sealed record ListAppend(Operand First, Operand Second) : Operand
 {
     public override IEnumerable<AttributePath> Paths => First.Paths.Concat(Second.Paths);
 
-    /// <summary>Each element counts a byte at least, so a longer list fits no item. Calls inside calls would otherwise multiply a list by hundreds.</summary>
+    /// <summary>
+    /// Concatenates the lists, up to one element per byte of the item size limit, as no longer list fits an item. Without this cap, nested
+    /// calls could multiply a list by hundreds.
+    /// </summary>
     public override ItemValue Evaluate(Item item) => First.Require(item, ItemKind.L).Elements.AddRange(Second.Require(item, ItemKind.L).Elements) is { Length: <= DynamoLimits.ItemBytesMax } both
         ? ItemValue.OfList(both)
         : throw Update.TooLarge();

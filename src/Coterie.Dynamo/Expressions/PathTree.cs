@@ -2,24 +2,24 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Expressions;
 
-/// <summary>The paths of one expression, of which none may lie inside another. As a tree they are followed through an item in one pass.</summary>
+/// <summary>The non-overlapping paths of one expression, as a tree, so that an item is traversed in one pass.</summary>
 internal sealed class PathTree
 {
     private readonly Dictionary<PathStep, PathTree> _children = [];
 
-    /// <summary>The path that ends here; null: some go on.</summary>
+    /// <summary>The path that ends at this node. Null for an inner node.</summary>
     public AttributePath? End { get; private set; }
 
     public IReadOnlyDictionary<PathStep, PathTree> Children => _children;
 
-    /// <summary>Those that end here or below.</summary>
+    /// <summary>All paths that end at or below this node.</summary>
     public IEnumerable<AttributePath> All => End is { } end ? [end] : _children.Values.SelectMany(static child => child.All);
 
-    /// <summary>The children are elements of a list.</summary>
+    /// <summary>True if the children are list elements.</summary>
     public bool IsOfList { get; private set; }
 
-    /// <param name="parameter">The request's name for the expression.</param>
-    /// <exception cref="DynamoException">Two paths overlap, or one takes for a list what another takes for a map.</exception>
+    /// <param name="parameter">The name of the request parameter that contains the expression.</param>
+    /// <exception cref="DynamoException">Two paths overlap, or one treats as a list what another treats as a map.</exception>
     public static PathTree Of(IEnumerable<AttributePath> paths, string parameter)
     {
         var root = new PathTree();
@@ -43,7 +43,7 @@ internal sealed class PathTree
         return root;
     }
 
-    /// <summary>What of the item lies on the paths. Lists close up.</summary>
+    /// <summary>Returns the parts of the item that the paths select. Gaps in lists are closed.</summary>
     public Item Project(Item item)
     {
         var kept = new Dictionary<string, ItemValue>();

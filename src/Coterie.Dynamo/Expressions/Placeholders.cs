@@ -17,13 +17,13 @@ internal sealed class Placeholders(Fields request)
 
     public static bool IsLetter(char letter) => char.IsAsciiLetterOrDigit(letter) || letter == '_';
 
-    /// <summary>Null: the request does not define it.</summary>
+    /// <summary>Resolves a name placeholder. Returns null if the request does not define it.</summary>
     public string? Name(string placeholder) => Use(_names, placeholder);
 
-    /// <summary>Null: the request does not define it.</summary>
+    /// <summary>Resolves a value placeholder. Returns null if the request does not define it.</summary>
     public ItemValue? Value(string placeholder) => Use(_values, placeholder);
 
-    /// <summary>Call it when all expressions of the request have been parsed.</summary>
+    /// <summary>Rejects unused placeholders. Call this after parsing all of the request's expressions.</summary>
     public void CheckAllAreUsed()
     {
         CheckUsed(Names, _names);

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace Coterie.Dynamo.Expressions;
 
-/// <summary>Names that an expression can give by a placeholder only. The list is that of "Reserved words in DynamoDB" in its developer guide, misspellings included.</summary>
+/// <summary>Names that need a placeholder in expressions, from the guide "Reserved words in DynamoDB", misspellings included.</summary>
 internal static class ReservedWords
 {
     private static readonly FrozenSet<string> All = """

@@ -8,19 +8,19 @@ internal enum UpdateVerb : byte
     Set,
     Remove,
 
-    /// <summary>To a number or a set; in the parameters of before 2014 also to a list.</summary>
+    /// <summary>Adds to a number or a set; with the legacy (pre-2014) parameters, also to a list.</summary>
     Add,
 
-    /// <summary>From a set.</summary>
+    /// <summary>Removes elements from a set.</summary>
     Delete,
 }
 
 /// <param name="Value">Null for <see cref="UpdateVerb.Remove"/>.</param>
 internal sealed record UpdateAction(UpdateVerb Verb, AttributePath Path, Operand? Value)
 {
-    /// <summary>What is to be at the path; null: nothing.</summary>
-    /// <param name="there">What is there now.</param>
-    /// <param name="item">As it was before the update: all actions read that.</param>
+    /// <summary>Returns the new value at the path, or null if there is to be none.</summary>
+    /// <param name="there">The current value at the path.</param>
+    /// <param name="item">The item before the update, which is the state that all actions read.</param>
     public ItemValue? Apply(ItemValue? there, Item item)
     {
         var value = Value?.Require(item);
@@ -42,7 +42,7 @@ internal sealed record UpdateAction(UpdateVerb Verb, AttributePath Path, Operand
     }
 }
 
-/// <summary>What UpdateItem does to an item.</summary>
+/// <summary>The changes that UpdateItem makes to an item.</summary>
 internal sealed class Update
 {
     private readonly Dictionary<AttributePath, UpdateAction> _actions;
@@ -55,22 +55,22 @@ internal sealed class Update
 
     public static Update Nothing { get; } = new([]);
 
-    /// <summary>Where it writes.</summary>
+    /// <summary>The paths that the update writes.</summary>
     public PathTree Paths { get; }
 
-    /// <summary>Such an update makes no item where there is none.</summary>
+    /// <summary>True if all actions are REMOVE or DELETE. Such an update does not create a missing item.</summary>
     public bool OnlyTakesAway => _actions.Count > 0 && _actions.Values.All(static action => action.Verb is UpdateVerb.Remove or UpdateVerb.Delete);
 
-    /// <summary>Of the values that the request gives it to write.</summary>
+    /// <summary>The total size of the constant values that the update writes.</summary>
     public int GivenBytes => _actions.Values.Sum(static action => (action.Value as Constant)?.Value.Size ?? 0);
 
-    /// <summary>The whole attributes whose values the request gives, to set or to add.</summary>
+    /// <summary>The top-level attributes that the update sets or adds to with a constant, and those constants.</summary>
     public Item Given => new(_actions.Values.Where(static action => action is { Verb: UpdateVerb.Set or UpdateVerb.Add, Path.Steps.Length: 1, Value: Constant })
         .ToDictionary(static action => action.Path.Attribute, static action => ((Constant)action.Value!).Value));
 
     public static DynamoException TooLarge() => DynamoException.Validation("Item size to update has exceeded the maximum allowed size");
 
-    /// <exception cref="DynamoException">The item does not fit the update, or would be over a limit.</exception>
+    /// <exception cref="DynamoException">The update is invalid for this item, or the result exceeds a limit.</exception>
     public Item Apply(Item item)
     {
         var written = 0;
@@ -80,7 +80,7 @@ internal sealed class Update
             : next;
     }
 
-    /// <param name="written">The size of the values so far: one large value that is set in hundreds of places ends the work at the second.</param>
+    /// <param name="written">Bytes written so far, so that setting one large value in hundreds of places fails early.</param>
     private ItemValue? Apply(PathTree node, ItemValue? there, Item item, ref int written)
     {
         if (node.End is { } path)
@@ -113,7 +113,7 @@ internal sealed class Update
         return new Item(members);
     }
 
-    /// <summary>Indexes mean the list as it was. What is set beyond its end is appended, in the order of the indexes.</summary>
+    /// <summary>Updates a list. Indexes refer to the original list; values set past its end are appended in index order.</summary>
     private ItemValue ApplyToList(PathTree node, ItemValue list, Item item, ref int written)
     {
         List<ItemValue?> elements = [.. list.Elements];

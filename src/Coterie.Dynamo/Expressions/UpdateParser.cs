@@ -35,7 +35,7 @@ internal sealed class UpdateParser(ExpressionReader reader)
         _ => null,
     });
 
-    /// <summary>From the equals sign on.</summary>
+    /// <summary>Parses the equals sign and the value of a SET action.</summary>
     private Operand Assigned()
     {
         reader.Expect("=");
@@ -74,7 +74,7 @@ internal sealed class UpdateParser(ExpressionReader reader)
         static bool IsList(ItemKind kind) => kind == ItemKind.L;
     }
 
-    /// <summary>Refuses a value in the request that could never fit.</summary>
+    /// <summary>Rejects a constant of a type that the operator or function can never accept.</summary>
     private Operand Typed(Operand operand, string what, Func<ItemKind, bool> fits) => operand is Constant { Value.Kind: var kind } && !fits(kind)
         ? throw reader.Invalid($"Incorrect operand type for operator or function; operator or function: {what}, operand type: {kind}")
         : operand;

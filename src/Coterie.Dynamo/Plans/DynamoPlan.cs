@@ -8,16 +8,16 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Dynamo.Plans;
 
-/// <summary>A request that has been checked against its tables. What is left is to read and write.</summary>
+/// <summary>A request that has been validated against its tables and is ready to execute.</summary>
 public abstract record DynamoPlan
 {
-    /// <summary>What the role that asks must be allowed to do.</summary>
+    /// <summary>The permissions that the requesting role needs.</summary>
     public virtual IEnumerable<(Permissions Permission, Resource Resource)> Needs => [];
 
     internal CapacityReport Report { get; init; }
 }
 
-/// <summary>How much the answer says of the capacity that DynamoDB would have counted.</summary>
+/// <summary>How much detail the response gives about the capacity that DynamoDB would have charged.</summary>
 internal enum CapacityReport : byte
 {
     None,
@@ -25,16 +25,16 @@ internal enum CapacityReport : byte
     Indexes,
 }
 
-/// <summary>The metadata alone has answered it.</summary>
+/// <summary>A request that was answered from metadata alone.</summary>
 public sealed record AnsweredPlan(JsonObject Answer) : DynamoPlan;
 
-/// <param name="Keyspace">To be created first, if it is not there.</param>
+/// <param name="Keyspace">The table's keyspace, created first if it does not exist.</param>
 public sealed record CreateTablePlan(KeyspaceSchema Keyspace, TableSchema Table) : DynamoPlan
 {
     public override IEnumerable<(Permissions, Resource)> Needs => [(Permissions.Create, Resource.AllTablesOf(Keyspace.Name))];
 }
 
-/// <param name="Answer">Null: the table's description.</param>
+/// <param name="Answer">The response, or null to respond with the table's description.</param>
 public sealed record AlterTablePlan(DynamoTable Table, ItemTable Next, JsonObject? Answer = null) : DynamoPlan
 {
     public override IEnumerable<(Permissions, Resource)> Needs => [(Permissions.Alter, Table.Resource)];
@@ -55,16 +55,16 @@ public sealed record GetPlan(ItemRead Read) : ReadsPlan([Read]);
 
 public sealed record BatchGetPlan(ImmutableArray<ItemRead> Reads) : ReadsPlan(Reads)
 {
-    /// <summary>What the request said of each table besides its keys, to be repeated with those that are left unprocessed.</summary>
+    /// <summary>Each table's request parameters other than its keys, to be echoed with unprocessed keys.</summary>
     internal IReadOnlyDictionary<string, JsonObject> Asked { get; init; } = ImmutableDictionary<string, JsonObject>.Empty;
 }
 
 public sealed record TransactGetPlan(ImmutableArray<ItemRead> Reads) : ReadsPlan(Reads);
 
-/// <summary>Writes of single items. A condition tells what is there, so it needs the permission to read.</summary>
+/// <summary>Writes of single items. A condition reveals stored data, so it also requires read permission.</summary>
 public abstract record WritesPlan(ImmutableArray<ItemAction> Actions) : DynamoPlan
 {
-    /// <summary>For the metrics of item collections; null: the request does not ask for them.</summary>
+    /// <summary>Estimates table sizes for item collection metrics. Null if the request does not ask for them.</summary>
     internal Func<TableSchema, (long Rows, long Bytes)>? SizeOf { get; init; }
 
     public override IEnumerable<(Permissions, Resource)> Needs =>
@@ -76,8 +76,8 @@ public sealed record WritePlan(ItemAction Action) : WritesPlan([Action]);
 
 public sealed record BatchWritePlan(ImmutableArray<ItemAction> Actions) : WritesPlan(Actions);
 
-/// <param name="Token">Null: the client gave none.</param>
-/// <param name="Request">A hash of the actions, by which a token that is used again for others is noticed.</param>
+/// <param name="Token">The client's idempotency token, or null if it gave none.</param>
+/// <param name="Request">A hash of the actions, used to detect a token that is reused for different actions.</param>
 public sealed record TransactWritePlan(ImmutableArray<ItemAction> Actions, string? Token, ReadOnlyMemory<byte> Request) : WritesPlan(Actions);
 
 public sealed record ItemRead(DynamoTable Table, ItemKey Key, bool IsConsistent)
@@ -85,7 +85,7 @@ public sealed record ItemRead(DynamoTable Table, ItemKey Key, bool IsConsistent)
     /// <summary>The table as the request named it: by its name or by its ARN.</summary>
     internal string Named { get; init; } = Table.Name;
 
-    /// <summary>Null: all attributes.</summary>
+    /// <summary>The attributes to return, or null for all.</summary>
     internal PathTree? Projection { get; init; }
 
     internal Item Project(Item item) => Projection?.Project(item) ?? item;

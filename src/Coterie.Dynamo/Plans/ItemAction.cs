@@ -10,7 +10,7 @@ public enum ActionKind : byte
     Update,
     Delete,
 
-    /// <summary>In a transaction: a condition, and no write.</summary>
+    /// <summary>A condition check in a transaction, which writes nothing.</summary>
     Check,
 }
 
@@ -23,16 +23,16 @@ internal enum ReturnValues : byte
     UpdatedNew,
 }
 
-/// <summary>What a request does to one item: a function from the item before to the item after.</summary>
+/// <summary>A request's effect on one item, as a function from the old item to the new one.</summary>
 public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
 {
-    /// <summary>Of a put.</summary>
+    /// <summary>The item to write, for a put.</summary>
     public Item? Item { get; init; }
 
-    /// <summary>It can be done without knowing what is there.</summary>
+    /// <summary>True if the action can be applied without reading the current item.</summary>
     public bool IsBlind => Kind is ActionKind.Put or ActionKind.Delete && !Reveals;
 
-    /// <summary>It is a put under a condition that holds where nothing is: most likely nothing is there.</summary>
+    /// <summary>True for a put whose condition is met by a missing item, so that the item most likely does not exist.</summary>
     public bool ExpectsNothing => Kind == ActionKind.Put && Condition?.Holds(Item.Empty) == true;
 
     internal Update? Update { get; init; }
@@ -41,15 +41,15 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
 
     internal ReturnValues Returns { get; init; }
 
-    /// <summary>The error of a failed condition brings the item along.</summary>
+    /// <summary>True if the error for a failed condition includes the item.</summary>
     internal bool ShowsOnFailure { get; init; }
 
-    /// <summary>Its answer tells something of what was there.</summary>
+    /// <summary>True if the response reveals something about the stored item.</summary>
     internal bool Reveals => Condition is not null || Returns != ReturnValues.None;
 
-    /// <param name="before">Null: there is no item.</param>
-    /// <returns>Null: there is none afterwards.</returns>
-    /// <exception cref="DynamoException">The condition does not hold, or the item does not fit the update.</exception>
+    /// <param name="before">The current item, or null if there is none.</param>
+    /// <returns>The new item, or null if there is none afterwards.</returns>
+    /// <exception cref="DynamoException">The condition is false, or the update is invalid for this item.</exception>
     public Item? Apply(Item? before)
     {
         if (Condition?.Holds(before ?? Item.Empty) == false)
@@ -72,7 +72,7 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
         return after;
     }
 
-    /// <summary>The <c>Attributes</c> of the answer; null: it has none.</summary>
+    /// <summary>Returns the <c>Attributes</c> of the response, or null if it has none.</summary>
     internal Item? Returned(Item? before, Item? after) => Returns switch
     {
         ReturnValues.AllOld => before,

@@ -7,28 +7,28 @@ using Coterie.Model.Reads;
 namespace Coterie.Dynamo.Plans;
 
 /// <summary>One page of a Query or a Scan.</summary>
-/// <param name="Index">Null: the table itself is read.</param>
-/// <param name="Read">Of the table's rows, or of the index's entries.</param>
+/// <param name="Index">The index to read, or null to read the table itself.</param>
+/// <param name="Read">The command that reads the table's rows or the index's entries.</param>
 public sealed record PagePlan(DynamoTable Table, DynamoIndex? Index, ReadCommand Read, bool IsConsistent) : DynamoPlan
 {
     public override IEnumerable<(Permissions, Resource)> Needs => [(Permissions.Select, Table.Resource)];
 
-    /// <summary>Of the items that are looked at, whether they pass the filter or not.</summary>
+    /// <summary>The maximum number of items to evaluate, whether or not they pass the filter.</summary>
     internal int Limit { get; init; }
 
     internal Condition? Filter { get; init; }
 
-    /// <summary>It needs more of the items than its local index projects.</summary>
+    /// <summary>True if the request needs attributes that its local index does not project.</summary>
     internal bool Fetches { get; init; }
 
-    /// <summary>Cuts an item to what is wanted of it; null: only the count is.</summary>
+    /// <summary>Projects an item to the requested attributes. Null if only the count is requested.</summary>
     internal Func<Item, Item>? Show { get; init; }
 }
 
-/// <summary>A page while it is filled.</summary>
+/// <summary>Accumulates one page of Query or Scan results.</summary>
 public sealed class Page(PagePlan plan)
 {
-    /// <summary>Before anything is known of the items: even the largest make no more than a few pages.</summary>
+    /// <summary>Rows in the first read, when item sizes are unknown. Even the largest items then fill only a few pages.</summary>
     private const int FirstRows = 32;
     private const int RowsMax = 1_000;
 
@@ -36,7 +36,7 @@ public sealed class Page(PagePlan plan)
 
     public bool IsFull => Scanned == plan.Limit || Bytes >= DynamoLimits.PageBytesMax;
 
-    /// <summary>How many rows to read next: as many as should fill it, by the size of those so far.</summary>
+    /// <summary>The number of rows to read next: enough to fill the page, estimated from the item sizes so far.</summary>
     public int Wanted => (int)Math.Min(
         plan.Limit - Scanned, Scanned == 0 ? FirstRows : Math.Min(Math.Min(RowsMax, (long)FirstRows * Scanned), 1 + ((long)(DynamoLimits.PageBytesMax - Bytes) * Scanned / Bytes)));
 
@@ -44,7 +44,7 @@ public sealed class Page(PagePlan plan)
 
     internal List<Item> Items { get; } = [];
 
-    /// <summary>The whole items behind a page of an index, if its capacity is to be reported.</summary>
+    /// <summary>The unprojected items of an index page, kept only if consumed capacity is to be reported.</summary>
     internal List<Item> Read { get; } = [];
 
     internal int Count { get; private set; }
@@ -53,12 +53,12 @@ public sealed class Page(PagePlan plan)
 
     internal int Bytes { get; private set; }
 
-    /// <summary>Where the next page begins; null: there is none. As in DynamoDB, a full page does not know whether anything follows.</summary>
+    /// <summary>The key after which the next page starts, or null. As in DynamoDB, a full page has one even if no items follow.</summary>
     internal Item? LastKey => IsFull ? _last!.Where(plan.Index is { } index ? index.IsKey : plan.Table.Key.Has) : null;
 
     public void Add(Item item)
     {
-        // A local index fetches from the table what it does not project, and a global one does not.
+        // A local index fetches unprojected attributes from the table; a global index does not.
         var seen = plan.Index is { Definition.IsGlobal: true } index ? index.Project(item) : item;
         (_last, Scanned, Bytes) = (item, Scanned + 1, Bytes + item.Size);
         if (plan is { Index: not null, Report: not CapacityReport.None })

@@ -4,7 +4,7 @@ using Coterie.Dynamo.Tables;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Binds BatchGetItem and BatchWriteItem. One wrong part refuses all of a batch.</summary>
+/// <summary>Binds BatchGetItem and BatchWriteItem. One invalid part rejects the whole batch.</summary>
 internal static class BatchBinder
 {
     private static readonly string[] ReadParameters = ["ConsistentRead", "ProjectionExpression", "ExpressionAttributeNames", "AttributesToGet"];

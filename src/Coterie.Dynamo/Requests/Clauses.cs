@@ -2,7 +2,7 @@ using Coterie.Dynamo.Expressions;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>The conditions, updates and projections of one request, whether it gives them as expressions or as the parameters of before 2014. It may not mix the two.</summary>
+/// <summary>Parses a request's conditions, updates and projections: expressions or legacy (pre-2014) parameters, never both.</summary>
 internal sealed class Clauses(Fields request)
 {
     private readonly Placeholders _placeholders = new(request);
@@ -17,7 +17,7 @@ internal sealed class Clauses(Fields request)
     /// <param name="legacyName"><c>QueryFilter</c> or <c>ScanFilter</c>.</param>
     public Condition? Filter(string legacyName) => Condition("FilterExpression", legacyName, LegacyParameters.Filter);
 
-    /// <summary><c>KeyConditions</c> is the one old parameter that may stand beside other expressions. Amazon's .NET SDK sends that.</summary>
+    /// <summary>Parses the key condition. Only this legacy parameter may be mixed with expressions, as Amazon's .NET SDK does.</summary>
     public Condition KeyCondition() => (Expression("KeyConditionExpression"), request["KeyConditions"]) switch
     {
         (not null, not null) => throw Mixed("KeyConditions", "KeyConditionExpression"),
@@ -33,7 +33,7 @@ internal sealed class Clauses(Fields request)
         _ => Expressions.Update.Nothing,
     };
 
-    /// <summary>Null: all attributes.</summary>
+    /// <summary>Parses the projection. Returns null if all attributes are requested.</summary>
     public PathTree? Projection() => (Expression("ProjectionExpression"), Legacy("AttributesToGet")) switch
     {
         ({ } reader, _) => PathTree.Of(reader.AtEnd(reader.List(reader.Path)), "ProjectionExpression"),
@@ -41,7 +41,7 @@ internal sealed class Clauses(Fields request)
         _ => null,
     };
 
-    /// <summary>Call it when all that the operation takes has been asked for.</summary>
+    /// <summary>Rejects mixed styles and unused placeholders. Call this after parsing all of the operation's clauses.</summary>
     public void Finish()
     {
         if (_expression is not null && _legacy is not null)

@@ -51,7 +51,7 @@ internal static class CreateTableBinder
         ? throw ItemParser.Invalid($"The local index {index.Name} needs the hash key of the table, and both need a range key")
         : index;
 
-    /// <summary>The one that an operator has made, or else one with three copies in each data centre, as far as it has the nodes.</summary>
+    /// <summary>Returns the mode's keyspace if it exists; otherwise a new one with up to three replicas per data centre.</summary>
     private static KeyspaceSchema KeyspaceOf(TableMode mode, ClusterMetadata metadata)
     {
         var (name, consistency) = mode == TableMode.Global ? (ItemSchema.Keyspace, KeyspaceConsistency.Global) : (ItemSchema.LeaderlessKeyspace, KeyspaceConsistency.Eventual);

@@ -7,13 +7,13 @@ using Coterie.Model;
 namespace Coterie.Dynamo.Requests;
 
 /// <summary>
-/// A value in the JSON of a request. As in DynamoDB, null is the same as absent, unknown members are ignored, a value of the wrong JSON type is an error of serialization, and a missing or
-/// improper one is an error of validation.
+/// A JSON value in a request. As in DynamoDB, null means absent, unknown members are ignored, a wrong JSON type is a serialization error,
+/// and a missing or invalid value is a validation error.
 /// </summary>
-/// <param name="name">For messages.</param>
+/// <param name="name">The value's name, for error messages.</param>
 internal readonly struct Fields(JsonElement json, string name)
 {
-    /// <summary>Null: it is absent.</summary>
+    /// <summary>Returns the named member, or null if it is absent.</summary>
     public Fields? this[string member]
     {
         get
@@ -31,14 +31,15 @@ internal readonly struct Fields(JsonElement json, string name)
 
     public bool IsNull => json.ValueKind == JsonValueKind.Null;
 
-    /// <summary>As the client wrote it.</summary>
+    /// <summary>The raw JSON as the client sent it.</summary>
     public ReadOnlySpan<byte> Raw => JsonMarshal.GetRawUtf8Value(json);
 
     public bool Has(string member) => this[member] is not null;
 
-    public Fields Required(string member) => this[member] ?? throw DynamoException.Validation($"1 validation error detected: Value null at '{member}' failed to satisfy constraint: Member must not be null");
+    public Fields Required(string member) => this[member] ?? throw DynamoException.Validation(
+        $"1 validation error detected: Value null at '{member}' failed to satisfy constraint: Member must not be null");
 
-    /// <summary>Null: it is absent.</summary>
+    /// <summary>Returns a member that must be one of the allowed strings, or null if it is absent.</summary>
     public string? Choice(string member, params ReadOnlySpan<string> allowed) => this[member]?.AsChoice(allowed);
 
     public string AsChoice(params ReadOnlySpan<string> allowed) =>
@@ -70,7 +71,7 @@ internal readonly struct Fields(JsonElement json, string name)
         }
     }
 
-    /// <summary>DynamoDB also takes the strings "true" and "false".</summary>
+    /// <summary>Reads a Boolean. Like DynamoDB, it also accepts the strings "true" and "false".</summary>
     public bool AsBoolean() => json.ValueKind == JsonValueKind.String && AsString() is ("true" or "false") and var text
         ? text == "true"
         : json.ValueKind == JsonValueKind.True || Of(JsonValueKind.False).GetBoolean();
@@ -110,7 +111,7 @@ internal readonly struct Fields(JsonElement json, string name)
         return members;
     }
 
-    /// <summary>The same for values that differ only in white space, escapes and the order of members.</summary>
+    /// <summary>Returns a hash of the value that ignores white space, escapes and member order.</summary>
     public byte[] Hash()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

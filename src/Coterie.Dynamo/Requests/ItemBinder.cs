@@ -20,7 +20,7 @@ internal static class ItemBinder
 
     public static bool IsConsistent(Fields request) => request["ConsistentRead"]?.AsBoolean() ?? false;
 
-    /// <summary>Of a request that has no other expression.</summary>
+    /// <summary>Parses the projection of a request that has no other expression.</summary>
     public static PathTree? Projection(Fields request)
     {
         var clauses = new Clauses(request);
@@ -50,7 +50,7 @@ internal static class ItemBinder
     }
 }
 
-/// <summary>A read as far as it can be checked without its table.</summary>
+/// <summary>A parsed read, validated as far as is possible without its table.</summary>
 internal readonly record struct ParsedRead(Item Key, PathTree? Projection, bool IsConsistent)
 {
     public ItemRead Bind(DynamoTable table)
@@ -61,8 +61,8 @@ internal readonly record struct ParsedRead(Item Key, PathTree? Projection, bool 
     }
 }
 
-/// <summary>A write as far as it can be checked without its table.</summary>
-/// <param name="Given">The item of a put; else the key.</param>
+/// <summary>A parsed write, validated as far as is possible without its table.</summary>
+/// <param name="Given">The item for a put; otherwise the key.</param>
 internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update = null, Condition? Condition = null, bool ShowsOnFailure = false)
 {
     public static ParsedAction Of(ActionKind kind, Fields request)
@@ -78,7 +78,7 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
         return parsed;
     }
 
-    /// <summary>Without its clauses.</summary>
+    /// <summary>Parses only the item or key, without a condition or update.</summary>
     public static ParsedAction Blind(ActionKind kind, Fields request) =>
         ItemParser.Item(request.Required(kind == ActionKind.Put ? "Item" : "Key")) is { Size: <= DynamoLimits.ItemBytesMax } given
             ? new ParsedAction(kind, given)

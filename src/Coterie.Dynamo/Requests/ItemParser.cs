@@ -4,7 +4,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Reads items and values from DynamoDB's JSON, and refuses what DynamoDB refuses.</summary>
+/// <summary>Parses items and values from DynamoDB's JSON, rejecting the same input as DynamoDB.</summary>
 internal static class ItemParser
 {
     public static Item Item(Fields json, int depth = 1)
@@ -19,7 +19,7 @@ internal static class ItemParser
         return new Item(attributes);
     }
 
-    /// <summary>Of an attribute, or of a member of a map.</summary>
+    /// <summary>Validates the name of an attribute or map member, and returns it.</summary>
     public static string Name(string name) =>
         name.Length == 0 ? throw Invalid("Empty attribute name")
         : Encoding.UTF8.GetByteCount(name) > DynamoLimits.AttributeNameBytesMax ? throw Invalid($"Attribute name is too large, must be less than {DynamoLimits.AttributeNameBytesMax + 1} bytes")
@@ -65,7 +65,7 @@ internal static class ItemParser
             : set;
     }
 
-    /// <summary>More would fit no item.</summary>
+    /// <summary>Returns the elements of a list or set, rejecting more than any item could hold.</summary>
     private static IReadOnlyList<Fields> Elements(Fields content) => content.Elements(0, DynamoLimits.ItemBytesMax);
 
     private static ItemNumber Number(string text)

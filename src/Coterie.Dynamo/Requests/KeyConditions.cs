@@ -10,10 +10,10 @@ namespace Coterie.Dynamo.Requests;
 /// <summary>Turns the key condition of a Query into a partition, and a slice of its rows.</summary>
 internal static class KeyConditions
 {
-    /// <summary>Above every byte that can follow a value in an entry key.</summary>
+    /// <summary>Sorts after every byte that can follow a value in an entry key.</summary>
     private const byte AfterAll = 0xFF;
 
-    /// <param name="rows">The table itself, or the entries of an index.</param>
+    /// <param name="rows">The schema of the table itself, or of the table that stores an index's entries.</param>
     public static (ReadOnlyMemory<byte> Partition, RowSlice Slice) Bind(Condition condition, ItemKeySchema key, TableSchema rows)
     {
         Comparison? onHash = null, onRange = null;

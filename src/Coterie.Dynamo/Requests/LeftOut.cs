@@ -3,7 +3,7 @@ using Coterie.Model;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Refuses by name what DynamoDB has and Coterie, or one kind of its tables, does not.</summary>
+/// <summary>Rejects, by name, DynamoDB features that Coterie or one of its table modes does not support.</summary>
 internal static class LeftOut
 {
     private const string NoStreams = "there is no change feed";
@@ -13,7 +13,7 @@ internal static class LeftOut
     private const string NoThrottling = "capacity is never enforced";
     private const string NoVectors = "there is no vector search";
 
-    /// <summary>By a word in the names of operations; the first that fits counts.</summary>
+    /// <summary>Advice for unsupported operations, keyed by a substring of the operation name. The first match wins.</summary>
     private static readonly (string Word, string Instead)[] Operations =
     [
         ("ExecuteStatement", "read with CQL in place of PartiQL"), ("ExecuteTransaction", "use TransactWriteItems in place of PartiQL"),
@@ -24,7 +24,8 @@ internal static class LeftOut
     ];
 
     private static readonly (string Parameter, string Instead)[] TableParameters =
-        [("ReplicaUpdates", Replicas), ("MultiRegionConsistency", Replicas), ("GlobalTableWitnessUpdates", Replicas), ("ResourcePolicy", Roles), ("VectorIndexes", NoVectors), ("VectorIndexUpdates", NoVectors)];
+        [("ReplicaUpdates", Replicas), ("MultiRegionConsistency", Replicas), ("GlobalTableWitnessUpdates", Replicas),
+            ("ResourcePolicy", Roles), ("VectorIndexes", NoVectors), ("VectorIndexUpdates", NoVectors)];
 
     public static DynamoException Operation(string name) => new(
         "UnknownOperationException",
@@ -32,7 +33,7 @@ internal static class LeftOut
             ? $"Coterie does not support {Quoted.Of(name)}: {instead}"
             : $"The operation '{Quoted.Of(name)}' is not known");
 
-    /// <summary>Of CreateTable and UpdateTable.</summary>
+    /// <summary>Rejects unsupported parameters of CreateTable and UpdateTable.</summary>
     public static void CheckTable(Fields request)
     {
         if (request["StreamSpecification"]?.Required("StreamEnabled").AsBoolean() == true)
@@ -56,7 +57,7 @@ internal static class LeftOut
         }
     }
 
-    /// <param name="what">It needs the item as it was.</param>
+    /// <param name="what">The name of the feature that needs to read the current item, for the error message.</param>
     public static void CheckNotEventual(DynamoTable table, string what)
     {
         if (table.Mode == TableMode.Eventual)

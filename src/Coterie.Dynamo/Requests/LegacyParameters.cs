@@ -4,24 +4,24 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Turns the parameters of before 2014 into what expressions are parsed into. Their names are never paths.</summary>
+/// <summary>Converts legacy (pre-2014) parameters to the same trees as expressions. Their attribute names are never paths.</summary>
 internal static class LegacyParameters
 {
-    /// <summary>From <c>QueryFilter</c>, <c>ScanFilter</c> or <c>KeyConditions</c>. Null: it is empty.</summary>
+    /// <summary>Converts <c>QueryFilter</c>, <c>ScanFilter</c> or <c>KeyConditions</c>. Returns null if it is empty.</summary>
     public static Condition? Filter(Fields given, bool isAny) => Join([.. given.Members().Select(static member => Compared(PathOf(member.Name), member.Value))], isAny);
 
-    /// <summary>From <c>Expected</c>. Null: it is empty.</summary>
+    /// <summary>Converts <c>Expected</c>. Returns null if it is empty.</summary>
     public static Condition? Expected(Fields given, bool isAny) => Join([.. given.Members().Select(static member => Expected(PathOf(member.Name), member.Value))], isAny);
 
-    /// <summary>From <c>AttributeUpdates</c>.</summary>
+    /// <summary>Converts <c>AttributeUpdates</c>.</summary>
     public static Update Updates(Fields given) => new([.. given.Members().Select(static member => Action(PathOf(member.Name), member.Value))]);
 
-    /// <summary>From <c>AttributesToGet</c>.</summary>
+    /// <summary>Converts <c>AttributesToGet</c>.</summary>
     public static PathTree Projection(Fields given) => PathTree.Of(given.Elements(1).Select(static name => PathOf(name.AsString())), "AttributesToGet");
 
     private static AttributePath PathOf(string name) => new(ItemParser.Name(name));
 
-    /// <summary>Halves it, so that a request with very many conditions makes no deep tree.</summary>
+    /// <summary>Joins conditions into a balanced tree, so that very many conditions do not make it deep.</summary>
     private static Condition? Join(ReadOnlySpan<Condition> all, bool isAny)
     {
         if (all.Length <= 1)
@@ -51,7 +51,7 @@ internal static class LegacyParameters
         };
     }
 
-    /// <param name="value">Stands for a list of one.</param>
+    /// <param name="value">A single value to use in place of <c>AttributeValueList</c>.</param>
     private static Condition Compared(AttributePath path, Fields given, Fields? value = null)
     {
         var name = given.Required("ComparisonOperator").AsChoice("EQ", "NE", "LT", "LE", "GT", "GE", "BETWEEN", "IN", "BEGINS_WITH", "CONTAINS", "NOT_CONTAINS", "NULL", "NOT_NULL");

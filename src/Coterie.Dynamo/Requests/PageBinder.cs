@@ -34,7 +34,7 @@ internal sealed class PageBinder
         _table.CheckPaths(Paths);
     }
 
-    /// <summary>All that the filter and the projection read.</summary>
+    /// <summary>All attribute paths that the filter and the projection read.</summary>
     private IEnumerable<AttributePath> Paths => (_filter?.Paths ?? []).Concat(_projection?.All ?? []);
 
     private ItemKeySchema Key => _index?.Definition.Key ?? _table.Key;
@@ -82,7 +82,7 @@ internal sealed class PageBinder
             Limit = int.MaxValue,
         });
 
-        // A full page would name a key to go on from.
+        // Lift the limit, because a full page would return a LastEvaluatedKey.
         return isOneItem ? plan with { Limit = int.MaxValue } : plan;
     }
 
@@ -108,7 +108,7 @@ internal sealed class PageBinder
         });
     }
 
-    /// <summary>Segments are equal parts of the ring.</summary>
+    /// <summary>Returns the token range of a Scan segment. Segments are equal parts of the ring.</summary>
     private static (Token After, Token Last) Segment(Fields request)
     {
         if (request.Has("Segment") != request.Has("TotalSegments"))
@@ -130,7 +130,7 @@ internal sealed class PageBinder
 
     private static bool Contains(RowSlice slice, ReadOnlySpan<byte> entry) => slice.Start.Span.SequenceCompareTo(entry) <= 0 && entry.SequenceCompareTo(slice.End.Span) < 0;
 
-    /// <summary>The row after which the page begins; null: it is the first.</summary>
+    /// <summary>Returns the row after which the page starts, or null for the first page.</summary>
     private RowKey? Start(bool isReversed)
     {
         if (_start is not { } key)
@@ -141,7 +141,7 @@ internal sealed class PageBinder
         var names = Key.All.Concat(_table.Key.All).Select(static part => part.Name).Distinct().ToList();
         var row = names.Count == key.Count && names.TrueForAll(key.Attributes.ContainsKey) ? _table.KeyOf(key).Row : null;
 
-        // Beyond all entries of this item under this key.
+        // In an index, resume past all of this item's entries under this index key, whatever their basis.
         return (row is null || _index is null ? row : _index.EntryOf(key, isReversed ? long.MinValue : long.MaxValue))
             ?? throw DynamoException.Validation("The provided starting key is invalid: The provided key element does not match the schema");
     }

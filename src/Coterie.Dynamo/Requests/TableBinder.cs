@@ -4,7 +4,7 @@ using Coterie.Dynamo.Plans;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Binds the small requests about tables and about the service.</summary>
+/// <summary>Binds the simple table and service requests.</summary>
 internal static class TableBinder
 {
     // DynamoDB's default quotas ("Quotas in Amazon DynamoDB"). Coterie enforces none.
@@ -39,7 +39,9 @@ internal static class TableBinder
         return now is not null && now != attribute ? throw DynamoException.Validation("TimeToLive is active on a different AttributeName")
             : isOn == now is not null ? throw DynamoException.Validation($"TimeToLive is already {(isOn ? "enabled" : "disabled")}")
             : new AlterTablePlan(
-                table, table.Definition with { ExpiryAttribute = isOn ? attribute : null }, new() { ["TimeToLiveSpecification"] = new JsonObject { ["AttributeName"] = attribute, ["Enabled"] = isOn } });
+                table,
+                table.Definition with { ExpiryAttribute = isOn ? attribute : null },
+                new() { ["TimeToLiveSpecification"] = new JsonObject { ["AttributeName"] = attribute, ["Enabled"] = isOn } });
     }
 
     public static AnsweredPlan DescribeExpiry(Fields request, DynamoScope scope) => new(new()

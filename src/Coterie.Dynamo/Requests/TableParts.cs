@@ -5,7 +5,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Reads what CreateTable and UpdateTable have in common: keys, indexes and the class.</summary>
+/// <summary>Parses the parts that CreateTable and UpdateTable share: keys, indexes and the table class.</summary>
 internal sealed class TableParts
 {
     private const int ProjectedOfIndexMax = 20;
@@ -27,7 +27,7 @@ internal sealed class TableParts
 
     public IReadOnlyDictionary<string, ItemKind> Defined => _defined;
 
-    /// <summary>Null: the request does not say.</summary>
+    /// <summary>Returns the requested table class, or null if the request gives none.</summary>
     public static TableClass? ClassOf(Fields request) => request.Choice("TableClass", "STANDARD", "STANDARD_INFREQUENT_ACCESS") switch
     {
         null => null,
@@ -37,7 +37,7 @@ internal sealed class TableParts
 
     public static string IndexNameIn(Fields owner) => DynamoScope.CheckName(owner.Required("IndexName").AsString());
 
-    /// <summary>What all indexes of a table must be together.</summary>
+    /// <summary>Validates the constraints that apply to a table's indexes as a whole.</summary>
     public static void CheckIndexes(ImmutableArray<ItemIndex> indexes, TableMode mode)
     {
         if (mode != TableMode.Global && indexes.Any(static index => index.IsGlobal))
@@ -91,6 +91,8 @@ internal sealed class TableParts
     private static string NameIn(Fields owner)
     {
         var given = owner.Required("AttributeName");
-        return System.Text.Encoding.UTF8.GetByteCount(given.AsString()) is > 0 and <= DynamoLimits.NameLengthMax ? given.AsString() : throw given.Violated($"have 1 to {DynamoLimits.NameLengthMax} bytes");
+        return System.Text.Encoding.UTF8.GetByteCount(given.AsString()) is > 0 and <= DynamoLimits.NameLengthMax
+            ? given.AsString()
+            : throw given.Violated($"have 1 to {DynamoLimits.NameLengthMax} bytes");
     }
 }

@@ -7,10 +7,10 @@ using Coterie.Model;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Binds what sets, removes and lists tags.</summary>
+/// <summary>Binds TagResource, UntagResource and ListTagsOfResource.</summary>
 internal static class TagBinder
 {
-    /// <summary>Chooses the <see cref="TableMode"/> when a table is created.</summary>
+    /// <summary>The tag that selects the <see cref="TableMode"/> when a table is created.</summary>
     private const string ModeTag = "coterie:consistency";
     private const int KeyLengthMax = 128;
     private const int ValueLengthMax = 256;
@@ -43,7 +43,7 @@ internal static class TagBinder
             : throw ItemParser.Invalid($"A table can have at most {Limits.ItemTagsMax} tags");
     }
 
-    /// <summary>Null: they do not say.</summary>
+    /// <summary>Returns the table mode that the tags select, or null if they select none.</summary>
     public static TableMode? ModeIn(ImmutableSortedDictionary<string, string> tags) => tags.GetValueOrDefault(ModeTag) switch
     {
         null => null,
@@ -57,7 +57,9 @@ internal static class TagBinder
         DynamoScope.NameInArn(request.Required("ResourceArn").AsString()) is { } name ? scope.Table(name) : throw DynamoException.Validation("Invalid TableArn");
 
     private static string Text(Fields given, int lengthMin, int lengthMax) =>
-        given.AsString(lengthMin, lengthMax) is var text && text.EnumerateRunes().All(static letter => Rune.IsLetter(letter) || Rune.IsNumber(letter) || Rune.IsSeparator(letter) || (letter.IsAscii && "_.:/=+-@".Contains((char)letter.Value)))
+        given.AsString(lengthMin, lengthMax) is var text && text.EnumerateRunes().All(static letter =>
+            Rune.IsLetter(letter) || Rune.IsNumber(letter) || Rune.IsSeparator(letter)
+            || (letter.IsAscii && "_.:/=+-@".Contains((char)letter.Value)))
             ? text
             : throw given.Violated("have only letters, digits, spaces and _.:/=+-@");
 }

@@ -2,26 +2,26 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Reads the rates of a table or a global index. Nothing enforces them, but tools compare them with what they have asked for.</summary>
+/// <summary>Parses table and global index throughput. It is not enforced, but tools compare it with what they requested.</summary>
 internal static class Throughputs
 {
     public const string Provisioned = "ProvisionedThroughput";
     public const string OnDemand = "OnDemandThroughput";
     public const string Warm = "WarmThroughput";
 
-    /// <summary>Takes a ceiling away.</summary>
+    /// <summary>The value that removes an on-demand throughput limit.</summary>
     private const long NoCeiling = -1;
 
     private static readonly Capacity WarmOnDemand = new(12_000, 4_000);
 
-    /// <summary>Null: the request does not say.</summary>
+    /// <summary>Returns whether the billing mode is PROVISIONED, or null if the request gives none.</summary>
     public static bool? IsProvisioned(Fields request) => request.Choice("BillingMode", "PROVISIONED", "PAY_PER_REQUEST") is { } mode ? mode == "PROVISIONED" : null;
 
     public static Capacity WarmOf(Throughput throughput) => throughput.Warm ?? throughput.Provisioned ?? WarmOnDemand;
 
-    /// <param name="given">What the request says of the table or the index; null: nothing.</param>
-    /// <param name="owner">For messages: <c>table</c>, or <c>index</c> and its name.</param>
-    /// <param name="now">Null: the owner is new.</param>
+    /// <param name="given">The request's settings for the table or index, or null if it gives none.</param>
+    /// <param name="owner">For error messages: <c>table</c>, or <c>index</c> and its name.</param>
+    /// <param name="now">The current throughput, or null for a new table or index.</param>
     public static Throughput Of(Fields? given, string owner, bool isProvisioned, Throughput? now = null)
     {
         var next = isProvisioned

@@ -4,7 +4,10 @@ using Coterie.Dynamo.Tables;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Binds TransactGetItems and TransactWriteItems. As in DynamoDB, a key that does not fit its table cancels the transaction, unless it is empty. Any other fault is an error of the request.</summary>
+/// <summary>
+/// Binds TransactGetItems and TransactWriteItems. As in DynamoDB, a key that does not match its table's schema cancels the transaction,
+/// unless the key is empty. Any other error rejects the request.
+/// </summary>
 internal static class TransactionBinder
 {
     private static readonly (string Member, ActionKind Kind)[] Kinds = [("Put", ActionKind.Put), ("Update", ActionKind.Update), ("Delete", ActionKind.Delete), ("ConditionCheck", ActionKind.Check)];
@@ -50,7 +53,7 @@ internal static class TransactionBinder
         return (ParsedAction.Of(kind, given), given);
     }
 
-    /// <summary>As in DynamoDB, only the first part that does not fit gets a reason.</summary>
+    /// <summary>Binds each part to its table. As in DynamoDB, only the first invalid part gets a cancellation reason.</summary>
     private static ImmutableArray<T> BindAll<TPart, T>(List<(TPart Parsed, Fields Given)> parts, DynamoScope scope, Func<TPart, DynamoTable, T> bind)
     {
         var tables = parts.ConvertAll(part => scope.Table(part.Given));

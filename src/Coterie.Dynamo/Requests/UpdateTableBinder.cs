@@ -46,7 +46,7 @@ internal static class UpdateTableBinder
         });
     }
 
-    /// <summary>By the index's name.</summary>
+    /// <summary>Parses GlobalSecondaryIndexUpdates into changes keyed by index name.</summary>
     private static Dictionary<string, IndexChange> IndexChanges(Fields request)
     {
         var changes = new Dictionary<string, IndexChange>();

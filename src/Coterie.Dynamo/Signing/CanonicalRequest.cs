@@ -3,12 +3,12 @@ using System.Text;
 
 namespace Coterie.Dynamo.Signing;
 
-/// <summary>The one text that client and node both make of a request, and that the signature is of.</summary>
+/// <summary>Builds the SigV4 canonical request: the text that both client and node derive from a request and sign.</summary>
 public static class CanonicalRequest
 {
-    /// <param name="path">Escaped, as it was sent.</param>
-    /// <param name="query">The same, with or without its question mark.</param>
-    /// <param name="header">Gives a header's values, joined by commas, by its name in lower case; null: there is none.</param>
+    /// <param name="path">The URL path, escaped as it was sent.</param>
+    /// <param name="query">The query string, escaped as it was sent, with or without its question mark.</param>
+    /// <param name="header">Returns a header's comma-joined values by lower-case name, or null if it is absent.</param>
     public static string Of(SignatureClaim claim, string method, string path, string query, Func<string, string?> header, ReadOnlySpan<byte> body)
     {
         var text = new StringBuilder(512).Append(method).Append('\n').Append(PathOf(path)).Append('\n').Append(QueryOf(query.TrimStart('?'))).Append('\n');
@@ -17,11 +17,11 @@ public static class CanonicalRequest
             text.Append(name).Append(':').AppendJoin(' ', (header(name) ?? "").Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)).Append('\n');
         }
 
-        // Always the hash of what has arrived, whatever x-amz-content-sha256 says.
+        // Always hash the body as received, ignoring x-amz-content-sha256.
         return text.Append('\n').AppendJoin(';', claim.Headers).Append('\n').Append(Convert.ToHexStringLower(SHA256.HashData(body))).ToString();
     }
 
-    /// <summary>Signers escape it a second time.</summary>
+    /// <summary>Returns the canonical path. Signers escape the path a second time.</summary>
     private static string PathOf(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } segments
         ? $"/{string.Join('/', segments.Select(Uri.EscapeDataString))}{(path.EndsWith('/') ? "/" : "")}"
         : "/";

@@ -4,9 +4,9 @@ using System.Globalization;
 
 namespace Coterie.Dynamo.Signing;
 
-/// <summary>What the headers of a request say about its signature (version 4). It is known before the body has arrived, and proves nothing yet.</summary>
-/// <param name="Scope">Day, region and service, for which the signing key was derived: <c>20150830/us-east-1/dynamodb/aws4_request</c>.</param>
-/// <param name="Headers">The names of those that are signed, in lower case.</param>
+/// <summary>The SigV4 signature fields in a request's headers. They are parsed before the body arrives, and not yet verified.</summary>
+/// <param name="Scope">The day, region and service of the signing key: <c>20150830/us-east-1/dynamodb/aws4_request</c>.</param>
+/// <param name="Headers">The lower-case names of the signed headers.</param>
 public sealed record SignatureClaim(string KeyId, string Scope, DateTimeOffset SignedAt, ImmutableArray<string> Headers, ImmutableArray<byte> Signature)
 {
     internal const string Algorithm = "AWS4-HMAC-SHA256";
@@ -15,12 +15,12 @@ public sealed record SignatureClaim(string KeyId, string Scope, DateTimeOffset S
     private const int HeaderLengthMax = 2_048;
     private const int SignatureBytes = 32;
 
-    /// <summary>How far the client's clock may be from the node's, and so how long a request can be repeated by whoever has seen it.</summary>
+    /// <summary>The maximum clock skew between client and node, and so how long a captured request can be replayed.</summary>
     private static readonly TimeSpan SkewMax = TimeSpan.FromMinutes(15);
     private static readonly string[] TimeFormats = [TimeFormat, "r", "ddd, dd MMM yyyy HH:mm:ss zzz"];
 
-    /// <param name="header">Gives a header's value by its name in lower case; null: there is none.</param>
-    /// <exception cref="DynamoException">There is no signature, or none of version 4.</exception>
+    /// <param name="header">Returns a header's value by lower-case name, or null if it is absent.</param>
+    /// <exception cref="DynamoException">The request has no SigV4 signature.</exception>
     public static SignatureClaim Read(Func<string, string?> header)
     {
         if (header("authorization") is not { Length: > 0 } text)
@@ -40,7 +40,7 @@ public sealed record SignatureClaim(string KeyId, string Scope, DateTimeOffset S
             throw SignatureErrors.Incomplete("Credential must have exactly 5 slash-delimited elements: keyid/date/region/service/aws4_request");
         }
 
-        // Whoever could change the target would turn a signed GetItem into a DeleteItem.
+        // The target must be signed, or an attacker could turn a signed GetItem into a DeleteItem.
         if (!names.Contains("host") || (header("x-amz-target") is not null && !names.Contains("x-amz-target")) || names.Distinct().Count() < names.Length)
         {
             throw SignatureErrors.Incomplete("'SignedHeaders' must name 'host' and 'x-amz-target', and no header twice");
@@ -59,10 +59,11 @@ public sealed record SignatureClaim(string KeyId, string Scope, DateTimeOffset S
 
     /// <summary>The region in an Authorization header, whether or not its signature is checked; null if it names none.</summary>
     public static string? RegionIn(string authorization) =>
-        authorization.Length <= HeaderLengthMax && authorization.Split('/') is [_, _, { Length: > 0 } region, _, ..] && region.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_') ? region : null;
+        authorization.Length <= HeaderLengthMax && authorization.Split('/') is [_, _, { Length: > 0 } region, _, ..]
+            && region.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_') ? region : null;
 
-    /// <summary>Any region will do. SDKs know the words about time, and correct their clocks by them.</summary>
-    /// <exception cref="DynamoException">It was made for another time or service.</exception>
+    /// <summary>Checks the time and service, but not the region. SDKs parse the time errors' wording to correct their clocks.</summary>
+    /// <exception cref="DynamoException">The signature is for another time or service.</exception>
     public void CheckScope(DateTimeOffset now)
     {
         if (now - SignedAt > SkewMax)

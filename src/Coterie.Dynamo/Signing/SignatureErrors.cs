@@ -1,6 +1,6 @@
 namespace Coterie.Dynamo.Signing;
 
-/// <summary>Why a request is not let in, by the names that SDKs know. No message repeats the request's credentials: a secret may stand where the key's id belongs.</summary>
+/// <summary>Authentication errors, named as SDKs expect. None echoes credentials, as a secret may be sent as the key id.</summary>
 public static class SignatureErrors
 {
     public static DynamoException Missing() => new("MissingAuthenticationTokenException", "Request is missing Authentication Token");

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Coterie.Dynamo.Signing;
 
-/// <summary>What a secret signs with on one day, in one region.</summary>
+/// <summary>A SigV4 signing key, derived from a secret for one day and one region.</summary>
 public sealed class SigningKey
 {
     private readonly byte[] _key;
@@ -16,7 +16,7 @@ public sealed class SigningKey
 
     public string Scope { get; }
 
-    /// <summary>Takes as long wherever a wrong signature differs, so that none can be guessed byte by byte.</summary>
+    /// <summary>Verifies the signature in constant time, so that it cannot be guessed byte by byte.</summary>
     public bool HasSigned(SignatureClaim claim, string canonicalRequest)
     {
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(canonicalRequest)));

@@ -4,7 +4,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Dynamo.Tables;
 
-/// <summary>The tables of items at one epoch of the metadata.</summary>
+/// <summary>The DynamoDB tables at one metadata epoch.</summary>
 public sealed class DynamoCatalog
 {
     private readonly Dictionary<string, DynamoTable> _byName = [];
@@ -30,7 +30,7 @@ public sealed class DynamoCatalog
 
     public ClusterMetadata Metadata { get; }
 
-    /// <summary>Those that hold the records of transactions are among them.</summary>
+    /// <summary>All tables, including the internal ones that store transaction records.</summary>
     public IReadOnlyCollection<DynamoTable> Tables => _byId.Values;
 
     internal IEnumerable<string> Names => _byName.Keys.Order(StringComparer.Ordinal);
@@ -39,6 +39,6 @@ public sealed class DynamoCatalog
 
     public DynamoTable? Find(StorageId id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>Where the transactions of a keyspace's tables have their records. Null: there has been no transaction yet.</summary>
+    /// <summary>Returns the table of a keyspace's transaction records, or null if no transaction has run there yet.</summary>
     public DynamoTable? TransactionsOf(string keyspace) => Metadata.Table(keyspace, TransactionRecord.TableName) is { } table ? Find(table.StorageId) : null;
 }

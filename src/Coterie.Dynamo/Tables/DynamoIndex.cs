@@ -7,19 +7,19 @@ using Coterie.Model.Time;
 
 namespace Coterie.Dynamo.Tables;
 
-/// <summary>A secondary index: a table of entries, each of which names an item. See docs/decisions/0026-dynamodb.md.</summary>
+/// <summary>A secondary index: a table of entries, each pointing to an item. See docs/decisions/0026-dynamodb.md.</summary>
 public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSchema entries)
 {
     public ItemIndex Definition => definition;
 
     public TableSchema Entries => entries;
 
-    /// <summary>All items have their entries.</summary>
+    /// <summary>True once backfilling is complete, so that every item has its entries.</summary>
     public bool IsFilled => definition.Generation <= table.Definition.Filled;
 
     internal long Id { get; } = BinaryPrimitives.ReadInt64BigEndian(entries.Id.ToByteArray(bigEndian: true));
 
-    /// <summary>Null: the entry has been removed.</summary>
+    /// <summary>Decodes an index entry from its row. Returns null if the entry has been deleted.</summary>
     public IndexEntry? Read(RowKey entry, ReadOnlyMemory<byte> row) => new RowReader(row.Span) is { HasMarker: true } reader ? Read(entry, reader.Marker.Timestamp) : null;
 
     internal IndexEntry Read(RowKey entry, WriteTimestamp written)
@@ -29,7 +29,7 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
         return new IndexEntry(this, entry, key, new EntryMark(Id, BinaryPrimitives.ReadInt64BigEndian(columns[^1].Span)), written);
     }
 
-    /// <summary>Null: the item is not in the index.</summary>
+    /// <summary>Returns the key of the item's index entry, or null if the item is not in the index.</summary>
     public RowKey? EntryOf(Item? item, long basis)
     {
         if (!Has(item))
@@ -46,19 +46,25 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
     /// <summary>Whether the item has the index's key.</summary>
     internal bool Has([NotNullWhen(true)] Item? item) => item is not null && definition.Key.All.All(part => item[part.Name] is { } value && KeyValues.Fits(definition.Key, part, value));
 
-    /// <summary>The entries that a row needs. A local index is read consistently, so it also has one for the item that a transaction is about to write.</summary>
+    /// <summary>
+    /// Returns the index entries that a row needs. A local index supports consistent reads, so it also needs an entry for the item in a
+    /// transaction's write intent.
+    /// </summary>
     internal RowKey[] EntriesOf(StoredItem stored, long basis) =>
         [.. new[] { EntryOf(stored.Item, basis), definition.IsGlobal ? null : EntryOf(stored.Hold?.Item, basis) }.OfType<RowKey>().Distinct()];
 
-    /// <summary>The entries that are in force for a row.</summary>
+    /// <summary>Returns the index entries that are currently valid for a row.</summary>
     internal RowKey[] EntriesOf(StoredItem stored) => MarkOf(stored) is { } mark ? EntriesOf(stored, mark.Basis) : [];
 
-    /// <summary>The least version of an item that settles whether an entry is its own. Two puts of an eventual table may have one timestamp, and the winner may come second.</summary>
+    /// <summary>
+    /// Returns the lowest item version that determines whether an entry with this basis is valid. In an eventual table it is one higher,
+    /// because two puts may share a timestamp and the winner may arrive second.
+    /// </summary>
     internal long DecidedFrom(long basis) => table.Mode == TableMode.Eventual ? basis + 1 : basis;
 
     internal EntryMark? MarkOf(StoredItem stored) => stored.Entries.FirstOrDefault(mark => mark.Index == Id) is var mark && mark.Index == Id ? mark : null;
 
-    /// <summary>Whether it is in the index's key or in the table's.</summary>
+    /// <summary>Whether the attribute is part of the index's key or the table's key.</summary>
     internal bool IsKey(string attribute) => definition.Key.Has(attribute) || table.Key.Has(attribute);
 
     internal bool Projects(string attribute) => definition.Projected is not { } named || IsKey(attribute) || named.Contains(attribute);
@@ -67,12 +73,12 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
 }
 
 /// <summary>A row of an index.</summary>
-/// <param name="Key">Of the item that it names.</param>
-/// <param name="Mark">The item has it if the entry is in force.</param>
+/// <param name="Key">The key of the item that the entry points to.</param>
+/// <param name="Mark">The index id and basis, which the item also stores if the entry is valid.</param>
 public sealed record IndexEntry(DynamoIndex Index, RowKey Row, ItemKey Key, EntryMark Mark, WriteTimestamp Written)
 {
     public bool IsInForce(StoredItem stored) => Index.EntriesOf(stored).Contains(Row);
 
-    /// <summary>The write that it was made for can no longer bring it into force, or has been overwritten. This never changes back.</summary>
+    /// <summary>True if the write that this entry was created for can never apply, or was overwritten. Once true, it stays true.</summary>
     public bool IsDead(ItemRow row) => row.Version >= Index.DecidedFrom(Mark.Basis) && !IsInForce(row.Stored);
 }

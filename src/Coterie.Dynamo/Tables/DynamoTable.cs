@@ -8,24 +8,24 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Dynamo.Tables;
 
-/// <summary>How the replicas of a table agree.</summary>
+/// <summary>How a table's writes are replicated and ordered.</summary>
 public enum TableMode : byte
 {
     /// <summary>A leader orders the writes.</summary>
     Global,
 
-    /// <summary>Without a leader, and always writable. The last put wins, and nothing that needs the old item is possible.</summary>
+    /// <summary>Leaderless and always writable. The last put wins; operations that need the old item are unsupported.</summary>
     Eventual,
 
-    /// <summary>Without a leader: a majority of the replicas agrees on every write.</summary>
+    /// <summary>Leaderless: every write goes through Paxos among a majority of the replicas.</summary>
     Agreed,
 }
 
-/// <summary>A table as DynamoDB's clients see it, at one epoch of the metadata.</summary>
+/// <summary>A table as DynamoDB clients see it, at one metadata epoch.</summary>
 public sealed class DynamoTable
 {
 
-    /// <param name="entriesOf">Finds the table that has an index's entries.</param>
+    /// <param name="entriesOf">Finds the table that stores an index's entries.</param>
     internal DynamoTable(KeyspaceSchema keyspace, TableSchema schema, Func<ItemEntries, TableSchema> entriesOf)
     {
         (Keyspace, Schema, Definition) = (keyspace, schema, (ItemTable)schema.Options.Items!);
@@ -47,16 +47,16 @@ public sealed class DynamoTable
 
     public TableMode Mode => Keyspace.IsLeaderBased ? TableMode.Global : Definition.IsAgreed ? TableMode.Agreed : TableMode.Eventual;
 
-    /// <summary>What permissions on it are granted on.</summary>
+    /// <summary>The resource on which permissions for this table are granted.</summary>
     public Resource Resource => Resource.OfTable(Schema.Keyspace, Schema.Name);
 
     internal string ArnIn(string region) => $"arn:aws:dynamodb:{region}:000000000000:table/{Name}";
 
-    /// <summary>Those of its own key and of its indexes' keys, each once.</summary>
+    /// <summary>The distinct key attributes of the table and its indexes.</summary>
     internal IEnumerable<KeyAttribute> KeyAttributes => Key.All.Concat(Definition.Indexes.SelectMany(static index => index.Key.All)).Distinct();
 
-    /// <summary>The key of a whole item.</summary>
-    /// <exception cref="DynamoException">It lacks a part of the key, or has one of the wrong type or size.</exception>
+    /// <summary>Extracts the key from a whole item.</summary>
+    /// <exception cref="DynamoException">A key attribute is missing, or has the wrong type or size.</exception>
     public ItemKey KeyOf(Item item)
     {
         foreach (var part in Key.All)
@@ -69,18 +69,18 @@ public sealed class DynamoTable
         return new ItemKey(key, new RowKey(Schema, item[Key.Hash.Name]!.ToColumn(), entry));
     }
 
-    /// <summary>When the item expires, in Unix seconds; <see cref="long.MaxValue"/>: never. Null: items of this table do not.</summary>
+    /// <summary>Returns the item's expiry time in Unix seconds (<see cref="long.MaxValue"/> for never), or null if TTL is off.</summary>
     public long? ExpiryOf(Item? item) => Definition.ExpiryAttribute is not { } attribute ? null
         : (item?[attribute] is { Kind: ItemKind.N } time ? time.Number.ToWhole() : null) ?? long.MaxValue;
 
-    /// <summary>A key that a request gives: it has nothing else.</summary>
+    /// <summary>Validates a key from a request, which must contain exactly the key attributes.</summary>
     internal ItemKey ExactKey(Item key) => key.Count == Key.All.Length && key[Key.Hash.Name]?.Kind == Key.Hash.Kind && (Key.Range is not { } range || key[range.Name]?.Kind == range.Kind)
         ? KeyOf(key)
         : throw DynamoException.Validation("The provided key element does not match the schema");
 
     internal ItemKey KeyOf(RowKey row) => new(AttributesOf(Key, row.Columns()), row);
 
-    /// <summary>An attribute that an index has in its key must fit that key, or be absent. What the item had before is left alone: it may be older than the index.</summary>
+    /// <summary>Checks that index key attributes are valid or absent. Unchanged values are skipped: they may predate the index.</summary>
     internal void CheckIndexKeys(Item item, Item? before)
     {
         foreach (var (name, _, key, _) in Definition.Indexes)
@@ -95,8 +95,8 @@ public sealed class DynamoTable
         }
     }
 
-    /// <summary>A key has no parts, so no path may lead into one.</summary>
-    /// <param name="paths">Null: there are none.</param>
+    /// <summary>Rejects paths that lead into a key attribute, because keys are scalars.</summary>
+    /// <param name="paths">The paths to check, or null if there are none.</param>
     internal void CheckPaths(IEnumerable<AttributePath>? paths)
     {
         if (paths?.FirstOrDefault(path => path.Steps.Length > 1 && KeyAttributes.Any(part => part.Name == path.Attribute)) is { Attribute: var name })

@@ -9,15 +9,15 @@ using Coterie.Model.Time;
 namespace Coterie.Dynamo.Tables;
 
 /// <summary>
-/// A write of items of one partition, and what it means for their indexes. <see cref="Added"/> must be written before the items, so that no item ever lacks an entry; <see cref="Dropped"/> may be
-/// removed after them.
+/// Builds a mutation of items in one partition, and the resulting index changes. <see cref="Added"/> must be written before the items, so
+/// that no item is ever missing an entry; <see cref="Dropped"/> may be deleted after them.
 /// </summary>
-/// <param name="timestamp">A leader, or the agreement of the replicas, puts its own in its place.</param>
+/// <param name="timestamp">The write timestamp. A Raft leader or Paxos replaces it with its own.</param>
 public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, FormationTime formed)
 {
     private readonly ArrayBufferWriter<byte> _mutation = new();
 
-    /// <summary>The rows as it leaves them, each with the least version that it has then.</summary>
+    /// <summary>The rows after this mutation, each with a lower bound on its new version.</summary>
     private readonly List<ItemRow> _after = [];
 
     public List<RowKey> Added { get; } = [];
@@ -26,7 +26,7 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
 
     private bool IsEmpty => _mutation.WrittenCount == 0;
 
-    /// <summary>The write of one index entry.</summary>
+    /// <summary>Builds the mutation that writes or deletes one index entry.</summary>
     public static ReadOnlyMemory<byte> OfEntry(RowKey entry, bool isRemoved, WriteTimestamp timestamp, FormationTime formed)
     {
         var bytes = new ArrayBufferWriter<byte>(32);
@@ -48,19 +48,21 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
         return mutation.WrittenMemory;
     }
 
-    /// <param name="before">The row that it replaces. Only the indexes need it.</param>
-    /// <param name="next">Its entries are worked out here. Null: the row is left alone.</param>
-    /// <returns>What the row holds afterwards.</returns>
+    /// <param name="before">The row being replaced. It is needed only for index maintenance.</param>
+    /// <param name="next">The new content, whose index entries are computed here. Null leaves the row unchanged.</param>
+    /// <returns>The row's content after the write.</returns>
     public StoredItem Add(ItemRow before, StoredItem? next)
     {
         _after.Add(next is null ? before : before with { Stored = Write(before, next), Version = before.Version + 1 });
         return _after[^1].Stored;
     }
 
-    /// <summary>Whether an entry that was written for an earlier decision on the same rows is dead once this one has been carried out.</summary>
-    public bool Outdates(RowKey written) => table.Indexes.First(index => index.Entries == written.Table).Read(written, default(WriteTimestamp)) is var entry && entry.IsDead(_after.First(row => row.Key == entry.Key));
+    /// <summary>Whether an index entry written for an earlier attempt on the same rows is dead once this mutation is applied.</summary>
+    public bool Outdates(RowKey written) =>
+        table.Indexes.First(index => index.Entries == written.Table).Read(written, default(WriteTimestamp)) is var entry
+        && entry.IsDead(_after.First(row => row.Key == entry.Key));
 
-    /// <summary>Call it once. Empty if nothing is written.</summary>
+    /// <summary>Completes and returns the mutation, which is empty if nothing is written. Call it only once.</summary>
     public ReadOnlyMemory<byte> Finish()
     {
         if (!IsEmpty)
@@ -102,8 +104,9 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
     private Cell CellOf(ReadOnlySpan<byte> value) => new() { Kind = CellKind.Plain, Timestamp = timestamp, Value = value };
 
     /// <summary>
-    /// A write that happens only if the row is unchanged keeps the entries that still fit, and its new ones are decided by the very next write to the row. A blind write keeps none, since a rival may
-    /// have removed them, and its new ones are decided by its own timestamp.
+    /// Computes the item's index entries. A compare-and-set write keeps those that still match, and the very next write to the row decides
+    /// whether its new ones are valid. A blind write keeps none, because a concurrent write may have deleted them, and its own timestamp
+    /// decides its new ones.
     /// </summary>
     private ImmutableArray<EntryMark> EntriesOf(ItemRow before, StoredItem next)
     {

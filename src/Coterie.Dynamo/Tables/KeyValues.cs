@@ -4,13 +4,13 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Tables;
 
-/// <summary>What a value must be to serve as a part of a key. Programs look for DynamoDB's words in these errors.</summary>
+/// <summary>Validates key attribute values. The errors use DynamoDB's wording, because programs match on it.</summary>
 internal static class KeyValues
 {
     public static bool Fits(ItemKeySchema key, KeyAttribute part, ItemValue value) => value.Kind == part.Kind && value.Size is > 0 and var size && size <= BytesMax(key, part);
 
-    /// <param name="index">The name of the index whose key it is; null: it is the table's.</param>
-    /// <exception cref="DynamoException">It does not fit.</exception>
+    /// <param name="index">The name of the index that owns the key, or null for the table's key.</param>
+    /// <exception cref="DynamoException">The value has the wrong type or size.</exception>
     public static ItemValue Check(ItemKeySchema key, KeyAttribute part, ItemValue value, string? index = null) => Fits(key, part, value) ? value : throw Misfit(key, part, value, index);
 
     private static int BytesMax(ItemKeySchema key, KeyAttribute part) => part == key.Hash ? DynamoLimits.HashKeyBytesMax : DynamoLimits.RangeKeyBytesMax;

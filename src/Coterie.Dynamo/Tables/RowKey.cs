@@ -7,13 +7,13 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Dynamo.Tables;
 
-/// <summary>Where the row of an item, or of an index entry, is.</summary>
+/// <summary>The storage key of an item's row or of an index entry's row.</summary>
 public sealed class RowKey : IEquatable<RowKey>
 {
     public RowKey(TableSchema table, ReadOnlyMemory<byte> partition, ReadOnlyMemory<byte> entry) =>
         (Table, Partition, Entry, Token) = (table, partition, entry, Partitioner.TokenOf(partition.Span));
 
-    /// <summary>Takes the rows of one partition for equal.</summary>
+    /// <summary>A comparer that treats rows of the same partition as equal.</summary>
     public static IEqualityComparer<RowKey> ByPartition { get; } = EqualityComparer<RowKey>.Create(static (left, right) => left!.IsInPartitionOf(right!), static row => row.Token.GetHashCode());
 
     public TableSchema Table { get; }
@@ -28,7 +28,7 @@ public sealed class RowKey : IEquatable<RowKey>
 
     internal ResumePoint After => new(Token, Partition, Entry);
 
-    /// <summary>The start of the entry keys of the rows whose first clustering columns have these values.</summary>
+    /// <summary>Returns the entry key prefix of the rows whose leading clustering columns have these values.</summary>
     internal static byte[] EntryOf(TableSchema table, params ReadOnlySpan<ReadOnlyMemory<byte>> clustering)
     {
         var key = new ArrayBufferWriter<byte>(32);
@@ -41,7 +41,7 @@ public sealed class RowKey : IEquatable<RowKey>
         return key.WrittenSpan.ToArray();
     }
 
-    /// <summary>The values of all key columns, that of the partition first.</summary>
+    /// <summary>Returns the values of all key columns, partition key first.</summary>
     internal ReadOnlyMemory<byte>[] Columns()
     {
         var columns = new ReadOnlyMemory<byte>[1 + Table.Clustering.Length];

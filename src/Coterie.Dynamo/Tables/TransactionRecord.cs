@@ -5,49 +5,50 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Dynamo.Tables;
 
-/// <summary>Part of the format of records: numbers are never reused.</summary>
+/// <summary>A transaction's state. The numbers are stored in records and must never be reused.</summary>
 public enum TransactionState : byte
 {
     Pending = 0,
 
-    /// <summary>Its items may still be held.</summary>
+    /// <summary>Committed; its items may still have write intents.</summary>
     Committed = 1,
 
-    /// <summary>All its items are written. The record stays for its token.</summary>
+    /// <summary>All items are written. The record is kept for its idempotency token.</summary>
     Finished = 2,
 
-    /// <summary>Its items may still be held.</summary>
+    /// <summary>Aborted; its items may still have write intents.</summary>
     Aborted = 3,
 }
 
 /// <summary>
-/// Says what has become of a transaction. It is an item itself, written before anything is held; a transaction without a record has been aborted, or is over. See docs/decisions/0026-dynamodb.md.
+/// The stored state of a transaction. The record is itself an item, written before any write intent; a transaction without a record has
+/// aborted or ended. See docs/decisions/0026-dynamodb.md.
 /// </summary>
-/// <param name="Name">The client's token, if it gave one.</param>
-/// <param name="Request">The hash of what the client asked for; empty: it gave no token.</param>
-/// <param name="Due">Unix seconds from which anybody may finish or abort it, or remove a finished one.</param>
-/// <param name="Items">What it holds, by the storage ids of the tables.</param>
+/// <param name="Name">The client's idempotency token, if it gave one.</param>
+/// <param name="Request">The hash of the client's request; empty if it gave no token.</param>
+/// <param name="Due">The time (Unix seconds) from which any node may finish or abort it, or delete it if finished.</param>
+/// <param name="Items">The keys of the items that get write intents, each with its table's storage id.</param>
 public sealed record TransactionRecord(string Name, Guid Attempt, TransactionState State, ReadOnlyMemory<byte> Request, long Due, ImmutableArray<(StorageId Table, Item Key)> Items)
 {
     private const string NameAttribute = "name";
     private const string DueAttribute = "due";
     private const string PartitionAttribute = "partition";
 
-    /// <summary>In CQL.</summary>
+    /// <summary>The CQL name of the table of transaction records.</summary>
     public static string TableName { get; } = ItemSchema.CqlName(ItemSchema.Transactions);
 
     public bool HasCommitted => State is TransactionState.Committed or TransactionState.Finished;
 
-    /// <summary>Records that are due are found as expired items are.</summary>
+    /// <summary>Builds the schema of the records table. Due records are found by the same mechanism as expired items.</summary>
     public static TableSchema TableOf(string keyspace, Guid id, DateTimeOffset now) => ItemSchema.TableOf(
         keyspace, id, new ItemKeySchema(new KeyAttribute(NameAttribute, ItemKind.S), null), new ItemTable(ItemSchema.Transactions, now) { IsAgreed = true, ExpiryAttribute = DueAttribute });
 
     public static ItemKey KeyOf(DynamoTable records, string name) => records.KeyOf(new Item(new() { [NameAttribute] = ItemValue.Of(name) }));
 
-    /// <summary>Of one without a token. It is longer than any token.</summary>
+    /// <summary>Returns the record name for a transaction without a token. The name is longer than any token.</summary>
     public static string NameOf(Guid attempt) => $"attempt {attempt}";
 
-    /// <summary>How <see cref="Items"/> names a partition of a CQL table.</summary>
+    /// <summary>Returns the key that represents a partition of a CQL table in <see cref="Items"/>.</summary>
     public static Item KeyOfPartition(ReadOnlyMemory<byte> key) => new(new() { [PartitionAttribute] = ItemValue.OfBytes(ItemKind.B, key) });
 
     public static ReadOnlyMemory<byte> PartitionOf(Item key) => key[PartitionAttribute]!.Bytes;
