@@ -7,7 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Access;
 
 /// <summary>
-/// The audit log as lines of JSON. The file is opened for each write, so that it can be moved away at any time; what comes faster than the disk takes it is counted, and the file says how much is missing.
+/// Writes the audit log as JSON lines. The file is opened for each write, so that it can be rotated at any time. Events that arrive faster
+/// than the disk can take them are dropped, and their count is written to the file.
 /// </summary>
 internal sealed partial class AuditFile : IAuditLog, IAsyncDisposable
 {

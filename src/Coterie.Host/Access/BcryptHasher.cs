@@ -6,13 +6,16 @@ using Coterie.Server.Access;
 
 namespace Coterie.Host.Access;
 
-/// <summary>bcrypt, as Cassandra has it, so that its hashes can be taken over. On a part of the processors, whoever waits: requests go on meanwhile.</summary>
+/// <summary>
+/// Hashes passwords with bcrypt as Cassandra does, so that its hashes can be imported. Hashing uses only some of the processors, however
+/// many logins wait, so that other requests continue.
+/// </summary>
 internal sealed partial class BcryptHasher : IPasswordHasher, IDisposable
 {
-    /// <summary>Two to the power of this many rounds: some 50 ms, as in Cassandra.</summary>
+    /// <summary>The bcrypt cost (log2 of the rounds): about 50 ms per hash, as in Cassandra.</summary>
     private const int Cost = 10;
 
-    /// <summary>Of a hash that was made elsewhere: a second.</summary>
+    /// <summary>The highest cost accepted in an imported hash: about one second.</summary>
     private const int CostMax = 14;
 
     private const int WaitingMax = 4_096;

@@ -7,7 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Access;
 
 /// <summary>
-/// Makes the first role of a cluster from a file that has its name and its password, a line each: where nobody sits at the machine. It counts only while there is no role, so it may stay, or go, afterwards.
+/// Creates a cluster's first role, for unattended setups, from a file with the name and the password on one line each. The file is used
+/// only while no role exists, so it may be kept or removed afterwards.
 /// </summary>
 internal sealed partial class FirstRole(string? file, CoterieNode node, RoleSetting roles, TimeProvider time, ILogger log) : BackgroundLoop
 {
@@ -36,7 +37,7 @@ internal sealed partial class FirstRole(string? file, CoterieNode node, RoleSett
         }
     }
 
-    /// <returns>Why it was not made; null: it was.</returns>
+    /// <returns>Null if the role was created; otherwise the reason why not.</returns>
     private async Task<string?> TryMakeAsync(string path)
     {
         try

@@ -5,7 +5,7 @@ using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Host.Access;
 
-/// <summary>The key that seals the secrets of access keys (AES-256-GCM). Every node reads the same one from a file, and never stores or sends it.</summary>
+/// <summary>The AES-256-GCM key for access key secrets. All nodes read the same one from a file, and never store or send it.</summary>
 public sealed class KeyFile
 {
     /// <summary>The setting that names the file.</summary>
@@ -26,18 +26,18 @@ public sealed class KeyFile
         Fingerprint = BinaryPrimitives.ReadInt64BigEndian(HKDF.Expand(HashAlgorithmName.SHA256, key, sizeof(long), "fingerprint"u8.ToArray()));
     }
 
-    /// <summary>Tells files apart, and says nothing about their keys.</summary>
+    /// <summary>Identifies the key file without revealing anything about its key.</summary>
     internal long Fingerprint { get; }
 
-    /// <exception cref="IOException">There is one already, or it cannot be made.</exception>
+    /// <exception cref="IOException">The file already exists or cannot be created.</exception>
     public static void Create(string path)
     {
         using var writer = new StreamWriter(PrivateFile.Create(path));
         writer.Write($"{RandomNumberGenerator.GetHexString(2 * KeyBytes, lowercase: true)}\n");
     }
 
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="FormatException">It is no key file.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <exception cref="FormatException">The file is not a key file.</exception>
     internal static KeyFile Read(string path)
     {
         using var file = File.OpenRead(path);
@@ -48,7 +48,7 @@ public sealed class KeyFile
             : throw new FormatException($"must hold {2 * KeyBytes} hexadecimal digits and nothing else");
     }
 
-    /// <summary>The id is sealed along with it, so the secret cannot be moved to another key.</summary>
+    /// <summary>Encrypts a secret. The id is authenticated with it, so the secret cannot be moved to another access key.</summary>
     internal AccessKey Seal(string id, string secret, DateTimeOffset now)
     {
         var plain = Encoding.UTF8.GetBytes(secret);
@@ -59,7 +59,7 @@ public sealed class KeyFile
         return new AccessKey(id, now, Fingerprint, [.. box]);
     }
 
-    /// <returns>The secret; null: another file has sealed it, or it has been changed.</returns>
+    /// <returns>The secret, or null if it was encrypted with another key file or has been altered.</returns>
     internal string? Open(AccessKey key)
     {
         var box = key.SealedSecret.AsSpan();

@@ -6,15 +6,16 @@ using System.Text.Json.Serialization;
 namespace Coterie.Host.Access;
 
 /// <summary>
-/// A secret in a node's data directory, new at each start: who can read it may make the first role, and set a lost password anew. Any other program on the machine can reach the admin address, too.
+/// A secret in a node's data directory, regenerated at each start, that authorizes creating the first role and resetting a lost password.
+/// It is needed because any program on the machine can reach the admin address.
 /// </summary>
-/// <param name="Admin">Where the node is to be shown it.</param>
+/// <param name="Admin">The admin address at which to present the secret.</param>
 public sealed record OperatorFile(string Admin, string Secret)
 {
     private const string Name = "coterie.operator";
     private const int SecretBytes = 32;
 
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The file cannot be written.</exception>
     internal static OperatorFile Create(string dataDirectory, IPEndPoint admin)
     {
         var file = new OperatorFile(admin.ToString(), RandomNumberGenerator.GetHexString(2 * SecretBytes, lowercase: true));
@@ -25,7 +26,7 @@ public sealed record OperatorFile(string Admin, string Secret)
         return file;
     }
 
-    /// <exception cref="IOException">There is none, or it cannot be read.</exception>
+    /// <exception cref="IOException">The file is missing or cannot be read.</exception>
     public static OperatorFile Read(string dataDirectory)
     {
         var path = Path.Combine(dataDirectory, Name);
@@ -46,7 +47,7 @@ public sealed record OperatorFile(string Admin, string Secret)
     internal bool IsShown(string? secret) =>
         secret is not null && CryptographicOperations.FixedTimeEquals(System.Text.Encoding.UTF8.GetBytes(secret), System.Text.Encoding.UTF8.GetBytes(Secret));
 
-    /// <summary>A record would print the secret.</summary>
+    /// <summary>Omits the secret, which a record's default ToString would print.</summary>
     public override string ToString() => Admin;
 }
 

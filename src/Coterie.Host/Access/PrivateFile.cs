@@ -1,9 +1,9 @@
 namespace Coterie.Host.Access;
 
-/// <summary>For secrets: a file that no other account reads, from its first moment on.</summary>
+/// <summary>Creates files for secrets, readable only by their owner from the moment of creation.</summary>
 public static class PrivateFile
 {
-    /// <exception cref="IOException">There is one already, or it cannot be made.</exception>
+    /// <exception cref="IOException">The file already exists or cannot be created.</exception>
     public static FileStream Create(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };

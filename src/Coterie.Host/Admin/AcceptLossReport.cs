@@ -1,12 +1,12 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>The body of a POST to <c>/accept-loss</c>: a node is gone for good, and what only it had is given up.</summary>
-/// <param name="Node">Its id.</param>
+/// <summary>The body of a POST to <c>/accept-loss</c>: a node is permanently gone, and data that only it had is given up.</summary>
+/// <param name="Node">The id of the lost node.</param>
 public sealed record AcceptLossRequest(string? Node = null);
 
-/// <summary>The answer. Durable on the answering node when it is given.</summary>
-/// <param name="Tables">Those for which the answering node had waited for that node. Empty: it lacked nothing.</param>
+/// <summary>The response to <c>/accept-loss</c>, sent once the decision is durable on the responding node.</summary>
+/// <param name="Tables">The tables for which the responding node was waiting for the lost node. Empty if no data was missing.</param>
 public sealed record AcceptLossAnswer(IReadOnlyList<AcceptedLoss> Tables);
 
-/// <param name="Groups">Groups of replicas of the table that had waited.</param>
+/// <param name="Groups">The number of the table's replica groups that were waiting for the lost node.</param>
 public sealed record AcceptedLoss(string Keyspace, string Table, int Groups);

@@ -3,12 +3,11 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Answers one GET request of the admin address.</summary>
-/// <param name="query">What stands behind the path.</param>
-/// <param name="cancellationToken">Whoever asked has gone.</param>
+/// <summary>Handles one GET request to the admin address.</summary>
+/// <param name="cancellationToken">Cancelled when the client disconnects.</param>
 internal delegate ValueTask<AdminAnswer> AdminRoute(IQueryCollection query, CancellationToken cancellationToken);
 
-/// <summary>What the admin address answers to one request.</summary>
+/// <summary>The response to one admin request.</summary>
 internal readonly record struct AdminAnswer(int Status, string ContentType, string Body)
 {
     public const string PlainText = "text/plain; charset=utf-8";
@@ -18,9 +17,9 @@ internal readonly record struct AdminAnswer(int Status, string ContentType, stri
     /// <summary>The Prometheus text exposition format, version 0.0.4.</summary>
     public const string Prometheus = "text/plain; version=0.0.4; charset=utf-8";
 
-    /// <summary>The header that names <see cref="By"/>.</summary>
+    /// <summary>The response header that carries <see cref="By"/>.</summary>
     public const string ByHeader = "Coterie-Node";
 
-    /// <summary>The node that gave it; null: this one.</summary>
+    /// <summary>The node that produced the response, or null for this node.</summary>
     public NodeId? By { get; init; }
 }

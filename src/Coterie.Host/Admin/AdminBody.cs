@@ -5,18 +5,18 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.Host.Admin;
 
 /// <summary>
-/// Takes in the body of a request that changes something. A web page in the operator's browser must not be able to send one: a form can post to any
-/// address, but not with this content type, for which a browser asks first, and nothing here says yes.
+/// Reads the body of a state-changing request and guards against CSRF from the operator's browser. A form can post to any address, but the
+/// JSON content type needs a CORS preflight, which this server never approves.
 /// </summary>
 internal static class AdminBody
 {
     /// <summary>Enough to name every node of a large cluster.</summary>
     public const int BytesMax = 64 * 1024;
 
-    /// <summary>So much of a refused body is read and dropped. Who sends still more is cut off.</summary>
+    /// <summary>The maximum bytes of a rejected body that are read and discarded. A client that sends more is disconnected.</summary>
     public const int DroppedBytesMax = 1024 * 1024;
 
-    /// <summary>Null if the request may come in; otherwise what it is answered.</summary>
+    /// <summary>Returns the error response for an unacceptable request, or null if its body may be read.</summary>
     public static AdminAnswer? Refusal(HttpRequest request)
     {
         if (request.Headers.Origin.Count > 0 || request.Headers["Sec-Fetch-Site"].Count > 0)
@@ -32,7 +32,7 @@ internal static class AdminBody
         return request.ContentLength > BytesMax ? TooLarge : null;
     }
 
-    /// <summary>Null: it is not such a request.</summary>
+    /// <summary>Deserializes the body. Returns null if it is not a valid request of this type.</summary>
     public static T? Parse<T>(ReadOnlyMemory<byte> body, JsonTypeInfo<T> type)
         where T : class
     {
@@ -46,7 +46,7 @@ internal static class AdminBody
         }
     }
 
-    /// <returns>The body, or what to answer instead.</returns>
+    /// <returns>The body, or the error response to send instead.</returns>
     public static async Task<(ReadOnlyMemory<byte> Body, AdminAnswer? Refusal)> ReadAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var body = new byte[BytesMax + 1];
@@ -62,8 +62,8 @@ internal static class AdminBody
     }
 
     /// <summary>
-    /// Reads the rest of a refused body and forgets it. A connection closed while its client still writes is reset, and the client is told of a broken
-    /// pipe instead of the refusal (RFC 9112 §9.6).
+    /// Reads and discards the rest of a rejected body. Closing a connection while the client is still writing resets it, and the client
+    /// would see a broken pipe instead of the error response (RFC 9112 §9.6).
     /// </summary>
     public static async Task DropAsync(HttpRequest request, CancellationToken cancellationToken)
     {
@@ -73,7 +73,7 @@ internal static class AdminBody
         }
         catch (BadHttpRequestException)
         {
-            // Too long, too slow or torn: the refusal is sent all the same, to whom it reaches.
+            // The body is too long, too slow or truncated. Send the error response anyway, as a best effort.
         }
     }
 

@@ -9,16 +9,16 @@ using Coterie.Host.Admin.Peers;
 namespace Coterie.Host.Admin;
 
 /// <summary>
-/// Asks nodes at an admin address, and there about the other nodes of the cluster. Who is one of an earlier version, which others cannot ask, is asked at its
-/// own admin address.
+/// The HTTP client for a node's admin address, which also forwards requests to the other nodes. A node of an earlier version that does not
+/// support forwarding is contacted at its own admin address.
 /// </summary>
-/// <param name="patience">For an answer, connecting included.</param>
-/// <param name="credentials">Of a role, for what takes one; null: none are shown.</param>
-/// <param name="trust">Whom to believe that it is the node; null: nothing is encrypted.</param>
-/// <param name="askedFor">Null: it asks for itself.</param>
+/// <param name="patience">The timeout for a response, including the time to connect.</param>
+/// <param name="credentials">A role's credentials for paths that need a login, or null to send none.</param>
+/// <param name="trust">Validates the node's TLS certificate. Null for unencrypted HTTP.</param>
+/// <param name="askedFor">The client on whose behalf requests are made, or null if there is none.</param>
 public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials = null, CertificateTrust? trust = null, AskedFor? askedFor = null) : IDisposable
 {
-    /// <summary>How long the node at the contact waits for another, in milliseconds: so that it is the one to say that there is no answer.</summary>
+    /// <summary>The query parameter for the forwarding timeout (ms), so that the contact node is the one to report a silent peer.</summary>
     internal const string PatienceName = "patience_ms";
 
     public static TimeSpan UsualPatience { get; } = TimeSpan.FromSeconds(5);
@@ -34,17 +34,17 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
     {
     }
 
-    /// <exception cref="AdminRefusedException">The node says why not.</exception>
+    /// <exception cref="AdminRefusedException">The node rejected the request.</exception>
     /// <exception cref="IOException">The node does not answer.</exception>
     public Task<TReport> GetAsync<TReport>(AdminTarget target, string path, JsonTypeInfo<TReport> type, CancellationToken cancellationToken) =>
         AskAsync(target, path, GetAsync, content => content.ReadFromJsonAsync(type, cancellationToken), cancellationToken);
 
-    /// <exception cref="AdminRefusedException">The node says why not.</exception>
+    /// <exception cref="AdminRefusedException">The node rejected the request.</exception>
     /// <exception cref="IOException">The node does not answer.</exception>
     public Task<string> GetTextAsync(AdminTarget target, string path, CancellationToken cancellationToken) =>
         AskAsync<string>(target, path, GetAsync, async content => await content.ReadAsStringAsync(cancellationToken), cancellationToken);
 
-    /// <exception cref="AdminRefusedException">The node says why not.</exception>
+    /// <exception cref="AdminRefusedException">The node rejected the request.</exception>
     /// <exception cref="IOException">The node does not answer.</exception>
     public async Task<TReply> PostAsync<TRequest, TReply>(
         AdminTarget target, string path, TRequest request, JsonTypeInfo<TRequest> requestType, JsonTypeInfo<TReply> replyType, CancellationToken cancellationToken)
@@ -94,7 +94,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
         }
         catch (AdminRefusedException refusal) when (refusal.IsNotPassedOn)
         {
-            // The node at the contact, or the other one, is of an earlier version.
+            // The contact node or the target runs an earlier version, so contact the target directly.
         }
 
         var own = IPEndPoint.Parse(peer.AdminAddress);
@@ -141,20 +141,20 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
     };
 }
 
-/// <summary>A node has answered that it will not, and why.</summary>
+/// <summary>A node rejected an admin request and gave a reason.</summary>
 public sealed class AdminRefusedException(IPEndPoint admin, int status, string reason) : IOException($"{admin} refused: {reason}")
 {
-    /// <summary>Of HTTP.</summary>
+    /// <summary>The HTTP status code.</summary>
     public int Status { get; } = status;
 
     public string Reason { get; } = reason;
 
-    /// <summary>It is not refused to everybody: who asks did not show who it is, or may not.</summary>
+    /// <summary>True if the request was denied because the caller is unauthenticated or not authorized.</summary>
     public bool IsOfAccess => Status is (int)HttpStatusCode.Unauthorized or (int)HttpStatusCode.Forbidden;
 
-    /// <summary>Another node than the one at the address has said so.</summary>
+    /// <summary>True if the rejection came from a peer to which the contact node forwarded the request.</summary>
     internal bool IsPassedOn { get; init; }
 
-    /// <summary>The node at the address knows no way to ask the other one.</summary>
+    /// <summary>True if the contact node cannot forward requests to the target node.</summary>
     internal bool IsNotPassedOn => !IsPassedOn && (Status is (int)HttpStatusCode.NotFound or (int)HttpStatusCode.NotImplemented);
 }

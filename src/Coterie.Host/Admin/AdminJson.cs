@@ -4,7 +4,7 @@ using Coterie.Host.Admin.Access;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>The JSON of the admin address, generated at build time so that nothing is reflected over at start.</summary>
+/// <summary>The JSON context of the admin address, source-generated to avoid reflection at startup.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(StatusReport))]
 [JsonSerializable(typeof(RingReport))]
@@ -12,7 +12,7 @@ namespace Coterie.Host.Admin;
 [JsonSerializable(typeof(SelfReport))]
 public sealed partial class AdminJson : JsonSerializerContext;
 
-/// <summary>The JSON of repairs: what is asked for must be understood whole, so that nobody takes for done what was not.</summary>
+/// <summary>The JSON context for repairs and other jobs. Parsing is strict, so that no option is silently ignored.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

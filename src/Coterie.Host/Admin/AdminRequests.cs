@@ -10,14 +10,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Answers requests over HTTP from the desk, to whom the gate admits; whichever server has taken them.</summary>
-/// <param name="desk">What is read with GET, and begun with POST.</param>
-/// <param name="peers">The same of other nodes; null: nothing is asked of them here.</param>
-/// <param name="takesNames">Whether <c>Host</c> may be any name. Where nobody logs in, a web page in the operator's browser could reach the address under a name of its own (DNS rebinding).</param>
-/// <param name="audit">Hears of what is begun by whom; null: nothing is begun here.</param>
+/// <summary>Dispatches HTTP requests that the gate admits to the admin endpoints, whichever server received them.</summary>
+/// <param name="desk">This node's GET and POST endpoints.</param>
+/// <param name="peers">Forwards requests to other nodes' endpoints. Null if this address does not forward.</param>
+/// <param name="takesNames">Whether <c>Host</c> may be any name. Without a login, that lets web pages in through DNS rebinding.</param>
+/// <param name="audit">Records which role started which job. Null if this address starts no jobs.</param>
 internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate gate, bool takesNames, IAuditLog? audit = null)
 {
-    /// <summary>For another node's answer, if whoever asks does not say.</summary>
+    /// <summary>The timeout for a forwarded request, unless the client specifies one.</summary>
     private static readonly TimeSpan PeerPatience = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan PeerPatienceMax = TimeSpan.FromMinutes(10);
 
@@ -53,7 +53,7 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
         }
         else if (there is not null)
         {
-            // What this node does not know, it does not ask of others either.
+            // Forward only the paths that this node itself serves.
             var patience = Patience(context.Request.Query);
             await AnswerAsync(
                 context,
@@ -141,7 +141,7 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
         context.Response.Headers.XContentTypeOptions = "nosniff";
         if (answer.Status == StatusCodes.Status401Unauthorized)
         {
-            // Not that a name and a password are taken, too: a browser would ask for them, and show them from then on, whatever page had sent it here.
+            // Do not advertise Basic: a browser would prompt for credentials, then send them on requests from any page.
             context.Response.Headers.WWWAuthenticate = "Bearer";
         }
 

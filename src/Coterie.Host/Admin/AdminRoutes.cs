@@ -15,7 +15,7 @@ using Coterie.Storage;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>What the admin address answers, by path.</summary>
+/// <summary>Builds the admin address's handlers, keyed by path.</summary>
 internal static class AdminRoutes
 {
     private static readonly TimeSpan ProgressPatience = TimeSpan.FromSeconds(1);
@@ -83,7 +83,7 @@ internal static class AdminRoutes
         };
     }
 
-    /// <summary>The node asks itself as it does the others. Null: nothing moves, or it is only starting.</summary>
+    /// <summary>Queries this node's ring change progress as it would a peer's. Null if nothing is moving or it is still starting.</summary>
     private static async Task<RingProgress?> ProgressAsync(CoterieNode node, CancellationToken gone)
     {
         if (!Membership.IsChanging(node.Metadata) || node.Messenger is not { } messenger)
@@ -124,7 +124,7 @@ internal static class AdminRoutes
 
     private static ILiveness Opinions(CoterieNode node) => node.Liveness as ILiveness ?? new OnlySelf(node);
 
-    /// <summary>Before failure detection runs.</summary>
+    /// <summary>The liveness view used before failure detection starts: only this node is alive.</summary>
     private sealed class OnlySelf(CoterieNode node) : ILiveness
     {
         public event Action<NodeId, bool>? Changed

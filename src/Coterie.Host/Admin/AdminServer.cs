@@ -9,17 +9,14 @@ using Microsoft.Extensions.Options;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>The admin address for who is on this machine: a handful of requests over HTTP/1.1.</summary>
+/// <summary>The HTTP/1.1 server for the local admin address.</summary>
 /// <remarks>Kestrel is used without the ASP.NET Core host around it: a few fixed routes need no container, and the node starts sooner.</remarks>
 internal sealed class AdminServer : IAsyncDisposable
 {
     private readonly KestrelServer _server;
     private readonly Application _application;
 
-    /// <param name="address">Loopback.</param>
-    /// <param name="requests">Answers.</param>
-    /// <param name="connectionsMax">At once.</param>
-    /// <param name="loggers">Kestrel's.</param>
+    /// <param name="address">A loopback address.</param>
     public AdminServer(IPEndPoint address, AdminRequests requests, int connectionsMax, ILoggerFactory loggers)
     {
         var options = new KestrelServerOptions { AddServerHeader = false };

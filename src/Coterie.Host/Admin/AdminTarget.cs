@@ -2,11 +2,11 @@ using System.Net;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>A node that is asked.</summary>
-/// <param name="Contact">The admin address that the question is sent to.</param>
-/// <param name="Peer">The node that it is about, which the one at the contact asks for us; null: the one at the contact itself.</param>
+/// <summary>The node that an admin request is for.</summary>
+/// <param name="Contact">The admin address to send the request to.</param>
+/// <param name="Peer">The node to which the contact node forwards the request, or null for the contact node itself.</param>
 public readonly record struct AdminTarget(IPEndPoint Contact, PeerReport? Peer)
 {
-    /// <summary>Whoever answers there.</summary>
+    /// <summary>Targets the node that listens at this address.</summary>
     public static implicit operator AdminTarget(IPEndPoint contact) => new(contact, null);
 }

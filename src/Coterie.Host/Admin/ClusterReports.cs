@@ -8,7 +8,7 @@ using Coterie.Replica.RaftGroups;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Says in plain records what a node knows. Pure: metadata and opinions in, report out.</summary>
+/// <summary>Builds the admin reports. Pure functions of the metadata and the node's liveness view.</summary>
 internal static class ClusterReports
 {
     private const double RingLength = 18446744073709551616.0;
@@ -40,9 +40,14 @@ internal static class ClusterReports
             nodes);
     }
 
-    /// <param name="progress">Of the reporting node; null: it has not begun to start.</param>
+    /// <param name="progress">The reporting node's progress, or null if the node has not begun to start.</param>
     public static MovingReport? Moving(ClusterMetadata metadata, RingProgress? progress) =>
-        Membership.IsChanging(metadata) ? new MovingReport(metadata.Ring.Change?.Step.ToString() ?? (Membership.AreSeatsMoving(metadata) ? MovingReport.Seats : "None"), progress?.All ?? 0, progress is null ? 0 : Math.Max(0, progress.All - progress.Unready)) : null;
+        Membership.IsChanging(metadata)
+            ? new MovingReport(
+                metadata.Ring.Change?.Step.ToString() ?? (Membership.AreSeatsMoving(metadata) ? MovingReport.Seats : "None"),
+                progress?.All ?? 0,
+                progress is null ? 0 : Math.Max(0, progress.All - progress.Unready))
+            : null;
 
     private static HintsReport? HintsFor(NodeId node, IReadOnlyList<HintsWaiting> hints, DateTimeOffset now)
     {
@@ -105,14 +110,14 @@ internal static class ClusterReports
         return new RingReport(metadata.ClusterName, metadata.Epoch.Value, nodes);
     }
 
-    /// <summary>Of those that keep something, or will go on to.</summary>
+    /// <summary>Whether a majority of the members is alive, counting only those that own tokens and are not removed.</summary>
     public static bool SeesMajority(ClusterMetadata metadata, ILiveness liveness)
     {
         var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Gone.Contains(node.Id)).ToList();
         return metadata.IsFormed && members.Count(node => liveness.IsAlive(node.Id)) > members.Count / 2;
     }
 
-    /// <summary>A token owns what lies between the one before it (exclusive) and itself (inclusive), around the ring.</summary>
+    /// <summary>Returns each node's share of the ring. A token owns the range from the previous token (exclusive) to itself.</summary>
     internal static SortedDictionary<NodeId, double> Ownership(ClusterMetadata metadata)
     {
         var owned = new SortedDictionary<NodeId, double>();

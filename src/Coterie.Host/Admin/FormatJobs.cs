@@ -6,7 +6,7 @@ using Coterie.Storage;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Says which formats the cluster uses, and takes it to the next level when an operator says so.</summary>
+/// <summary>Reports the cluster's format level, and raises it on an operator's request.</summary>
 internal sealed class FormatJobs(CoterieNode node, IStorageEngine engine)
 {
     public AdminAnswer Report()

@@ -1,23 +1,23 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>Which formats the cluster uses and could use, as one node sees it: the answer of <c>/api/format</c>.</summary>
-/// <param name="Level">What the members store and send.</param>
-/// <param name="Version">The first released version that reads it.</param>
-/// <param name="Next">The greatest that every member that is there reads; <paramref name="Level"/>: it cannot rise now.</param>
-/// <param name="RisesByItself">All members are there and read the next one, and none holds it back.</param>
-/// <param name="StoreLevel">Of the answering node's own store.</param>
-/// <param name="LeavesLeft">Leaves of the node's trees that are still hashed as at the level before. 0: all that the last level changed is done here.</param>
-/// <param name="Leaves">Of all that there are.</param>
+/// <summary>The response of <c>/api/format</c>: the cluster's current and possible format levels, as one node sees them.</summary>
+/// <param name="Level">The format level at which the members store and send data.</param>
+/// <param name="Version">The first released version that supports this level.</param>
+/// <param name="Next">The highest level that all reachable members support. Equals <paramref name="Level"/> if it cannot rise.</param>
+/// <param name="RisesByItself">True if all members are reachable and support the next level, and none holds it back.</param>
+/// <param name="StoreLevel">The format level of the responding node's store.</param>
+/// <param name="LeavesLeft">The node's Merkle tree leaves still hashed at the previous level. 0 once its migration is done.</param>
+/// <param name="Leaves">The total number of Merkle tree leaves.</param>
 public sealed record FormatReport(
     int Level, string? Version, int Next, bool RisesByItself, int StoreLevel, long LeavesLeft, long Leaves, IReadOnlyList<MemberFormatReport> Members);
 
-/// <param name="Reads">The greatest level that its program reads; null: it is not there.</param>
-/// <param name="Holds">It was started with <c>FormatLevel:Hold</c>.</param>
+/// <param name="Reads">The highest level that the member's software supports, or null if the member is unreachable.</param>
+/// <param name="Holds">True if the member was started with <c>FormatLevel:Hold</c>.</param>
 public sealed record MemberFormatReport(string Id, string CqlAddress, int? Reads, string? Version, bool Holds);
 
 /// <summary>The body of a POST to <c>/format/raise</c>.</summary>
-/// <param name="WithoutAbsent">Members that are not there do not hold it up.</param>
+/// <param name="WithoutAbsent">True to raise the level without waiting for unreachable members.</param>
 public sealed record RaiseFormatRequest(bool WithoutAbsent = false);
 
-/// <param name="Level">What the cluster uses now.</param>
+/// <param name="Level">The cluster's format level after the request.</param>
 public sealed record RaiseFormatAnswer(int Level);

@@ -1,6 +1,6 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>Who leads which groups, from what the members say of themselves. Pure.</summary>
+/// <summary>Determines the leaders of the Raft groups from the members' own status reports. Pure.</summary>
 public sealed class GroupLeaders
 {
     private readonly Dictionary<string, long> _terms;
@@ -12,15 +12,15 @@ public sealed class GroupLeaders
         Led = all.Where(Leads).Select(static group => group.Id).Distinct().Count();
     }
 
-    /// <summary>Groups that anybody knows of.</summary>
+    /// <summary>The number of Raft groups that any member reports.</summary>
     public int Groups => _terms.Count;
 
-    /// <summary>Of these, those with a leader.</summary>
+    /// <summary>The number of Raft groups that have a leader.</summary>
     public int Led { get; }
 
-    /// <summary>How many a node leads.</summary>
+    /// <summary>Returns the number of Raft groups that a node leads.</summary>
     public int LedBy(StatusReport report) => report.Groups.Count(Leads);
 
-    /// <summary>The member that says this leads. One that was replaced and has not heard of it says that it leads, too: of an earlier term.</summary>
+    /// <summary>Whether the reporting member is the current leader. A deposed leader may still claim the role, in an older term.</summary>
     public bool Leads(GroupReport group) => group.Role == "Leader" && group.Term == _terms[group.Id];
 }

@@ -6,7 +6,7 @@ using Coterie.Server;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>The instruments of the groups behind leader-based keyspaces: one series for each group that the node is a member of.</summary>
+/// <summary>Metrics for the Raft groups of leader-based keyspaces: one series per group that the node belongs to.</summary>
 internal static class GroupMeter
 {
     public static void Add(Meter meter, CoterieNode node)

@@ -3,8 +3,8 @@ using Coterie.Host.Network;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Pulls out the cable to the other nodes, and puts it back in. For labs: off unless the node was started as part of one.</summary>
-/// <param name="cable">Null: this node is not part of a lab.</param>
+/// <summary>Disconnects this node from its peers and reconnects it. Disabled unless the node was started in lab mode.</summary>
+/// <param name="cable">Null if this node is not in lab mode.</param>
 internal sealed class LabCable(PeerCable? cable)
 {
     public ValueTask<AdminAnswer> SetAsync(ReadOnlyMemory<byte> body)
@@ -28,6 +28,6 @@ internal sealed class LabCable(PeerCable? cable)
     private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }
 
-/// <summary>The body of a POST to <c>/lab/cable</c>, and its answer.</summary>
-/// <param name="Out">The node hears nothing of the others, nor they of it.</param>
+/// <summary>The request and response body of a POST to <c>/lab/cable</c>.</summary>
+/// <param name="Out">True if the node is cut off from its peers in both directions.</param>
 public sealed record CableState(bool? Out = null);

@@ -15,8 +15,8 @@ using Coterie.Server;
 namespace Coterie.Host.Admin;
 
 /// <summary>
-/// Writes one cell on this replica alone: a mutation like any other, by the way of every mutation, but no other replica is sent it and nobody keeps a hint.
-/// So replicas differ for real, and only a read or the trees can find it. For labs: off unless the node was started as part of one.
+/// Writes one cell to this replica only, through the normal write path but without replication or hints. The replicas then really differ,
+/// and only a read or a Merkle tree comparison can detect it. Disabled unless the node was started in lab mode.
 /// </summary>
 internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider time)
 {
@@ -47,7 +47,7 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
             : await WriteAsync(messenger, metadata.Table(keyspace, name)!, request);
     }
 
-    /// <summary>Why such a cell is not written here; null: it is.</summary>
+    /// <summary>Returns why this column cannot be used for a divergent write, or null if it can.</summary>
     internal static string? Unfit(ClusterMetadata metadata, TableSchema table, string column) =>
         metadata.Keyspaces[table.Keyspace].IsLeaderBased ? $"the keyspace {table.Keyspace} is leader-based: its replicas are kept in sync by their log"
         : table.PartitionKey is not [{ Type.CqlName: "text" }] || table.Clustering.Length > 0 ? $"the key of {table.Keyspace}.{table.Name} is not a single text column"
@@ -84,10 +84,10 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
     private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }
 
-/// <summary>The body of a POST to <c>/lab/diverge</c>: one cell, on this replica alone. Of a table whose key is one text.</summary>
-/// <param name="Key">Of the row.</param>
-/// <param name="Column">Of type text.</param>
+/// <summary>The body of a POST to <c>/lab/diverge</c>: one cell for this replica only. The table's key must be one text column.</summary>
+/// <param name="Key">The row's key.</param>
+/// <param name="Column">The name of a text column.</param>
 public sealed record DivergeRequest(string? Keyspace = null, string? Table = null, string? Key = null, string? Column = null, string? Value = null);
 
-/// <param name="Timestamp">Of the cell, microseconds since 1970.</param>
+/// <param name="Timestamp">The cell's timestamp, in microseconds since 1970.</param>
 public sealed record DivergeAnswer(string Timestamp);

@@ -8,8 +8,8 @@ using Coterie.Server;
 namespace Coterie.Host.Admin;
 
 /// <summary>
-/// Takes the operator's word that a node is gone for good: this node, if it has lost data, waits no longer for what that one had. Refused for a node
-/// that is seen alive, since it would give it back.
+/// Handles an operator's declaration that a node is permanently gone: if this node has lost data, it stops waiting to recover it from that
+/// node. Rejected if that node is alive, since the data can still be recovered.
 /// </summary>
 internal sealed class LossAcceptance(CoterieNode node)
 {
@@ -45,7 +45,7 @@ internal sealed class LossAcceptance(CoterieNode node)
         }
     }
 
-    /// <summary>Why the loss of this node must not be accepted; null: it may be.</summary>
+    /// <summary>Returns the error response if the node's loss must not be accepted; otherwise null.</summary>
     internal static AdminAnswer? Problem(NodeId gone, NodeId self, ClusterMetadata metadata, ILiveness liveness) =>
         !metadata.Nodes.ContainsKey(gone) ? Text(404, $"the cluster has no node {gone}")
         : gone == self ? Text(409, $"{gone} is this node, and it is running")

@@ -2,25 +2,30 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Whether a node has come, is coming or is going, in the words of the reports.</summary>
+/// <summary>The membership states shown in reports: member, joining or leaving.</summary>
 public static class Membership
 {
-    /// <summary>It keeps its share of the ranges, and stays.</summary>
+    /// <summary>The node owns its share of the ranges and is not leaving.</summary>
     public const string Member = "member";
 
-    /// <summary>It keeps nothing yet.</summary>
+    /// <summary>The node owns no ranges yet.</summary>
     public const string Joining = "joining";
 
-    /// <summary>Others are given what it keeps; or it is gone, and they make new copies of that.</summary>
+    /// <summary>The node's data is being handed over to other nodes or, if it is dead, re-replicated by them.</summary>
     public const string Leaving = "leaving";
 
     internal static string Of(NodeInfo node, ClusterMetadata metadata) =>
         metadata.Ring.Leaving.Contains(node.Id) ? Leaving : node.Tokens.IsEmpty ? Joining : Member;
 
-    /// <summary>Nodes take the places of others in the groups that keep leader-based keyspaces.</summary>
+    /// <summary>Whether members are being replaced in any Raft group of the leader-based keyspaces.</summary>
     internal static bool AreSeatsMoving(ClusterMetadata metadata) => metadata.Ring.Leaders?.Groups.Values.Any(static seats => seats.IsMoving) == true;
 
-    /// <summary>Ranges move, or are to: nodes come, go or are in another rack, a keyspace is to have other copies, or somebody did not answer when others moved.</summary>
+    /// <summary>
+    /// Whether ranges are moving or due to move: nodes are joining, leaving or changing rack, a keyspace's replication is changing, or a
+    /// node was unreachable during an earlier move.
+    /// </summary>
     internal static bool IsChanging(ClusterMetadata metadata) =>
-        metadata.Ring.IsMoving || !metadata.Ring.Racks.IsEmpty || AreSeatsMoving(metadata) || metadata.Nodes.Values.Any(node => Of(node, metadata) != Member) || metadata.Stored.Values.Any(static keyspace => keyspace.ToCome is not null);
+        metadata.Ring.IsMoving || !metadata.Ring.Racks.IsEmpty || AreSeatsMoving(metadata)
+            || metadata.Nodes.Values.Any(node => Of(node, metadata) != Member)
+            || metadata.Stored.Values.Any(static keyspace => keyspace.ToCome is not null);
 }

@@ -11,7 +11,10 @@ using Coterie.Server;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Has this node leave its cluster, or one stay after all, or removes one that is dead. Each is decided when it is answered, and done when others have the copies.</summary>
+/// <summary>
+/// Handles requests to decommission this node, cancel a decommission, or remove a dead node. The change is committed before the response,
+/// and complete once other nodes have the data.
+/// </summary>
 internal sealed class MembershipJobs(CoterieNode node)
 {
     public async ValueTask<AdminAnswer> LeaveAsync(ReadOnlyMemory<byte> body)
@@ -55,14 +58,17 @@ internal sealed class MembershipJobs(CoterieNode node)
         return new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, RepairJson.Default.RemoveNodeAnswer));
     }
 
-    /// <summary>Why this node must not be removed; null: it may be.</summary>
+    /// <summary>Returns the error response if the node must not be removed; otherwise null.</summary>
     private static async Task<AdminAnswer?> ProblemAsync(NodeId gone, ClusterMetadata metadata, MemberSearch search) =>
         !metadata.Nodes.TryGetValue(gone, out var known) ? Text(404, $"the cluster has no node {gone}")
-        : await search.AnswersAnyoneAsync(gone, CancellationToken.None) ? Text(409, $"{known.CqlAddress} is alive{(metadata.Ring.Leaving.Contains(gone) ? ", and is leaving" : $": make it leave instead, with: coterie leave --contact {known.AdminAddress}")}")
+        : await search.AnswersAnyoneAsync(gone, CancellationToken.None)
+            ? Text(409, $"{known.CqlAddress} is alive" + (metadata.Ring.Leaving.Contains(gone)
+                ? ", and is leaving"
+                : $": make it leave instead, with: coterie leave --contact {known.AdminAddress}"))
         : MetadataTransition.Apply(metadata, new RemoveNode(gone, IsGone: true)) is { Refusal: not ChangeRefusal.None, Message: var refusal } ? Text(409, refusal)
         : null;
 
-    /// <summary>Those with a range of which nobody else has a copy; of leader-based keyspaces, those that have not enough members left to agree on anything.</summary>
+    /// <summary>Returns the tables that have a range with no surviving replica or, if leader-based, no surviving majority.</summary>
     internal static IReadOnlyList<string> LostTables(ClusterMetadata metadata, params NodeId[] gone)
     {
         var all = metadata.Ring.Gone.Union(gone);
@@ -75,7 +81,7 @@ internal sealed class MembershipJobs(CoterieNode node)
         ];
     }
 
-    /// <summary>Leaderless tables with a range of which several replicas are gone, and not all: others have not taken their places since the first one was removed.</summary>
+    /// <summary>Returns leaderless tables with a range that lost several replicas, but not all, before any could be replaced.</summary>
     internal static IReadOnlyList<FewerCopies> FewerCopies(ClusterMetadata metadata, NodeId gone)
     {
         var all = metadata.Ring.Gone.Add(gone);
@@ -96,7 +102,7 @@ internal sealed class MembershipJobs(CoterieNode node)
     private static bool IsLost(IReadOnlyCollection<NodeId> keepers, bool isLeaderBased, ImmutableSortedSet<NodeId> gone) =>
         keepers.Count(node => !gone.Contains(node)) < (isLeaderBased ? ReplicaCounts.Majority(keepers.Count) : 1);
 
-    /// <returns>Why it was not done, or null: it is decided; and whether that has changed anything.</returns>
+    /// <returns>The error response, or null if the change was committed; and whether it changed anything.</returns>
     private async Task<(AdminAnswer? Refusal, bool Changed)> ChangeAsync(MembershipChange change)
     {
         if (node.MetadataChanger is not { } changer || !node.Metadata.IsFormed)

@@ -1,25 +1,25 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>The body of a POST to <c>/leave</c>: the node that is asked leaves its cluster, or a node stays after all.</summary>
-/// <param name="Cancel">An earlier request is taken back.</param>
-/// <param name="Node">The id of the one that stays, which may be down; null: the node that is asked. No other can be told to leave.</param>
+/// <summary>The body of a POST to <c>/leave</c>, which decommissions the receiving node or cancels a decommission.</summary>
+/// <param name="Cancel">True to cancel an earlier request to leave.</param>
+/// <param name="Node">The node whose leave to cancel (it may be down), or null for the receiver. Only the receiver can leave.</param>
 public sealed record LeaveRequest(bool Cancel = false, string? Node = null);
 
-/// <param name="Node">The id of the node that leaves, or stays.</param>
-/// <param name="Changed">False: so it was already.</param>
+/// <param name="Node">The id of the node that is leaving or staying.</param>
+/// <param name="Changed">False if the node was already in the requested state.</param>
 public sealed record LeaveAnswer(string Node, bool Changed);
 
-/// <summary>The body of a POST to <c>/remove</c>: a node is dead, and will not come back.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Confirmed">What only it may have is given up. False: it is only asked what that is.</param>
+/// <summary>The body of a POST to <c>/remove</c>, which removes a permanently dead node.</summary>
+/// <param name="Node">The id of the dead node.</param>
+/// <param name="Confirmed">True to give up data that only this node may have. False only reports what would be lost.</param>
 public sealed record RemoveNodeRequest(string? Node = null, bool Confirmed = false);
 
-/// <param name="Removed">Others make the copies that it had, and then it is no member any more.</param>
-/// <param name="LostTables">Tables with rows of which it has the only copy, or only nodes that are gone have one.</param>
-/// <param name="FewerCopies">Of leaderless keyspaces, other tables with ranges that have lost several replicas with it.</param>
+/// <param name="Removed">True if the removal has begun. The node's membership ends once its data is re-replicated.</param>
+/// <param name="LostTables">The tables with rows whose only copies are on this node or on other removed nodes.</param>
+/// <param name="FewerCopies">The other leaderless tables with ranges that, counting this node, have lost several replicas.</param>
 public sealed record RemoveNodeAnswer(bool Removed, IReadOnlyList<string> LostTables, IReadOnlyList<FewerCopies> FewerCopies);
 
-/// <summary>What was acknowledged by no more replicas than are gone may be nowhere else.</summary>
-/// <param name="Gone">So many replicas of a range are gone together, at most.</param>
-/// <param name="Copies">So many the range has.</param>
+/// <summary>A table that has lost several replicas of a range. Writes acknowledged only by those replicas may be lost.</summary>
+/// <param name="Gone">The highest number of replicas that any one range has lost.</param>
+/// <param name="Copies">That range's total number of replicas.</param>
 public sealed record FewerCopies(string Table, int Gone, int Copies);

@@ -4,10 +4,10 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Listens to instruments and writes what they show as text for Prometheus, when it is asked for.</summary>
+/// <summary>Listens to instruments and exports their values on demand in the Prometheus text format.</summary>
 /// <remarks>
-/// Invariant: one export at a time, so that the samples of observed instruments are those of one moment. An instrument that cannot be read is
-/// left out, and counted in a metric of its own: the others are what one wants to see most just then.
+/// Invariant: only one export runs at a time, so that all observable instruments are sampled at the same moment. An instrument that cannot
+/// be read is skipped and counted in a separate metric, because the others matter most then.
 /// </remarks>
 internal sealed class MetricsExporter : IDisposable
 {
@@ -16,8 +16,8 @@ internal sealed class MetricsExporter : IDisposable
     private readonly SortedDictionary<string, Family> _families = new(StringComparer.Ordinal);
     private readonly Gauge<long> _unreadable;
 
-    /// <param name="own">Gets a metric about the export itself.</param>
-    /// <param name="wanted">Which instruments to show. Their histograms are not: what a node times, it counts itself.</param>
+    /// <param name="own">The meter that receives a metric about the export itself.</param>
+    /// <param name="wanted">Selects the instruments to export. Histograms are not exported: the node tracks its own timings.</param>
     public MetricsExporter(Meter own, Func<Instrument, bool> wanted)
     {
         _listener.InstrumentPublished = (instrument, listener) =>
@@ -95,7 +95,7 @@ internal sealed class MetricsExporter : IDisposable
 
         public SortedDictionary<string, double> Samples { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>Reports what has come, not what there is.</summary>
+        /// <summary>True if the instrument reports increments, which must be summed, instead of current values.</summary>
         public bool Adds { get; } = !instrument.IsObservable && instrument is not Gauge<long> and not Gauge<double>;
     }
 }

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Says in one line how far ranges are that move, put together from what each node says of itself.</summary>
+/// <summary>Summarizes the progress of range movement in one line, from the nodes' own status reports.</summary>
 public static class MovingRanges
 {
-    /// <returns>Null: they are at rest.</returns>
+    /// <returns>The summary, or null if no ranges are moving.</returns>
     public static string? Describe(IEnumerable<StatusReport> reports)
     {
         var all = reports.ToList();
@@ -26,7 +26,7 @@ public static class MovingRanges
         };
     }
 
-    /// <summary>Names the node whose log says why, if all others are ready.</summary>
+    /// <summary>If exactly one node is not ready, names it, so that the operator can check its log.</summary>
     private static string Straggler(List<StatusReport> reports) =>
         reports.FindAll(static report => report.Moving?.Ready < report.Moving?.All) is [var last] && last.Nodes.FirstOrDefault(node => node.Id == last.Node) is { } own
             ? $", the rest is up to {own.CqlAddress}"

@@ -12,15 +12,15 @@ using Coterie.Storage;
 namespace Coterie.Host.Admin;
 
 /// <summary>
-/// The node's counters as instruments of <c>System.Diagnostics.Metrics</c>, read when somebody asks, and as the text that Prometheus reads.
-/// Counting itself stays where things happen: plain fields, no listener on the hot path.
+/// Exposes the node's counters as observable <c>System.Diagnostics.Metrics</c> instruments and as Prometheus text. The counters themselves
+/// are plain fields, so there is no listener on the hot path.
 /// </summary>
 internal sealed class NodeMeter : IDisposable
 {
     public const string MeterName = "Coterie";
     public const string RuntimeMeter = "System.Runtime";
 
-    /// <summary>Counted by the node itself (<see cref="RequestLatencies"/>), and so no instrument of this meter.</summary>
+    /// <summary>The latency histogram's name. The node counts it in <see cref="RequestLatencies"/>, not in this meter.</summary>
     public const string LatencyName = "coterie.cql_request_seconds";
     public const string LatencyDescription = "How long clients' requests took, from the complete frame to its answer";
 
@@ -53,13 +53,15 @@ internal sealed class NodeMeter : IDisposable
         Gauge("row_cache_bytes", "Memory used by recently read rows", () => node.Rows.Bytes);
         Counter("row_cache_hits", "Rows, and known absent rows, read from memory in one step", () => node.Rows.Lookups.Hits);
         Counter("row_cache_misses", "Rows that had to be read from the store", () => node.Rows.Lookups.Misses);
-        _meter.CreateObservableGauge("coterie.clock_offset_seconds", () => node.Liveness?.ClockOffset.TotalSeconds ?? 0, null, "How far this node's clock is ahead of the other nodes' clocks; negative if it is behind");
+        _meter.CreateObservableGauge(
+            "coterie.clock_offset_seconds", () => node.Liveness?.ClockOffset.TotalSeconds ?? 0, null,
+            "How far this node's clock is ahead of the other nodes' clocks; negative if it is behind");
         Gauge("metadata_epoch", "Epoch of the cluster metadata that this node has", () => node.Metadata.Epoch.Value);
         _meter.CreateObservableGauge("coterie.node.up", NodesUp, null, "Whether this node sees the other node as alive");
         _exporter = new MetricsExporter(_meter, Shows);
     }
 
-    /// <summary>Whether it is of this node or of its process: there may be other nodes in it.</summary>
+    /// <summary>Whether the instrument belongs to this node or to the runtime, and not to another node in the process.</summary>
     public bool Shows(Instrument instrument) => instrument.Meter == _meter || instrument.Meter.Name == RuntimeMeter;
 
     public AdminAnswer Export() => new(200, AdminAnswer.Prometheus, _exporter.Export() + Latencies());
@@ -218,7 +220,7 @@ internal sealed class NodeMeter : IDisposable
         return text.ToString();
     }
 
-    /// <summary>Where no role has limits a zero says that there is such a metric.</summary>
+    /// <summary>Returns one measurement per role, or a single zero if no role has limits, so that the metric still appears.</summary>
     private IEnumerable<Measurement<long>> ByRole(Func<(string Role, long Delayed, long Refused), long> count) =>
         _node.RoleRequests.DefaultIfEmpty(("", 0, 0)).Select(one => new Measurement<long>(count(one), new KeyValuePair<string, object?>("role", one.Role)));
 

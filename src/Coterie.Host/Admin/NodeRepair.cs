@@ -1,18 +1,15 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>Asks one node to compare what it drives, and follows it to the end. A node that is busy may miss a question; one that misses several is gone.</summary>
-/// <param name="client">Asks it.</param>
-/// <param name="time">Between two questions.</param>
+/// <summary>Starts a repair on one node and polls it to completion. A busy node may miss a poll; several misses mean it is down.</summary>
 public sealed class NodeRepair(AdminClient client, TimeProvider time)
 {
     private const int SilencesMax = 5;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <param name="node">Who.</param>
     /// <param name="request">What to compare.</param>
-    /// <param name="progress">Told how far it is; without it, that it has begun.</param>
-    /// <param name="cancellationToken">Ends the watching, not the run.</param>
-    /// <exception cref="IOException">The node does not answer, or refuses.</exception>
+    /// <param name="progress">Called with null when the repair has started, and then with each progress report.</param>
+    /// <param name="cancellationToken">Stops the polling, but not the repair.</param>
+    /// <exception cref="IOException">The node does not respond or rejects the request.</exception>
     public async Task RunAsync(AdminTarget node, RepairRequest request, Action<RepairProgress?> progress, CancellationToken cancellationToken)
     {
         var begun = await client.PostAsync(node, "/repair", request, RepairJson.Default.RepairRequest, RepairJson.Default.RepairBegun, cancellationToken);

@@ -6,8 +6,8 @@ using Coterie.Server;
 namespace Coterie.Host.Admin;
 
 /// <summary>
-/// Instruments in the words of Prometheus (text exposition format 0.0.4) and under its naming rules: underscores for dots, the unit as a
-/// suffix, <c>_total</c> behind what only counts up. Pure: instrument and samples in, text out.
+/// Formats instruments in the Prometheus text exposition format 0.0.4, with its naming rules: underscores for dots, the unit as a suffix,
+/// and <c>_total</c> for counters. Pure.
 /// </summary>
 internal static class PrometheusText
 {
@@ -29,7 +29,7 @@ internal static class PrometheusText
         return name.ToString();
     }
 
-    /// <summary><c>{a="1",b="2"}</c>, in the order of the names; nothing if there are no tags.</summary>
+    /// <summary>Formats tags as <c>{a="1",b="2"}</c>, sorted by name. Returns an empty string if there are none.</summary>
     public static string Labels(ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         if (tags.IsEmpty)
@@ -57,8 +57,8 @@ internal static class PrometheusText
         }
     }
 
-    /// <summary>Times in buckets that count what ended in them or before.</summary>
-    /// <param name="label">By which the series are told apart.</param>
+    /// <summary>Writes latencies as a histogram with cumulative buckets.</summary>
+    /// <param name="label">The name of the label that distinguishes the series.</param>
     public static void WriteHistogram(StringBuilder text, string name, string help, string label, IEnumerable<(string Value, RequestLatencies Latencies)> series)
     {
         text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {Escape(help)}\n# TYPE {name} histogram\n");

@@ -5,10 +5,10 @@ using Coterie.Repair;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Repairs that were asked for by HTTP: begins them, and remembers the last ones, so that whoever began one can follow it.</summary>
+/// <summary>Starts repairs requested over HTTP, and remembers the most recent ones so that clients can poll them.</summary>
 internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetadata> metadata)
 {
-    /// <summary>Each reads as fast as it can: more at once would only be in each other's way.</summary>
+    /// <summary>The limit on concurrent repairs. Each reads at full speed, so more would only slow each other down.</summary>
     public const int RunsMax = 2;
 
     public const int RememberedMax = 32;
@@ -59,14 +59,14 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
             : new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(Describe(id, run), RepairJson.Default.RepairProgress));
     }
 
-    /// <summary>What the metadata does not have; null: it has all that is named.</summary>
+    /// <summary>Returns an error message if the named keyspace or table does not exist; otherwise null.</summary>
     internal static string? Unknown(RepairRequest request, ClusterMetadata metadata) =>
         request.Keyspace is null ? null
         : !metadata.Keyspaces.ContainsKey(request.Keyspace) ? $"there is no keyspace {request.Keyspace}"
         : request.Table is not null && metadata.Table(request.Keyspace, request.Table) is null ? $"there is no table {request.Keyspace}.{request.Table}"
         : null;
 
-    /// <summary>Why what is named cannot differ from one replica to the next; null: it can.</summary>
+    /// <summary>Returns why the named keyspace never needs repair, or null if its replicas can diverge.</summary>
     internal static string? Needless(RepairRequest request, ClusterMetadata metadata) =>
         request.Keyspace is { } name && metadata.Keyspaces[name].IsLeaderBased
             ? $"the keyspace {name} is leader-based (consistency = 'global'): its replicas are kept in sync by their log, and there is nothing to repair"
@@ -74,7 +74,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
 
     internal static RepairProgress Describe(string id, RepairRun run)
     {
-        // Before the parts: what is said to be done must be in them.
+        // Read IsDone before the parts, so that a run reported as done includes all its results.
         var done = run.IsDone;
         var parts = run.Parts();
         var peers =

@@ -7,10 +7,10 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>The instruments of trees and anti-entropy.</summary>
+/// <summary>Metrics for Merkle trees and anti-entropy repair.</summary>
 internal static class RepairMeter
 {
-    /// <summary>Series of one metric by keyspace, table and peer; more pairs than that are counted, but have none of their own.</summary>
+    /// <summary>The maximum number of (keyspace, table, peer) series per metric. Further pairs appear only in the totals.</summary>
     public const int PairsMax = 1_000;
 
     public static void Add(Meter meter, CoterieNode node)

@@ -11,7 +11,7 @@ using Coterie.Server.Access;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Makes roles, and sets passwords anew, for whoever can read the node's data directory: nobody has a password before the first role has one.</summary>
+/// <summary>Creates roles and resets passwords for readers of the data directory, since no login exists before the first role.</summary>
 internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPasswordHasher hasher, IAuditLog audit, TimeProvider time)
 {
     public async ValueTask<AdminAnswer> SetAsync(ReadOnlyMemory<byte> body)
@@ -36,7 +36,7 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
         return Problem(node.Metadata, request) is { } problem ? problem : await SetAsync(changer, request, name, password);
     }
 
-    /// <returns>Why not; null: it is made, or there is one by now.</returns>
+    /// <returns>Null if the role was created or one exists by now; otherwise the reason for the failure.</returns>
     public async Task<string?> MakeFirstAsync(string name, string password)
     {
         var request = new SetRoleRequest(Name: name, Create: true);

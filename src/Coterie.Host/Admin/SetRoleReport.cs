@@ -1,15 +1,15 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>The body of a POST to <c>/role</c>: a role that may log in, with this password.</summary>
-/// <param name="Secret">Of the node's data directory.</param>
-/// <param name="Create">Whether the role is to be made; else it is there, and its password is set anew.</param>
-/// <param name="Superuser">Whether it may do everything. The first role of a cluster may in any case.</param>
+/// <summary>The body of a POST to <c>/role</c>, which creates a login role or resets its password.</summary>
+/// <param name="Secret">The secret from the node's data directory.</param>
+/// <param name="Create">True to create the role; false to reset the password of an existing one.</param>
+/// <param name="Superuser">Whether to make the role a superuser. A cluster's first role always is one.</param>
 public sealed record SetRoleRequest(string? Secret = null, string? Name = null, string? Password = null, bool Create = false, bool Superuser = false)
 {
-    /// <summary>A record would print the password.</summary>
+    /// <summary>Omits the password, which a record's default ToString would print.</summary>
     public override string ToString() => $"{Name}";
 }
 
-/// <param name="Superuser">Whether the role may do everything now.</param>
-/// <param name="Warning">Which nodes have not heard of it yet; null: all have.</param>
+/// <param name="Superuser">Whether the role is a superuser after the change.</param>
+/// <param name="Warning">Names the nodes that have not applied the change yet. Null if all have.</param>
 public sealed record SetRoleAnswer(bool Superuser, string? Warning);

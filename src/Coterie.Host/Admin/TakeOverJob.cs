@@ -8,7 +8,7 @@ using Coterie.Server;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Has the members that remain go on when the metadata cannot be changed any more, since most of its voters are gone for good.</summary>
+/// <summary>Lets the surviving members take over when the metadata is stuck because most voters are permanently lost.</summary>
 internal sealed class TakeOverJob(CoterieNode node)
 {
     public async ValueTask<AdminAnswer> RunAsync(ReadOnlyMemory<byte> body)
@@ -47,7 +47,7 @@ internal sealed class TakeOverJob(CoterieNode node)
         return new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, RepairJson.Default.TakeOverAnswer));
     }
 
-    /// <summary>Why the others cannot take over from these; null: they may, as far as this node knows.</summary>
+    /// <summary>Returns why the survivors cannot take over from these nodes, or null if this node sees no obstacle.</summary>
     internal static string? Problem(TakeOver taking, ClusterMetadata metadata, Func<NodeId, bool> isAlive)
     {
         var alive = metadata.Nodes.Values.Where(member => taking.Gone.Contains(member.Id) && isAlive(member.Id)).ToList();

@@ -1,10 +1,10 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>The body of a POST to <c>/take-over</c>: most voters are gone for good, and the members that remain go on without them.</summary>
+/// <summary>The body of a POST to <c>/take-over</c>: most voters are permanently lost, and the rest continue without them.</summary>
 /// <param name="Gone">The ids of all members that will not come back.</param>
-/// <param name="Confirmed">What only they may have is given up. False: it is only asked what that is.</param>
+/// <param name="Confirmed">True to give up data that only those nodes may have. False only reports what would be lost.</param>
 public sealed record TakeOverRequest(IReadOnlyList<string>? Gone = null, bool Confirmed = false);
 
-/// <param name="TakenOver">They are removed, and the others make the copies that they had.</param>
-/// <param name="LostTables">Tables with rows of which nobody else has a copy.</param>
+/// <param name="TakenOver">True if the lost nodes were removed and the others are re-replicating their data.</param>
+/// <param name="LostTables">The tables with rows of which no surviving node has a copy.</param>
 public sealed record TakeOverAnswer(bool TakenOver, IReadOnlyList<string> LostTables);

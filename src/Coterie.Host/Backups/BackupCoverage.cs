@@ -6,15 +6,13 @@ using Coterie.Model.Schema;
 namespace Coterie.Host.Backups;
 
 /// <summary>
-/// Which ranges a backup may lack something of. It has all that was written at QUORUM before it began if it has a majority of those that were replicas then; of leader-based keyspaces one is
-/// enough, which had everything that its group had committed.
+/// Finds the ranges for which a backup may be missing data. A backup contains every earlier QUORUM write if it covers a majority of the
+/// replicas at its start. For a leader-based keyspace one replica suffices, as it had all that its Raft group had committed.
 /// </summary>
 internal static class BackupCoverage
 {
-    /// <param name="moments">Of the backup, in order.</param>
-    /// <param name="metadata">Has the tables.</param>
-    /// <param name="tables">Those that are looked at.</param>
-    /// <param name="isThere">Whether this node's rows of the table's range that ends with the token are there, and whole.</param>
+    /// <param name="moments">The replica placements seen during the backup, in time order.</param>
+    /// <param name="isThere">Whether the backup has a node's complete rows for the table's range that ends at the token.</param>
     public static IReadOnlyList<RangeGap> GapsOf(
         IReadOnlyList<KeptRanges> moments, ClusterMetadata metadata, IEnumerable<TableSchema> tables, Func<NodeId, TableSchema, Token, bool> isThere)
     {

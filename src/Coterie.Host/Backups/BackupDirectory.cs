@@ -4,28 +4,29 @@ using Coterie.Storage.Files;
 namespace Coterie.Host.Backups;
 
 /// <summary>
-/// Where backups are: <c>NAME/NODE</c> is a node's part of one. Nodes may share it, and each touches only what bears its id.
+/// The directory that stores backups: <c>NAME/NODE</c> is one node's part of one backup. Nodes may share the directory, and each touches
+/// only the paths with its own id.
 /// </summary>
-/// <remarks>Invariant: what stands under its name is whole. It is made, and taken apart, under a hidden name, and the next backup removes what a crash has left.</remarks>
-/// <param name="root">Must exist: a disk that is not mounted shall not be taken for an empty one.</param>
-/// <param name="node">The id of the node that writes; of who only reads, nothing.</param>
+/// <remarks>Invariant: a visible part is complete. Parts are hidden while built or deleted; the next backup removes leftovers.</remarks>
+/// <param name="root">The root directory. It must exist, so that an unmounted disk is not mistaken for an empty one.</param>
+/// <param name="node">The id of the node that writes the parts.</param>
 internal sealed class BackupDirectory(string root, string node)
 {
     private const string Coming = ".coming";
     private const string Going = ".going";
 
-    /// <summary>Why nothing can be written there; null: nothing is in the way.</summary>
+    /// <summary>Returns why the named backup cannot be written here, or null if it can.</summary>
     public string? Problem(string name) =>
         !Path.IsPathFullyQualified(root) ? $"{root} is not the full path of a directory"
         : !Directory.Exists(root) ? $"there is no directory {root} on this node's machine"
         : Directory.Exists(PathOf(name)) ? $"backup {name} already exists in {root}"
         : null;
 
-    /// <summary>The node's last part, from whose files the next one need not differ; null: there is none.</summary>
+    /// <summary>Returns the path of this node's latest part, whose files the next part can reuse, or null if there is none.</summary>
     public string? Latest() => Parts().Select(static part => part.Path).FirstOrDefault();
 
-    /// <summary>Removes what was broken off, and makes room for a new part.</summary>
-    /// <returns>Where it is to be made.</returns>
+    /// <summary>Removes leftovers of interrupted work, and creates the hidden directory for a new part.</summary>
+    /// <returns>The directory in which to build the part.</returns>
     public string Begin(string name)
     {
         foreach (var backup in Directory.EnumerateDirectories(root))
@@ -42,7 +43,7 @@ internal sealed class BackupDirectory(string root, string node)
         return path;
     }
 
-    /// <summary>The part is whole: it gets its name, durably.</summary>
+    /// <summary>Durably renames the completed part to its final name.</summary>
     public void Finish(string name)
     {
         var backup = Path.Combine(root, name);
@@ -52,7 +53,7 @@ internal sealed class BackupDirectory(string root, string node)
         DurableFile.Sync(root);
     }
 
-    /// <summary>There will be no such part.</summary>
+    /// <summary>Abandons an unfinished part and deletes its files.</summary>
     public void GiveUp(string name)
     {
         Remove(Path.Combine(root, name, Hidden(Coming)));
@@ -60,7 +61,7 @@ internal sealed class BackupDirectory(string root, string node)
     }
 
     /// <summary>Removes the node's older parts.</summary>
-    /// <param name="keep">So many of the latest stay.</param>
+    /// <param name="keep">The number of most recent parts to keep.</param>
     public void Keep(int keep)
     {
         foreach (var (path, _) in Parts().Skip(keep).ToList())
@@ -74,9 +75,9 @@ internal sealed class BackupDirectory(string root, string node)
         }
     }
 
-    /// <summary>The parts of the backup in this directory, or of the latest one in it.</summary>
-    /// <param name="name">Of the one that is meant among several; null: any.</param>
-    /// <exception cref="BackupException">There is none, or it is damaged.</exception>
+    /// <summary>Reads the parts of the backup at this path or, if the path holds several backups, of the latest.</summary>
+    /// <param name="name">The name of the backup to select among several, or null for any.</param>
+    /// <exception cref="BackupException">There is no backup, or it is damaged.</exception>
     public static List<BackupPart> Read(string path, string? name = null)
     {
         if (!Directory.Exists(path))
@@ -106,14 +107,14 @@ internal sealed class BackupDirectory(string root, string node)
         .Where(static part => Path.GetFileName(part)[0] != '.' && File.Exists(Path.Combine(part, BackupPart.DescriptionName)))
         .Order(StringComparer.Ordinal);
 
-    /// <summary>This node's, the latest first.</summary>
+    /// <summary>Lists this node's parts, newest first.</summary>
     private IEnumerable<(string Path, DateTimeOffset Taken)> Parts() => Directory.EnumerateDirectories(root)
         .Select(backup => Path.Combine(backup, node))
         .Where(static part => File.Exists(Path.Combine(part, BackupPart.DescriptionName)))
         .Select(static part => (part, TakenAt(part)))
         .OrderByDescending(static part => part.Item2);
 
-    /// <summary>What is damaged is the oldest: nothing is linked to it, and it goes first.</summary>
+    /// <summary>Returns when a part was taken. A damaged part counts as oldest, so it is never linked to and is deleted first.</summary>
     private static DateTimeOffset TakenAt(string part)
     {
         try
@@ -146,7 +147,7 @@ internal sealed class BackupDirectory(string root, string node)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // Other nodes have parts there, or have just removed it, or it is theirs to remove.
+            // Other nodes still have parts in the directory, have just removed it, or own it.
         }
     }
 }

@@ -8,30 +8,28 @@ using Coterie.Storage.Files;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>How far a node is with its part.</summary>
-/// <param name="Problem">Why there is none; null: nothing is in the way.</param>
-/// <param name="Lacks">Known in the end.</param>
+/// <summary>A node's progress in writing its part of a backup.</summary>
+/// <param name="Problem">Why the part could not be written, or null if nothing has failed.</param>
+/// <param name="Lacks">The ranges that the part may be missing data for. Known only when it is done.</param>
 public sealed record PartProgress(bool Done, string? Problem, long BytesLinked, long BytesCopied, IReadOnlyList<LackingRange> Lacks);
 
-/// <summary>The tokens above one and up to another of which a node's part may lack something, although the node is a replica.</summary>
-/// <param name="Table">Null: all tables of the keyspace.</param>
+/// <summary>A token range (After, End] for which a node's part may be missing data, although the node is a replica.</summary>
+/// <param name="Table">The table, or null for all tables of the keyspace.</param>
 public sealed record LackingRange(string Keyspace, string? Table, long After, long End)
 {
     public bool Has(string keyspace, string table, Token token) =>
         Keyspace == keyspace && (Table is null || Table == table) && token.Value > After && token.Value <= End;
 }
 
-/// <summary>What stands beside the store of a part, as <c>backup.json</c>.</summary>
-/// <param name="Version">Of this form.</param>
-/// <param name="Backup">Its name.</param>
+/// <summary>The content of <c>backup.json</c>, which is stored next to a part's store.</summary>
+/// <param name="Version">The version of this file format.</param>
+/// <param name="Backup">The backup's name.</param>
 /// <param name="Cluster">The cluster's id.</param>
-/// <param name="Node">Whose part it is.</param>
-/// <param name="Taken">When the store was as it is here, by the node's clock.</param>
-/// <param name="Epoch">Of the metadata.</param>
-/// <param name="FormatLevel">Of the cluster.</param>
-/// <param name="FirstVersion">The first released version that reads it; null: not known to the one that wrote it.</param>
-/// <param name="Nodes">The members of the cluster: CQL addresses by id.</param>
-/// <param name="Restoring">The ids of tables that a restore had not finished when the part was begun. The metadata is from a moment later.</param>
+/// <param name="Node">The id of the node that wrote the part.</param>
+/// <param name="Taken">When the store was copied, by the node's clock.</param>
+/// <param name="FirstVersion">The first released version that can read the part, or null if the writer did not know it.</param>
+/// <param name="Nodes">The CQL addresses of the cluster's members, keyed by node id.</param>
+/// <param name="Restoring">The ids of tables still being restored when the part was started. The saved metadata is slightly newer.</param>
 internal sealed record PartDescription(
     int Version,
     string Backup,
@@ -46,9 +44,9 @@ internal sealed record PartDescription(
     IReadOnlyList<LackingRange> Lacks,
     IReadOnlyList<Guid>? Restoring = null);
 
-/// <summary>What one node has put into a backup: its store as it was, closed, with what there is to know of it.</summary>
+/// <summary>One node's part of a backup: a closed copy of its store, with its description and metadata.</summary>
 /// <param name="Path">The part's directory.</param>
-/// <param name="Metadata">As the node had it.</param>
+/// <param name="Metadata">The cluster metadata that the node had at the time.</param>
 internal sealed record BackupPart(string Path, NodeId Node, PartDescription Description, ClusterMetadata Metadata)
 {
     public const string DescriptionName = "backup.json";
@@ -57,23 +55,26 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
     private const string StoreName = "store";
     private const int Version = 1;
 
-    /// <summary>By whom ranges were kept when it was made.</summary>
+    /// <summary>The replica placement when the part was written.</summary>
     public KeptRanges Kept { get; } = new(Metadata);
 
     public string StorePath => StoreIn(Path);
 
     public static string StoreIn(string path) => System.IO.Path.Combine(path, StoreName);
 
-    /// <summary>Whether the node's rows of the token are those of a replica, with all that it was told is written. What it has beside them may be long deleted.</summary>
+    /// <summary>
+    /// Whether the node was a replica of the token and had every write reported to it as complete. Its other rows may have been deleted
+    /// long ago.
+    /// </summary>
     public bool IsWhole(string keyspace, string table, Token token) =>
         Kept.Has(Node, keyspace, token) && !Description.Lacks.Any(lacking => lacking.Has(keyspace, table, token));
 
-    /// <summary>Whether it may lack rows that a restore was yet to write into the table.</summary>
+    /// <summary>Whether the part may be missing rows that an unfinished restore had yet to write to the table.</summary>
     public bool IsBeforeRestored(TableSchema table) => Description.Restoring?.Contains(table.Id) == true || RestoreMark.WasUnfinished(table, Metadata);
 
-    /// <summary>Everything beside the store, durably. Roles stay out of it: a table is restored without those who may read it.</summary>
+    /// <summary>Durably writes the description and metadata. Roles are omitted: tables are restored without their permissions.</summary>
     /// <param name="before">The metadata before the store was copied.</param>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The files cannot be written.</exception>
     public static void Describe(string path, string backup, NodeId node, ClusterMetadata before, ClusterMetadata metadata, DateTimeOffset taken, IReadOnlyList<LackingRange> lacks)
     {
         var description = new PartDescription(
@@ -93,7 +94,7 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
         DurableFile.Write(System.IO.Path.Combine(path, DescriptionName), JsonSerializer.SerializeToUtf8Bytes(description, PartJson.Default.PartDescription));
     }
 
-    /// <exception cref="BackupException">It is damaged, or of a later version.</exception>
+    /// <exception cref="BackupException">The part is damaged, or was written by a later version.</exception>
     public static BackupPart Read(string path)
     {
         var description = DescriptionOf(path);
@@ -113,7 +114,7 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
         }
     }
 
-    /// <exception cref="BackupException">It is damaged.</exception>
+    /// <exception cref="BackupException">The description is damaged.</exception>
     public static PartDescription DescriptionOf(string path)
     {
         var file = System.IO.Path.Combine(path, DescriptionName);
@@ -128,10 +129,10 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
     }
 }
 
-/// <summary>Something about a backup is not as it must be; the message is for who asked.</summary>
+/// <summary>A backup or restore failed. The message is meant for the operator.</summary>
 internal sealed class BackupException(string message) : Exception(message);
 
-/// <summary>Later versions may say more.</summary>
+/// <summary>The JSON context for <c>backup.json</c>. Unknown members are ignored, because later versions may add some.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(PartDescription))]

@@ -2,51 +2,48 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Asks for a backup of the cluster.</summary>
-/// <param name="To">A directory that each node finds on its own machine.</param>
-/// <param name="Name">What to call it.</param>
-/// <param name="Keep">So many stay on each node, if this one is whole; null: all.</param>
+/// <summary>A request to back up the cluster.</summary>
+/// <param name="To">The destination directory, which each node resolves on its own machine.</param>
+/// <param name="Keep">How many backups each node keeps if this one is complete. Null keeps all.</param>
 public sealed record BackupRequest(string To, string Name, int? Keep = null);
 
-/// <summary>What was begun: asked about under this id.</summary>
+/// <summary>The id with which to poll a run that has started.</summary>
 public sealed record RunBegun(string Id);
 
-/// <param name="Done">It has ended.</param>
-/// <param name="Gaps">Ranges of which too few replicas have a part. Known in the end.</param>
+/// <param name="Gaps">The ranges for which too few replicas have a part. Known only when the backup has ended.</param>
 public sealed record BackupProgress(string Name, bool Done, IReadOnlyList<NodeBackup> Nodes, IReadOnlyList<RangeGap> Gaps);
 
-/// <param name="Node">CQL address.</param>
-/// <param name="Done">The node's part is there, or will not be.</param>
-/// <param name="Problem">Why it is not there, or why older ones still are; null: none.</param>
-/// <param name="BytesLinked">Of files that take no space of their own.</param>
-/// <param name="BytesCopied">Of the others.</param>
+/// <param name="Node">The node's CQL address.</param>
+/// <param name="Done">True once the node's part is written or has failed.</param>
+/// <param name="Problem">Why the part failed or older parts could not be removed. Null if nothing failed.</param>
+/// <param name="BytesLinked">The size of the linked files, which take no extra space.</param>
+/// <param name="BytesCopied">The size of the copied files.</param>
 public sealed record NodeBackup(string Node, bool Done, string? Problem, long BytesLinked, long BytesCopied);
 
-/// <summary>The tokens above one and up to another, of which something may be missing.</summary>
-/// <param name="Table">Null: all tables of the keyspace.</param>
-/// <param name="Missing">The CQL addresses of the replicas whose rows of it are not there.</param>
+/// <summary>A token range (After, End] for which the backup may be missing data.</summary>
+/// <param name="Table">The table, or null for all tables of the keyspace.</param>
+/// <param name="Missing">The CQL addresses of the replicas whose rows for this range are missing.</param>
 public sealed record RangeGap(string Keyspace, string? Table, long After, long End, IReadOnlyList<string> Missing);
 
-/// <summary>Asks for tables out of a backup.</summary>
-/// <param name="From">The backup's directory, or the one that has it and others: then the latest.</param>
-/// <param name="Tables">Each as <c>keyspace.table</c>; none: all.</param>
-/// <param name="As">The name that the table gets, if there is one; null: its own.</param>
-/// <param name="Replace">The tables take the place of those that have their names.</param>
-/// <param name="Incomplete">What is there is restored, although something is missing.</param>
+/// <summary>A request to restore tables from a backup.</summary>
+/// <param name="From">The backup's directory, or a directory of several backups, of which the latest is used.</param>
+/// <param name="Tables">The tables to restore, each as <c>keyspace.table</c>. Empty for all.</param>
+/// <param name="As">A new name, if a single table is restored. Null keeps its name.</param>
+/// <param name="Replace">True to replace existing tables of the same names.</param>
+/// <param name="Incomplete">True to restore the available data even if some is missing.</param>
 public sealed record RestoreRequest(string From, IReadOnlyList<string> Tables, string? As = null, bool Replace = false, bool Incomplete = false);
 
-/// <param name="Backup">Its name.</param>
-/// <param name="Done">It has ended.</param>
-/// <param name="Failure">Why it could not be done; null: nothing has failed.</param>
-/// <param name="Tables">Those that are left to do.</param>
-/// <param name="Notes">What the operator may not expect, in words.</param>
+/// <param name="Backup">The backup's name.</param>
+/// <param name="Failure">Why the restore failed, or null if it has not.</param>
+/// <param name="Tables">The progress of the tables that still had to be restored.</param>
+/// <param name="Notes">Notes on results that the operator may not expect.</param>
 public sealed record RestoreProgress(string Backup, bool Done, string? Failure, IReadOnlyList<TableProgress> Tables, IReadOnlyList<string> Notes);
 
-/// <param name="Table">As <c>keyspace.table</c>: where the rows go.</param>
-/// <param name="Fraction">Of its tokens.</param>
+/// <param name="Table">The target table, as <c>keyspace.table</c>.</param>
+/// <param name="Fraction">The fraction of the table's token range that has been restored.</param>
 public sealed record TableProgress(string Table, long Rows, double Fraction, bool Done);
 
-/// <summary>The JSON of backups: what is asked for must be understood whole.</summary>
+/// <summary>The JSON context for backups. Parsing is strict, so that no option is silently ignored.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

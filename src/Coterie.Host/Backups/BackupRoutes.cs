@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Takes backups of the cluster and restores them, when an operator asks this node; and does this node's part when another one does.</summary>
+/// <summary>Coordinates the backups and restores requested at this node, and writes its part of other nodes' backups.</summary>
 internal sealed class BackupRoutes : IAsyncDisposable
 {
     private const int RememberedMax = 32;
@@ -44,7 +44,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
         _parts.AddTo(jobs);
     }
 
-    /// <summary>Gives up what is under way: a part that is not whole goes, and a restore can be begun again.</summary>
+    /// <summary>Aborts running work. An incomplete part is deleted, and a restore can be started again.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -84,7 +84,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
         return Begin(() => Json(run.Progress, BackupJson.Default.RestoreProgress), run.RunAsync);
     }
 
-    /// <summary>One after the other: two would only be in each other's way.</summary>
+    /// <summary>Starts a run. Only one runs at a time, because two would only slow each other down.</summary>
     private AdminAnswer Begin(Func<AdminAnswer> progress, Func<CancellationToken, Task> run)
     {
         using (_lock.Enter())

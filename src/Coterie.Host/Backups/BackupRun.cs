@@ -8,17 +8,15 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Takes one backup of the cluster: asks each member for its part, and says in the end what is not in it.</summary>
-/// <param name="request">What is asked for.</param>
-/// <param name="metadata">As this node has it.</param>
-/// <param name="ask">A member, itself too: path, body, patience.</param>
+/// <summary>Coordinates one cluster backup: requests each member's part, then reports which ranges are missing.</summary>
+/// <param name="ask">Sends a request (path, body, timeout) to a member, which may be this node.</param>
 internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> metadata, Func<NodeId, string, ReadOnlyMemory<byte>, TimeSpan, ValueTask<AdminAnswer>> ask, TimeProvider time)
 {
     private const int SilencesMax = 10;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Old parts may have many files.</summary>
+    /// <summary>The timeout for deleting old parts, which may have many files.</summary>
     private static readonly TimeSpan KeepPatience = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
@@ -56,7 +54,7 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
                 Set(node, new PartProgress(false, null, 0, 0, []));
             }
 
-            // All hold before any begins: see Sweeps.Hold.
+            // All members pause their sweeps before any starts its part: see Sweeps.Hold.
             await Task.WhenAll(members.Values.Select(HoldAsync));
             await Task.WhenAll(members.Values.Where(IsUnderWay).Select(node => TakeAsync(node, cancellationToken)));
             var after = metadata();

@@ -4,18 +4,21 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Who keeps which ranges at one moment of a backup. Ranges may move while it is taken, and a node's part has what the node kept by then.</summary>
+/// <summary>The replica placement at one moment of a backup. Ranges may move meanwhile; a part has what its node held then.</summary>
 internal sealed class KeptRanges(ClusterMetadata metadata)
 {
     private readonly Dictionary<string, PlacedRange[]> _ranges = new(StringComparer.Ordinal);
 
     public Epoch Epoch => metadata.Epoch;
 
-    /// <summary>Whether the node is a replica of the token, and not only to become one.</summary>
+    /// <summary>Whether the node is a current replica of the token, not just a pending one.</summary>
     public bool Has(NodeId node, string keyspace, Token token) => Of(keyspace) is { Length: > 0 } ranges && At(ranges, token).Present.Any(replica => replica.Id == node);
 
-    /// <summary>The ranges of a keyspace during a backup. They are cut wherever one ended at any of its moments, so that who keeps the last token of one keeps all of it.</summary>
-    /// <param name="moments">In order.</param>
+    /// <summary>
+    /// Returns a keyspace's ranges during a backup, split at every boundary that existed at any moment. A replica of a range's last token
+    /// is therefore a replica of the whole range.
+    /// </summary>
+    /// <param name="moments">The placements, in time order.</param>
     public static IEnumerable<BackupRange> During(IReadOnlyList<KeptRanges> moments, string keyspace)
     {
         var placed = moments.Select(moment => moment.Of(keyspace)).Where(static ranges => ranges.Length > 0).ToList();
@@ -36,11 +39,11 @@ internal sealed class KeptRanges(ClusterMetadata metadata)
         return ranges;
     }
 
-    /// <summary>The last range ends at the greatest token, so there is one.</summary>
+    /// <summary>Returns the range that contains the token. One always does, because the last range ends at the maximum token.</summary>
     private static PlacedRange At(PlacedRange[] ranges, Token token) => ranges[token.FindRange<PlacedRange>(ranges, static range => range.End)];
 }
 
-/// <param name="End">The last token that belongs to it.</param>
-/// <param name="First">Who kept it when the backup began: a majority of them has what had been written at QUORUM.</param>
-/// <param name="All">Who kept it at any moment of the backup.</param>
+/// <param name="End">The range's last token, inclusive.</param>
+/// <param name="First">The replicas when the backup began. Any majority of them has every earlier QUORUM write.</param>
+/// <param name="All">All nodes that were replicas at any moment of the backup.</param>
 internal readonly record struct BackupRange(Token End, IReadOnlyList<NodeInfo> First, IReadOnlyList<NodeInfo> All);

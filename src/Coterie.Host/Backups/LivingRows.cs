@@ -10,18 +10,19 @@ using Coterie.Model.Time;
 
 namespace Coterie.Host.Backups;
 
-/// <param name="Token">Of its partition.</param>
-/// <param name="Rows">That are in it.</param>
+/// <param name="Token">The token of the mutation's partition.</param>
+/// <param name="Rows">The number of rows in the mutation.</param>
 internal sealed record RestoredRows(Token Token, ReadOnlyMemory<byte> Mutation, int Rows);
 
 /// <summary>
-/// Makes mutations of another table of what is alive in a table's entries: with its own timestamps and expiries, and without what has been deleted, or has expired, and the deletions themselves.
+/// Converts a table's live data to mutations for another table, keeping timestamps and expiry times. Deleted data, expired data and
+/// tombstones are dropped.
 /// </summary>
-/// <param name="entries">Of all partitions, in order.</param>
-/// <param name="content">What becomes of a row; null: it stays as it is.</param>
-/// <param name="target">The other table.</param>
-/// <param name="now">Before it things have expired.</param>
-/// <param name="rowBytesMax">Greater rows are cut into parts, whose join they are.</param>
+/// <param name="entries">The entries of all partitions, in key order.</param>
+/// <param name="content">Transforms each row. Null leaves rows unchanged.</param>
+/// <param name="target">The table that the mutations write to.</param>
+/// <param name="now">The current time; data that expires before it is dropped.</param>
+/// <param name="rowBytesMax">Larger rows are split into parts that merge back into the original row.</param>
 internal sealed class LivingRows(MergedRows entries, RowContent? content, StorageId target, FormationTime now, int rowBytesMax)
 {
     private const int MutationBytes = 64 * 1024;
@@ -38,8 +39,8 @@ internal sealed class LivingRows(MergedRows entries, RowContent? content, Storag
     private Token _token;
     private int _rows;
 
-    /// <summary>Null: there are no more.</summary>
-    /// <exception cref="MalformedDataException">What is stored cannot be understood.</exception>
+    /// <summary>Returns the next mutation, or null if there are no more.</summary>
+    /// <exception cref="MalformedDataException">The stored data cannot be decoded.</exception>
     public RestoredRows? Next()
     {
         while (_ready.Count == 0)

@@ -4,7 +4,7 @@ using Coterie.Storage;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>The rows of several replicas as one: each key once, with the join of what they have of it.</summary>
+/// <summary>Merges the rows of several replicas into one sequence: each key appears once, with its versions merged.</summary>
 internal sealed class MergedRows : IDisposable
 {
     private readonly IReadOnlyList<IStorageCursor> _replicas;
@@ -14,7 +14,7 @@ internal sealed class MergedRows : IDisposable
     private PooledBuffer _joined = new();
     private bool _hasBegun;
 
-    /// <param name="replicas">Owned.</param>
+    /// <param name="replicas">One cursor per replica. This object disposes them.</param>
     public MergedRows(IReadOnlyList<IStorageCursor> replicas)
     {
         _replicas = replicas;

@@ -6,14 +6,17 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>What a node does for a backup when the one that takes it asks: first all hold their sweeps, then each makes its part, and when all have one, older ones go.</summary>
+/// <summary>
+/// A node's steps in a backup, run at the coordinator's request: all nodes pause their sweeps, each writes its part, and once all have a
+/// part, older parts are deleted.
+/// </summary>
 internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string datacenter, TimeProvider time, CancellationToken stopping)
 {
     public const string HoldPath = "/backup-hold";
     public const string PartPath = "/backup-part";
     public const string KeepPath = "/backup-keep";
 
-    /// <summary>So long after it the store must have been written out.</summary>
+    /// <summary>How long sweeps stay paused. The store must be checkpointed within this time.</summary>
     private static readonly TimeSpan HoldPatience = TimeSpan.FromMinutes(1);
 
     private readonly TrackedLock _lock = new();
@@ -21,7 +24,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     private string _lastId = "";
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Completes when nothing is written any more.</summary>
+    /// <summary>Completes when no part is being written.</summary>
     public Task Running
     {
         get

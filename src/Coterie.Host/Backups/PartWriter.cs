@@ -7,12 +7,11 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Makes this node's part of a backup, once.</summary>
-/// <param name="directory">Where backups are.</param>
-/// <param name="name">Of the backup.</param>
+/// <summary>Writes this node's part of one backup. Each instance runs once.</summary>
+/// <param name="name">The backup's name.</param>
 internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string datacenter, TimeProvider time, BackupDirectory directory, string name)
 {
-    /// <summary>So much of the disk is left to others: the node's own store refuses writes when it has less than a quarter of it.</summary>
+    /// <summary>The disk space that a backup leaves free. The node's own store rejects writes below a quarter of this.</summary>
     private const long FreeBytesMin = 256L * 1024 * 1024;
 
     private static readonly TimeSpan CatchUpPatience = TimeSpan.FromSeconds(10);
@@ -28,7 +27,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         await Task.Yield();
         try
         {
-            // Before the moment of which the store is kept: what is whole by then may be missing something here, never the other way round.
+            // Find the missing ranges before the checkpoint: a complete range may then be listed as missing, but never the reverse.
             var before = node.Metadata;
             var (doubtful, behind) = (InDoubtAsync(node.Metadata, cancellationToken), BehindAsync(node.Metadata));
             var lacks = Incomplete(node.Metadata).Concat(await doubtful).Concat(await behind).ToList();
@@ -44,7 +43,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         }
         catch (Exception exception)
         {
-            // Whatever it was: there is no part, and whoever asked is told why.
+            // On any failure, there is no part and the coordinator gets the reason.
             node.Sweeps?.Release();
             _progress = _progress with { Done = true, Problem = exception.Message };
         }
@@ -69,7 +68,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         }
     }
 
-    /// <summary>What this node has lost and not yet had back.</summary>
+    /// <summary>Returns the ranges whose data this node has lost and not yet recovered.</summary>
     private IEnumerable<LackingRange> Incomplete(ClusterMetadata metadata) =>
         from keyspace in metadata.Keyspaces.Values
         where !keyspace.IsLeaderBased
@@ -79,7 +78,10 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         from span in kept.Group.Ranges
         select new LackingRange(keyspace.Name, table.Name, span.Start.Value, span.End.Value);
 
-    /// <summary>Ranges in which a conditional write does not come to its end. Its client is told as soon as all replicas have accepted it, and it is in their tables a moment later.</summary>
+    /// <summary>
+    /// Waits for pending Paxos proposals to commit, and returns the ranges where some have not. A conditional write is acknowledged once
+    /// all replicas have accepted it, a moment before it reaches their tables.
+    /// </summary>
     private async Task<IEnumerable<LackingRange>> InDoubtAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
@@ -99,7 +101,10 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
             select new LackingRange(keyspace.Name, table.Name, range.Start.Value, range.End.Value)).Distinct();
     }
 
-    /// <summary>Leader-based ranges of which this node does not come to have what was committed. A client is told of a write before it is in the tables.</summary>
+    /// <summary>
+    /// Waits to apply all committed Raft entries, and returns the ranges where this node cannot catch up. A write is acknowledged before it
+    /// reaches the tables.
+    /// </summary>
     private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata)
     {
         var closed = node.Groups.Where(static group => group.IsClosed).Select(static group => group.Group.Id).ToHashSet();

@@ -4,7 +4,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>How many copies a keyspace gets in a cluster that may have fewer nodes, or other data centres, than the one that it is from. More copies than nodes could never all be written.</summary>
+/// <summary>Fits a keyspace's replication to the target cluster's nodes and data centres, so that all replicas can be written.</summary>
 internal static class ReplicationFit
 {
     public static ReplicationStrategy Of(ReplicationStrategy strategy, ClusterMetadata metadata)
@@ -17,7 +17,7 @@ internal static class ReplicationFit
 
         var factors = topology.ReplicationFactors.Where(pair => nodes.ContainsKey(pair.Key)).ToList();
 
-        // None of its data centres is here: each of these gets as many copies as the one that had the most.
+        // If none of the original data centres exists here, each local one gets the highest original replication factor.
         var most = topology.ReplicationFactors.Values.DefaultIfEmpty(1).Max();
         var wanted = factors.Count > 0 ? factors : [.. nodes.Keys.Select(name => KeyValuePair.Create(name, most))];
         return new NetworkTopologyStrategy(wanted.ToImmutableSortedDictionary(static pair => pair.Key, pair => Math.Min(pair.Value, nodes[pair.Key]), StringComparer.Ordinal));

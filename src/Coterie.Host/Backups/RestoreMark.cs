@@ -6,40 +6,43 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>What a table says in its comment until it is restored. With the table's id, that is all a restore needs to go on, on any node.</summary>
-/// <param name="Backup">Its name.</param>
-/// <param name="Replaces">The table whose place it takes; null: it has its name already.</param>
+/// <summary>The marker in a table's comment while it is being restored. With the table's id, it lets any node resume the restore.</summary>
+/// <param name="Backup">The backup's name.</param>
+/// <param name="Replaces">The name of the table that it will replace, or null if it already has its final name.</param>
 internal sealed record RestoreMark(string Backup, string? Replaces)
 {
     private const string Before = "being restored from the backup ";
     private const string Between = " to replace ";
     private const int RunBytes = 6;
 
-    /// <summary>Of UUIDs whose bits mean what their maker says.</summary>
+    /// <summary>The UUID version for custom, application-defined layouts.</summary>
     private const int IdVersion = 8;
 
     public string Comment => Replaces is null ? Before + Backup : Before + Backup + Between + Replaces;
 
-    /// <summary>Null: it has none.</summary>
+    /// <summary>Returns the table's marker, or null if it has none.</summary>
     public static RestoreMark? Of(TableSchema table) =>
         table.Options.Comment.StartsWith(Before, StringComparison.Ordinal) && table.Options.Comment[Before.Length..].Split(Between, 2) is var words
             ? new RestoreMark(words[0], words.ElementAtOrDefault(1))
             : null;
 
-    /// <summary>Whether it still lacks rows. One that has taken the other's place has them all, although its mark goes only in the next entry.</summary>
+    /// <summary>Whether the table is still missing rows. Once it has replaced its target it is complete, though still marked.</summary>
     public static bool IsFilling(TableSchema table) => Of(table) is { } mark && !(mark.Replaces == table.Name && table.Id.Version == IdVersion);
 
-    /// <summary>Whether a restore has made the table, and had not finished it at that earlier moment.</summary>
+    /// <summary>Whether the table was created by a restore that had not finished it as of the given earlier metadata.</summary>
     public static bool WasUnfinished(TableSchema table, ClusterMetadata then) =>
         table.Id.Version == IdVersion && (then.Table(table.Keyspace, table.Name) is not { } earlier || earlier.Id != table.Id || IsFilling(earlier));
 
-    /// <summary>Those that can be restored. The indexes of items are built again, and records of transactions mean nothing later.</summary>
+    /// <summary>Returns the restorable tables. DynamoDB indexes are rebuilt instead, and transaction records are obsolete.</summary>
     public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata) =>
         metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).Where(static table => !ItemSchema.IsInternal(table));
 
-    /// <summary>The id of a restored table. Its first bytes are the same in all tables of one restore, and the others say which rows it gets. It outlasts the comment.</summary>
-    /// <param name="run">The id of another table of the restore, or a random one for the first.</param>
-    /// <param name="source">Names the rows, and the table that they are for.</param>
+    /// <summary>
+    /// Derives a restored table's id, which outlives the marker. The first bytes are shared by all tables of one restore, and the rest
+    /// identify the source rows.
+    /// </summary>
+    /// <param name="run">The id of another table of the same restore, or a random id for the first table.</param>
+    /// <param name="source">Identifies the source rows and their target table.</param>
     public static Guid IdOf(Guid run, string source)
     {
         var first = run.ToByteArray(bigEndian: true).AsSpan(0, RunBytes);

@@ -4,50 +4,53 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Which tables of a backup are restored, under which names, and which of its parts have their rows. Decides only.</summary>
-/// <param name="parts">Those that are there.</param>
-/// <param name="metadata">The latest of theirs.</param>
+/// <summary>Decides which tables of a backup to restore, under which names, and from which parts. It changes nothing.</summary>
+/// <param name="metadata">The newest metadata among the parts.</param>
 internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
 {
     private readonly Dictionary<NodeId, BackupPart> _parts = parts.ToDictionary(static part => part.Node);
     private readonly List<KeptRanges> _moments = [.. parts.Select(static part => part.Kept).DistinctBy(static moment => moment.Epoch).OrderBy(static moment => moment.Epoch)];
 
-    /// <summary>As the backup has them, and the names that they get.</summary>
+    /// <summary>The tables to restore: their schemas in the backup, and their final names.</summary>
     public IReadOnlyList<RestoredTable> Tables { get; } = Chosen(request, parts, metadata);
 
     public IReadOnlyList<BackupPart> Parts => parts;
 
     public ClusterMetadata Metadata => metadata;
 
-    /// <summary>Its name.</summary>
+    /// <summary>The backup's name.</summary>
     public string Backup => parts[0].Description.Backup;
 
     public bool Replaces => request.Replace;
 
-    /// <summary>Of tables that the backup has only in part.</summary>
+    /// <summary>Notes about tables that the backup contains only partly.</summary>
     public IEnumerable<string> Notes =>
         from table in RestoreMark.TablesOf(metadata)
         let isChosen = Tables.Any(chosen => chosen.Schema == table)
         where (isChosen || request.Tables.Count == 0) && IsHalf(parts, table)
         select $"{WasHalf(table)}: {(isChosen ? "rows may be missing" : "it is left out")}";
 
-    /// <summary>That no table which was itself being restored passes for a whole one, or ever takes the place of another.</summary>
-    /// <exception cref="BackupException">One would; the message says what to do.</exception>
+    /// <summary>Checks that no table that was itself only partly restored is taken for complete or replaces another.</summary>
+    /// <exception cref="BackupException">The check failed; the message says what to do.</exception>
     public void CheckTables()
     {
         if ((!request.Incomplete || request.Replace) && Tables.FirstOrDefault(table => IsHalf(parts, table.Schema))?.Schema is { } half)
         {
             throw new BackupException(
-                $"{WasHalf(half)}, so rows may be missing: restore it from {(RestoreMark.Of(half) is { } mark ? $"the backup {mark.Backup}, or from a later one that has all of it" : "another backup")} (--from DIR/NAME). "
+                $"{WasHalf(half)}, so rows may be missing: restore it from "
+                + (RestoreMark.Of(half) is { } mark
+                    ? $"the backup {mark.Backup}, or from a later one that has all of it"
+                    : "another backup")
+                + " (--from DIR/NAME). "
                 + (request.Tables.Count == 0 ? "You can restore the other tables with --incomplete" : "You can restore what this backup has with --incomplete, but never with --replace"));
         }
     }
 
-    /// <summary>That all parts are there.</summary>
-    /// <exception cref="BackupException">They are not; the message says what to do.</exception>
+    /// <summary>Checks that the backup is complete, unless the request allows an incomplete one.</summary>
+    /// <exception cref="BackupException">Parts or ranges are missing; the message says what to do.</exception>
     public void CheckParts()
     {
-        // Who was only joining kept nothing.
+        // A node that was still joining held no data.
         var absent = metadata.Nodes.Values.Where(member => !member.Tokens.IsEmpty && !_parts.ContainsKey(member.Id)).ToList();
         var gaps = BackupCoverage.GapsOf(_moments, metadata, Tables.Select(static table => table.Schema), (member, table, end) => IsThere(member, table, end));
         if (request.Incomplete || (absent.Count == 0 && gaps.Count == 0))
@@ -63,7 +66,10 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             + "; restore what is here with --incomplete");
     }
 
-    /// <summary>Whose rows are joined, and of which ranges. Replicas of a leader-based range agree by their log, so that one is enough; what one of them has swept another may still have.</summary>
+    /// <summary>
+    /// Returns the nodes whose rows are merged, each with its ranges. A leader-based range uses only one replica: the Raft log keeps them
+    /// equal, and another may still have data that this one has swept.
+    /// </summary>
     public IEnumerable<(NodeId Node, IEnumerable<(Token After, Token End)> Ranges)> SourcesOf(TableSchema table)
     {
         var chosen = _parts.Keys.ToDictionary(static node => node, static _ => new List<(Token After, Token End)>());
@@ -96,7 +102,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     private string WasHalf(TableSchema table) => $"{table.Keyspace}.{table.Name} was still being restored when the backup {Backup} was taken";
 
-    /// <summary>The parts are of different moments: one that was made before a restore ended is enough.</summary>
+    /// <summary>Whether the table was partly restored when any one of the parts, which differ in time, was written.</summary>
     private static bool IsHalf(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
 
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
@@ -108,16 +114,16 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
             : throw new BackupException("only one table can be renamed: choose it with --table");
 
-        // Nobody misses one that was to replace another: the backup has that other one.
+        // A partly restored replacement can safely be skipped, because the backup has the table it was to replace.
         bool IsLeftOut(TableSchema table) => IsHalf(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
 
         string CommentOf(TableSchema table) => IsHalf(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}" : RestoreMark.Of(table) is null ? table.Options.Comment : "";
     }
 }
 
-/// <param name="Schema">As the backup has it.</param>
-/// <param name="Name">The name that it has when it has all rows.</param>
-/// <param name="Comment">The comment that it has then.</param>
+/// <param name="Schema">The table's schema in the backup.</param>
+/// <param name="Name">The table's final name, once it has all rows.</param>
+/// <param name="Comment">The table's final comment.</param>
 internal sealed record RestoredTable(TableSchema Schema, string Name, string Comment)
 {
     public string FullName => $"{Schema.Keyspace}.{Name}";

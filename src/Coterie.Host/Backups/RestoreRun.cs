@@ -15,15 +15,18 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Backups;
 
 /// <summary>
-/// Puts tables of a backup into this node's cluster, whatever its size: reads what all replicas had, joins it as a read would, and writes what is alive into new tables. Among the living rows of the old ones newer
-/// deletions would hide them.
+/// Restores tables from a backup into this node's cluster, of any size: merges the rows of all replicas as a read would, and writes the
+/// live data to new tables. In the old tables, newer tombstones would shadow the restored rows.
 /// </summary>
 internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, string datacenter, TimeProvider time, ILogger logger)
 {
-    /// <summary>Larger rows go in parts.</summary>
+    /// <summary>Larger rows are split into several mutations.</summary>
     private const int RowBytesMax = 1024 * 1024;
 
-    /// <summary>A leader gives each mutation a time of its own, and lists have their order by it: their rows stay whole as long as one mutation carries them and their keys.</summary>
+    /// <summary>
+    /// The row size limit for leader-based keyspaces. The leader timestamps each mutation, and list order depends on that timestamp, so a
+    /// row is not split as long as it fits in one mutation with its keys.
+    /// </summary>
     private const int LeaderRowBytesMax = Limits.MutationBytesMax - (1024 * 1024);
 
     private readonly TrackedLock _lock = new();
@@ -51,12 +54,12 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
         string? failure = null;
         try
         {
-            // Elsewhere than who asked: it reads files.
+            // Run on the thread pool, because this reads files.
             await Task.Run(() => RestoreAsync(cancellationToken), cancellationToken);
         }
         catch (Exception exception)
         {
-            // Whatever it was: who asked is told.
+            // On any failure, report the reason to the operator.
             failure = exception is OperationCanceledException ? "this node is stopping; run the same command to resume when it is back" : exception.Message;
         }
 

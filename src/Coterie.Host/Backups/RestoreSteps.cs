@@ -7,16 +7,17 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>What is left to do of a plan in the cluster as it is: all of it, or the rest of a restore that was broken off.</summary>
+/// <summary>The remaining steps of a restore plan in the current cluster: all of them, or the rest of an interrupted restore.</summary>
 /// <remarks>
-/// Invariant: from its first table until its end a restore has a table with a <see cref="RestoreMark"/>, since the next one is made before the last loses its mark. By the id of that table it knows
-/// those that it has finished, and never touches them again: clients may have written to them.
+/// Invariant: from its first table until it ends, a restore always has a table with a <see cref="RestoreMark"/>, because the next table is
+/// created before the previous one is unmarked. That table's id identifies the finished tables, which are never touched again because
+/// clients may have written to them.
 /// </remarks>
 internal sealed class RestoreSteps
 {
     private const int NamedMax = 10;
 
-    /// <summary>Of the table beside the one that it will replace, until it has all rows. A number follows if the name is in use.</summary>
+    /// <summary>The name suffix of a replacement table while it is being filled. A number is appended if the name is taken.</summary>
     private const string BesideSuffix = "_restored";
 
     private readonly RestorePlan _plan;
@@ -51,12 +52,12 @@ internal sealed class RestoreSteps
 
     public RestorePlan Plan => _plan;
 
-    /// <summary>Whether the plan was begun before.</summary>
+    /// <summary>Whether this resumes an interrupted restore.</summary>
     public bool GoesOn { get; }
 
     public IReadOnlyList<RestoreStep> Left => _left;
 
-    /// <summary>What the operator may not expect.</summary>
+    /// <summary>Notes on results that the operator may not expect.</summary>
     public IReadOnlyList<string> Notes =>
     [
         .. GoesOn ? [$"resuming an interrupted restore from the backup {_plan.Backup}"] : Array.Empty<string>(),
@@ -65,8 +66,8 @@ internal sealed class RestoreSteps
         .. _plan.Tables.Select(static table => table.Schema.Keyspace).Distinct().Select(ReplicationNote).OfType<string>(),
     ];
 
-    /// <summary>Those of the backup with which the request was begun, if it was broken off; otherwise of the one that it means now.</summary>
-    /// <param name="read">The parts of the backup with this name; with null, of the latest.</param>
+    /// <summary>Returns the steps for the backup that an interrupted run of this request used, or else for the latest one.</summary>
+    /// <param name="read">Reads the parts of the named backup, or of the latest if the name is null.</param>
     /// <exception cref="BackupException">There is no backup with these tables.</exception>
     public static RestoreSteps Of(RestoreRequest request, ClusterMetadata cluster, Func<string?, IReadOnlyList<BackupPart>> read)
     {
@@ -81,7 +82,7 @@ internal sealed class RestoreSteps
             }
             catch (BackupException)
             {
-                // The mark may be another restore's. If it is this one's, Check refuses to mix two backups.
+                // The marker may belong to another restore. If it belongs to this one, Check refuses to mix two backups.
             }
         }
 
@@ -90,8 +91,8 @@ internal sealed class RestoreSteps
         RestoreSteps From(IReadOnlyList<BackupPart> parts) => new(new RestorePlan(request, parts, parts.MaxBy(static part => part.Metadata.Epoch)!.Metadata), cluster);
     }
 
-    /// <summary>That nothing is in the way, and all is there.</summary>
-    /// <exception cref="BackupException">It is not so; the message says what to do.</exception>
+    /// <summary>Checks that nothing in the cluster blocks the restore and that the backup is complete.</summary>
+    /// <exception cref="BackupException">The check failed; the message says what to do.</exception>
     public void Check()
     {
         if (_plan.Replaces && _cluster.FormatLevel < MembershipChange.Since)
@@ -113,12 +114,15 @@ internal sealed class RestoreSteps
         var taken = _left.Where(step => _cluster.Table(step.Table.Schema.Keyspace, step.Target) is { } there && there.Id != step.Id).Select(static step => step.Table.FullName).ToList();
         if (taken.Count > 0)
         {
-            throw new BackupException($"the cluster already has {string.Join(", ", taken.Take(NamedMax))}{(taken.Count > NamedMax ? $", and {taken.Count - NamedMax} more" : "")}: replace what is there (--replace), or restore one table under another name (--as)");
+            throw new BackupException(
+                $"the cluster already has {string.Join(", ", taken.Take(NamedMax))}"
+                + (taken.Count > NamedMax ? $", and {taken.Count - NamedMax} more" : "")
+                + ": replace what is there (--replace), or restore one table under another name (--as)");
         }
 
         foreach (var table in _left.Where(static step => !step.HasRows).Select(static step => step.Table.Schema))
         {
-            // Types that are missing will be made as the backup has them.
+            // Missing types will be created as they are defined in the backup.
             if (_cluster.Keyspaces.TryGetValue(table.Keyspace, out var keyspace))
             {
                 CheckTypes(keyspace with { Types = _plan.Metadata.Keyspaces[table.Keyspace].Types.SetItems(keyspace.Types) }, table);
@@ -137,9 +141,9 @@ internal sealed class RestoreSteps
         }
     }
 
-    /// <param name="fill">Writes the rows of the step at this place in <see cref="Left"/> into the table.</param>
-    /// <param name="finished">Told of the place of each step that is done.</param>
-    /// <exception cref="BackupException">The cluster refuses something.</exception>
+    /// <param name="fill">Writes the rows of the step at the given index in <see cref="Left"/> to the given table.</param>
+    /// <param name="finished">Called with the index of each step that finishes.</param>
+    /// <exception cref="BackupException">The cluster rejected a change.</exception>
     public async Task RunAsync(RestoredSchema schema, Func<int, TableSchema, Task> fill, Action<int> finished, CancellationToken cancellationToken)
     {
         var table = await CreateAsync(0);
@@ -163,7 +167,7 @@ internal sealed class RestoreSteps
 
     private RestoreMark MarkOf(RestoredTable table) => new(_plan.Backup, _plan.Replaces ? table.Name : null);
 
-    /// <summary>The tables that a command like this one has begun for the name, from whatever backup.</summary>
+    /// <summary>Returns the tables that a similar command has started restoring for this name, from any backup.</summary>
     private IEnumerable<TableSchema> MarkedFor(RestoredTable table) => (_cluster.Keyspaces.GetValueOrDefault(table.Schema.Keyspace)?.Tables.Values ?? [])
         .Where(there => RestoreMark.Of(there) is { } mark && (_plan.Replaces ? mark.Replaces == table.Name : mark.Replaces is null && there.Name == table.Name));
 
@@ -171,7 +175,7 @@ internal sealed class RestoreSteps
 
     private Guid IdOf(Guid run, RestoredTable table) => RestoreMark.IdOf(run, $"{_plan.Backup} {table.Schema.Id} {table.Schema.StorageId.Value} {table.FullName}");
 
-    /// <param name="names">That the restore needs; the new one is added.</param>
+    /// <param name="names">The names that the restore already uses. The new name is added to them.</param>
     private string Beside(RestoredTable table, HashSet<(string Keyspace, string Name)> names)
     {
         for (var number = 1; ; number++)
@@ -185,7 +189,10 @@ internal sealed class RestoreSteps
         }
     }
 
-    /// <summary>Also of a keyspace that is there: a command that was broken off may have made it, and told nobody.</summary>
+    /// <summary>
+    /// Returns a note if the replication differs from the backup's. Existing keyspaces are checked too, because an interrupted command may
+    /// have created one without reporting it.
+    /// </summary>
     private string? ReplicationNote(string keyspace)
     {
         var then = _plan.Metadata.Keyspaces[keyspace].Asked;
@@ -194,7 +201,7 @@ internal sealed class RestoreSteps
     }
 }
 
-/// <param name="Target">The name of the table that the rows go into.</param>
-/// <param name="Id">Of that table.</param>
-/// <param name="HasRows">It has them all and is in its place: only its mark is left to remove.</param>
+/// <param name="Target">The name of the table that receives the rows.</param>
+/// <param name="Id">The id of the target table.</param>
+/// <param name="HasRows">True if the table has all rows and its final name, so that only its marker is left to remove.</param>
 internal sealed record RestoreStep(RestoredTable Table, string Target, Guid Id, RestoreMark Mark, bool HasRows);

@@ -14,10 +14,11 @@ using Coterie.Server;
 namespace Coterie.Host.Backups;
 
 /// <summary>
-/// Writes restored rows as any write is written, many at a time: to all replicas, so that there is nothing to repair afterwards; where one is down, to a majority, and it has the rest by itself when it is back.
+/// Writes restored rows concurrently through the normal write path. Writes go to all replicas, so that no repair is needed afterwards. If
+/// one is down, a majority suffices, and it catches up automatically when it returns.
 /// </summary>
-/// <remarks>What fails is written again: a row that is there already does not change by that.</remarks>
-/// <param name="written">Told of how many rows, and up to which token about.</param>
+/// <remarks>Failed writes are retried, which is safe because writing a row again does not change it.</remarks>
+/// <param name="written">Called after each written mutation, to report the row count and approximate token progress.</param>
 internal sealed class RestoreWriter(CoterieNode node, string datacenter, KeyspaceSchema keyspace, TableSchema table, TimeProvider time, Action<RestoredRows> written)
 {
     private const int AtOnce = 256;
@@ -26,14 +27,14 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A cluster that takes nothing for so long needs an operator.</summary>
+    /// <summary>How long to retry a write. A cluster that rejects writes for this long needs an operator.</summary>
     private static readonly TimeSpan PatienceMax = TimeSpan.FromMinutes(2);
 
     private ReplicaMap? _map;
     private ClusterMetadata? _mapped;
 
     /// <summary>Completes when all rows are written.</summary>
-    /// <exception cref="BackupException">The cluster did not take them.</exception>
+    /// <exception cref="BackupException">The cluster did not accept the rows.</exception>
     public async Task WriteAsync(Func<RestoredRows?> next, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -48,7 +49,7 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // A writer has given up, and says why below.
+            // A writer has failed; awaiting it below throws its error.
         }
         finally
         {
@@ -106,7 +107,7 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
         _ => "the replicas refuse them; their logs say why",
     };
 
-    /// <summary>Of a leader-based group a majority is enough: the others follow its log.</summary>
+    /// <summary>Requires all replicas if all are alive, else a majority. Raft needs only a majority: the rest follow its log.</summary>
     private ReplicaRequirement RequirementOf(RestoredRows rows)
     {
         var replicas = MapOf(node.Metadata).Lookup(rows.Token);
@@ -128,7 +129,7 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
         return _map;
     }
 
-    /// <summary>The same mutation, as young as it must be to be taken.</summary>
+    /// <summary>Copies the mutation with the current creation time, so that replicas do not reject it as too old.</summary>
     private byte[] FormedNow(ReadOnlyMemory<byte> mutation)
     {
         var reader = new MutationReader(mutation.Span);

@@ -6,12 +6,12 @@ using Coterie.Model.Types;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Makes the tables that rows are restored into, with what they need that is not there.</summary>
+/// <summary>Creates the target tables of a restore, along with any missing keyspaces, types and indexes.</summary>
 /// <param name="from">The metadata of the backup.</param>
 internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetadata> metadata, ClusterMetadata from)
 {
-    /// <summary>As it is in the cluster then.</summary>
-    /// <exception cref="BackupException">The cluster refuses it.</exception>
+    /// <summary>Creates the step's target table, and returns its schema in the cluster.</summary>
+    /// <exception cref="BackupException">The cluster rejected a change.</exception>
     public async Task<TableSchema> CreateAsync(RestoreStep step, CancellationToken cancellationToken)
     {
         var (table, name) = (step.Table.Schema, step.Target);
@@ -19,12 +19,12 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         var options = table.Options with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment };
         await ChangeAsync(new CreateTable(new TableSchema(table.Keyspace, name, step.Id, default, table.Columns, options), IfNotExists: true), cancellationToken);
 
-        // The plan was checked long ago, if other tables came first.
+        // Check again: if other tables were restored first, the plan was validated long ago.
         Current(step);
         RestoreSteps.CheckTypes(metadata().Keyspaces[table.Keyspace], table);
         foreach (var index in table.Indexes.Values)
         {
-            // Names of indexes are those of the keyspace: where the old table is still there it has them.
+            // Index names are unique per keyspace, so the old table may still own this name.
             var keyspace = metadata().Keyspaces[table.Keyspace];
             var there = keyspace.Tables[name].Indexes.Values.Any(one => one.Column == index.Column && one.Target == index.Target && one.Kind == index.Kind);
             if (!there)
@@ -37,9 +37,9 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         return Current(step);
     }
 
-    /// <summary>All rows are there. The table gets its name: if another has that, it takes its place in the same moment.</summary>
-    /// <param name="filled">The table that they were written to; null: an earlier command has put it in its place.</param>
-    /// <exception cref="BackupException">The cluster refuses it.</exception>
+    /// <summary>Finishes a filled table: gives it its final name, atomically replacing any table that has that name.</summary>
+    /// <param name="filled">The table that received the rows, or null if an earlier command already gave it its final name.</param>
+    /// <exception cref="BackupException">The cluster rejected a change.</exception>
     public async Task FinishAsync(RestoreStep step, TableSchema? filled, CancellationToken cancellationToken)
     {
         var (table, name, comment) = step.Table;
@@ -64,7 +64,7 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         }
     }
 
-    /// <summary>Restored items were written without their index entries.</summary>
+    /// <summary>Rebuilds the DynamoDB indexes, because items are restored without their index entries.</summary>
     private async Task RebuildItemIndexesAsync(RestoreStep step, CancellationToken cancellationToken)
     {
         var before = (Current(step).Options.Items as ItemTable)?.Generation;
@@ -77,7 +77,7 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
 
     private bool CanMark => metadata().FormatLevel >= AlterTable.Since;
 
-    /// <exception cref="BackupException">The table of that name is not the step's.</exception>
+    /// <exception cref="BackupException">The table with the target name is missing, or is not the one this step created.</exception>
     private TableSchema Current(RestoreStep step) => metadata().Table(step.Table.Schema.Keyspace, step.Target) is { } table && table.Id == step.Id
         ? table
         : throw new BackupException($"{step.Table.Schema.Keyspace}.{step.Target} was dropped or created by someone else in the meantime");
@@ -90,7 +90,7 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
             await ChangeAsync(new CreateKeyspace(created, IfNotExists: true), cancellationToken);
         }
 
-        // A type may use others, which come first.
+        // Types may depend on each other, so retry the rejected ones after creating the rest.
         var missing = keyspace.Types.Values.Where(type => !metadata().Keyspaces[keyspace.Name].Types.ContainsKey(type.Name)).ToList();
         while (missing.Count > 0)
         {
@@ -117,7 +117,7 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         }
     }
 
-    /// <summary>Null: it is done.</summary>
+    /// <summary>Applies a metadata change. Returns the reason if it is rejected, or null on success.</summary>
     private async Task<string?> RefusalAsync(MetadataChange change, CancellationToken cancellationToken)
     {
         try

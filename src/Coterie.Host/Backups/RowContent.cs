@@ -9,28 +9,28 @@ using Coterie.Model.Time;
 namespace Coterie.Host.Backups;
 
 /// <summary>
-/// What of a row goes into another table, where it may not stay as it is: cells of columns that were dropped do not, and a counter becomes one sum, under an identity under which nobody counts.
-/// Whoever has counted in the old table may count in the new one under the same identity, and would go on from nothing.
+/// Transforms a row that cannot be restored as it is. Cells of dropped columns are removed, and a counter becomes a single sum under a
+/// counting identity that no replica uses. A replica may use its old identity in the new table, where it would restart from zero.
 /// </summary>
 /// <remarks>
-/// The leader of a group gives all that is written the time at which it is, and elements of lists their places by it: written twice, a list would have them twice. So there all of a row has one time, and a list is
-/// deleted just before it is written.
+/// A Raft leader assigns its own timestamp to each write and derives list positions from it, so a retried write would duplicate list
+/// elements. In a leader-based keyspace, a row therefore gets a single timestamp, and each list is deleted just before it is written.
 /// </remarks>
-/// <param name="table">As the backup has it.</param>
-/// <param name="counted">The same each time that this backup is restored, so that a sum that is written twice counts once.</param>
-/// <param name="written">The time for all of it, where a leader will give it another; null: each cell keeps its own.</param>
+/// <param name="table">The table's schema in the backup.</param>
+/// <param name="counted">The counting identity. It is fixed per backup, so that a sum written twice counts once.</param>
+/// <param name="written">The placeholder time for all cells, which a leader will replace. Null keeps each cell's timestamp.</param>
 internal sealed class RowContent(TableSchema table, CountingId counted, FormationTime? written)
 {
     private readonly HashSet<ColumnId> _columns = [.. table.Statics.Concat(table.Regulars).Select(static column => column.Id)];
     private readonly byte[] _element = CounterElement.KeyOf(counted);
     private readonly WriteTimestamp? _time = written is { } formed ? new WriteTimestamp(formed.Milliseconds * 1_000) : null;
 
-    /// <summary>Null: rows stay as they are.</summary>
+    /// <summary>Returns the transform for a table, or null if its rows need none.</summary>
     public static RowContent? Of(TableSchema table, CountingId counted, FormationTime? written) =>
         table.IsCounter || !table.Dropped.IsEmpty || written is not null ? new RowContent(table, counted, written) : null;
 
-    /// <param name="row">All of it is alive.</param>
-    /// <returns>False: nothing is left, and nothing was written.</returns>
+    /// <param name="row">A row that contains only live data.</param>
+    /// <returns>False if nothing remains of the row, in which case nothing was written.</returns>
     public bool Write(ReadOnlySpan<byte> row, IBufferWriter<byte> destination)
     {
         var reader = new RowReader(row);

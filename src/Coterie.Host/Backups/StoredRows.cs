@@ -5,8 +5,8 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>One node's rows of a table, of some ranges of tokens, in the order of their keys.</summary>
-/// <param name="ranges">In order.</param>
+/// <summary>A cursor over one node's rows of a table in the given token ranges, in key order.</summary>
+/// <param name="ranges">The token ranges, in ascending order.</param>
 internal sealed class StoredRows(ClosedStore store, StorageId table, IEnumerable<(Token After, Token End)> ranges) : IStorageCursor
 {
     private readonly IEnumerator<(Token After, Token End)> _ranges = ranges.GetEnumerator();

@@ -5,12 +5,15 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Host.Certificates;
 
-/// <summary>Makes a cluster's own authority, and the certificates of its nodes and users. What a certificate is for says whose it is: a node's is for servers and clients, a user's for clients alone.</summary>
+/// <summary>
+/// Creates a cluster's own certificate authority and the certificates of its nodes and users. The extended key usage tells them apart: a
+/// node's allows server and client authentication, a user's only client authentication.
+/// </summary>
 public sealed class CertificateMaker(TimeProvider time)
 {
     private static readonly TimeSpan ClocksApart = TimeSpan.FromHours(1);
 
-    /// <summary>An authority, and its key: who has that can make nodes.</summary>
+    /// <summary>Creates a certificate authority with its private key. That key's holder can issue node certificates.</summary>
     public X509Certificate2 MakeAuthority(string name, TimeSpan lasts)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -22,7 +25,7 @@ public sealed class CertificateMaker(TimeProvider time)
         return request.CreateSelfSigned(now - ClocksApart, now + lasts);
     }
 
-    /// <param name="hosts">All addresses and names that the node is reached by.</param>
+    /// <param name="hosts">All addresses and host names by which the node is reached.</param>
     public X509Certificate2 MakeNode(X509Certificate2 authority, IReadOnlyList<string> hosts, TimeSpan lasts) =>
         Make(authority, hosts[0], hosts, lasts, CertificateTrust.OfServers, CertificateTrust.OfClients);
 
@@ -61,10 +64,12 @@ public sealed class CertificateMaker(TimeProvider time)
             request.CertificateExtensions.Add(names.Build());
         }
 
-        // Within the authority's own time: outside of that nobody believes it.
+        // Limit the validity to that of the authority, outside which the certificate would not be trusted.
         var now = time.GetUtcNow();
         var (from, until) = (now - ClocksApart, now + lasts);
-        using var made = request.Create(authority, from < authority.NotBefore ? authority.NotBefore : from, until > authority.NotAfter ? authority.NotAfter : until, RandomNumberGenerator.GetBytes(16));
+        using var made = request.Create(
+            authority, from < authority.NotBefore ? authority.NotBefore : from,
+            until > authority.NotAfter ? authority.NotAfter : until, RandomNumberGenerator.GetBytes(16));
         return made.CopyWithPrivateKey(key);
     }
 }

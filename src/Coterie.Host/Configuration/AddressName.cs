@@ -5,14 +5,14 @@ using System.Net.Sockets;
 namespace Coterie.Host.Configuration;
 
 /// <summary>
-/// An address as it stands in a setting: an IP address or the name of a host, with a port. Names are looked up when the node starts, and nowhere else: what nodes
-/// tell each other are IP addresses.
+/// An address as written in a setting: an IP address or host name, with a port. Names are resolved only when the node starts; nodes
+/// exchange only IP addresses.
 /// </summary>
 public readonly record struct AddressName(string Host, int Port)
 {
     private const int NameLengthMax = 253;
 
-    /// <returns>Null: neither an address nor a name, or without a port.</returns>
+    /// <returns>Null if the text is not an IP address or host name with a port.</returns>
     public static AddressName? Parse(string text)
     {
         if (IPEndPoint.TryParse(text, out var address))
@@ -26,7 +26,7 @@ public readonly record struct AddressName(string Host, int Port)
             : null;
     }
 
-    /// <returns>Null: the name does not resolve now.</returns>
+    /// <returns>Null if the name does not currently resolve.</returns>
     public IPEndPoint? Resolve(Func<string, IEnumerable<IPAddress>> lookUp)
     {
         if (IPAddress.TryParse(Host, out var address))
@@ -34,12 +34,12 @@ public readonly record struct AddressName(string Host, int Port)
             return new IPEndPoint(address, Port);
         }
 
-        // Of several the same one on every node, in whatever order they come.
+        // Sort the addresses, so that every node picks the same one whatever order the resolver returns.
         var found = lookUp(Host).OrderBy(static one => one.AddressFamily != AddressFamily.InterNetwork).ThenBy(static one => one.ToString(), StringComparer.Ordinal).FirstOrDefault();
         return found is null ? null : new IPEndPoint(found, Port);
     }
 
-    /// <summary>By whatever the system asks: its file of hosts, DNS. None if it finds nothing.</summary>
+    /// <summary>Resolves a host name with the system resolver (hosts file, DNS). Returns no addresses if that fails.</summary>
     public static IEnumerable<IPAddress> LookUp(string host)
     {
         try
@@ -54,7 +54,7 @@ public readonly record struct AddressName(string Host, int Port)
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 
-    /// <summary>Labels of letters, digits and hyphens. The last is no number: that would be an IP address with a mistake in it.</summary>
+    /// <summary>Whether the text is a valid host name. An all-numeric last label is rejected as a mistyped IP address.</summary>
     private static bool IsName(string host)
     {
         var labels = host.Split('.');

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>Amounts of bytes with their unit: <c>64MiB</c>, <c>1GiB</c>. Only units that mean one thing are taken: <c>64MB</c> or <c>64M</c> is refused.</summary>
+/// <summary>Parses and formats byte sizes such as <c>64MiB</c>. Ambiguous units (<c>64MB</c>, <c>64M</c>) are rejected.</summary>
 public static class ByteSize
 {
     private static readonly (string Unit, long Bytes)[] Units = [("B", 1), ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("TiB", 1L << 40)];
@@ -35,7 +35,7 @@ public static class ByteSize
         return false;
     }
 
-    /// <summary>In the largest unit that gives a whole number.</summary>
+    /// <summary>Formats a size in the largest unit that gives a whole number.</summary>
     public static string Format(long bytes)
     {
         for (var i = Units.Length - 1; i >= 0; i--)
@@ -49,7 +49,7 @@ public static class ByteSize
         return "0B";
     }
 
-    /// <summary>Rounded, for people: <c>12.3 MiB</c>.</summary>
+    /// <summary>Formats a size rounded for display: <c>12.3 MiB</c>.</summary>
     public static string Describe(long bytes)
     {
         var unit = Units.Length - 1;

@@ -1,6 +1,6 @@
 namespace Coterie.Host.Configuration;
 
-/// <summary>How much memory the caches of a node may take where nobody says: a share of the machine's, or of what its container may use, divided among the nodes that run there.</summary>
+/// <summary>Default cache sizes: a share of the machine's or container's memory, divided among the nodes that run there.</summary>
 internal static class CacheSizes
 {
     private const long MiB = 1L << 20;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>Lengths of time as people write them: a number and its unit, <c>500ms</c>, <c>1.5s</c>, <c>10min</c>. A number alone is refused.</summary>
+/// <summary>Parses and formats durations such as <c>500ms</c>, <c>1.5s</c> or <c>10min</c>. The unit is required.</summary>
 public static class Duration
 {
     private static readonly (string Unit, TimeSpan Length)[] Units =
@@ -43,7 +43,7 @@ public static class Duration
         return false;
     }
 
-    /// <summary>In the largest unit that gives a whole number.</summary>
+    /// <summary>Formats a duration in the largest unit that gives a whole number.</summary>
     public static string Format(TimeSpan value)
     {
         for (var i = Units.Length - 1; i >= 0; i--)
@@ -57,7 +57,7 @@ public static class Duration
         return "0s";
     }
 
-    /// <summary>For people, in the two largest units: <c>3min 20s</c>.</summary>
+    /// <summary>Formats a duration for display, in its two largest units: <c>3min 20s</c>.</summary>
     public static string Describe(TimeSpan value)
     {
         var c = CultureInfo.InvariantCulture;

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>What one node is told at start. Made by <see cref="HostOptionsReader"/>, which lists the keys.</summary>
+/// <summary>A node's startup configuration. Created by <see cref="HostOptionsReader"/>, which lists the keys.</summary>
 public sealed record HostOptions
 {
     public required string ClusterName { get; init; }
@@ -30,64 +30,67 @@ public sealed record HostOptions
 
     public required IPEndPoint PeerAddress { get; init; }
 
-    /// <summary>Loopback: for who is on this machine.</summary>
+    /// <summary>The loopback admin address, for clients on this machine.</summary>
     public required IPEndPoint AdminAddress { get; init; }
 
-    /// <summary>The same for other machines; null: they have none.</summary>
+    /// <summary>The admin address for other machines, or null if there is none.</summary>
     public IPEndPoint? RemoteAdminAddress { get; init; }
 
-    /// <summary>Null: the node does not listen for DynamoDB's API.</summary>
+    /// <summary>The DynamoDB API settings, or null if the node does not serve that API.</summary>
     public DynamoOptions? Dynamo { get; init; }
 
-    /// <summary>Seals the secrets of access keys; null: the node neither creates nor checks any.</summary>
+    /// <summary>The key that encrypts access key secrets. If null, the node neither creates nor verifies access keys.</summary>
     public KeyFile? KeyFile { get; init; }
 
-    /// <summary>Where the console is served; null: nowhere.</summary>
+    /// <summary>The address of the web console, or null if it is not served.</summary>
     public IPEndPoint? ConsoleAddress { get; init; }
 
-    /// <summary>Peer addresses of the nodes that form the cluster, the same list in the same order on each of them, of which the first five vote; or members of the cluster that the node joins.</summary>
+    /// <summary>
+    /// The peer addresses of the nodes that bootstrap the cluster, in the same order on each; the first five become voters. For a joining
+    /// node, the addresses of existing members.
+    /// </summary>
     public required ImmutableArray<IPEndPoint> InitialNodes { get; init; }
 
-    /// <summary>The same as they are configured. Names that did not resolve when this was read are not among the addresses.</summary>
+    /// <summary>The initial nodes as configured, including unresolved names that <see cref="InitialNodes"/> omits.</summary>
     public ImmutableArray<AddressName> InitialNames { get; init; } = [];
 
-    /// <summary>Gives the addresses of a host.</summary>
+    /// <summary>Resolves a host name to its addresses.</summary>
     public Func<string, IEnumerable<IPAddress>> LookUp { get; init; } = AddressName.LookUp;
 
-    /// <summary>The node joins the cluster that <see cref="InitialNodes"/> are members of.</summary>
+    /// <summary>True if the node joins the existing cluster that <see cref="InitialNodes"/> belong to.</summary>
     public bool Joins { get; init; }
 
-    /// <summary>The id or an address of a node that is gone for good, whose place this one takes as it joins; empty: none.</summary>
+    /// <summary>The id or address of a permanently lost node that this one replaces when it joins. Empty for none.</summary>
     public string Replaces { get; init; } = "";
 
-    /// <summary>There are other nodes, which may have what this one has.</summary>
+    /// <summary>True if the cluster has other nodes, which may hold replicas of this node's data.</summary>
     public bool HasOthers => Joins || InitialNodes.Length > 1;
 
-    /// <summary>A cluster may be formed although this node has been a member of one, whose data is given up.</summary>
+    /// <summary>Allows bootstrapping a new cluster although this node was a member of one, whose data is given up.</summary>
     public bool FormNewCluster { get; init; }
 
-    /// <summary>It serves clients although it was down for long and reaches no other member.</summary>
+    /// <summary>Lets the node serve clients even if it was down for a long time and can reach no other member.</summary>
     public bool ServesAlone { get; init; }
 
-    /// <summary>Clients must show who they are.</summary>
+    /// <summary>True if clients must authenticate.</summary>
     public bool NeedsLogin { get; init; }
 
-    /// <summary>Names the first role and its password, for a cluster that has none; null: it is made by hand.</summary>
+    /// <summary>The file with the name and password of a cluster's first role. Null if that role is created manually.</summary>
     public string? FirstRoleFile { get; init; }
 
-    /// <summary>Where it is kept who has logged in, what was refused, and who has changed what; null: nowhere.</summary>
+    /// <summary>The audit log file, which records logins, denied requests and changes. Null for no audit log.</summary>
     public string? AuditFile { get; init; }
 
-    /// <summary>Where the node can be watched from other machines; null: nowhere.</summary>
+    /// <summary>The address at which other machines can read health and metrics, or null if there is none.</summary>
     public IPEndPoint? MetricsAddress { get; init; }
 
-    /// <summary>Its first line is the token that metrics take; null: they take none.</summary>
+    /// <summary>The file whose first line is the token for reading metrics. Null if no token is configured.</summary>
     public string? MetricsTokenFile { get; init; }
 
-    /// <summary>Where metrics and traces are sent; null: nowhere.</summary>
+    /// <summary>Where metrics and traces are exported, or null if they are not.</summary>
     public TelemetryOptions? Telemetry { get; init; }
 
-    /// <summary>Each line of the log is an object of JSON.</summary>
+    /// <summary>True to write each log line as a JSON object.</summary>
     public bool LogsJson { get; init; }
 
     public TlsOptions Tls { get; init; } = TlsOptions.None;
@@ -99,7 +102,7 @@ public sealed record HostOptions
 
     public required TimeSpan ReadTimeout { get; init; }
 
-    /// <summary>For a read of more than single partitions.</summary>
+    /// <summary>The timeout for range reads, which are not limited to single partitions.</summary>
     public required TimeSpan RangeTimeout { get; init; }
 
     /// <summary>How long a stop waits for requests in flight.</summary>
@@ -108,7 +111,7 @@ public sealed record HostOptions
     /// <summary>Memory for blocks of table files.</summary>
     public required long BlockCacheBytes { get; init; }
 
-    /// <summary>Memory for rows that were read lately. 0: none.</summary>
+    /// <summary>Memory for recently read rows; 0 disables the cache.</summary>
     public long RowCacheBytes { get; init; }
 
     /// <summary>When a write counts as durable.</summary>
@@ -116,10 +119,10 @@ public sealed record HostOptions
 
     public TimeSpan SyncInterval { get; init; } = new StorageWriterOptions().SyncInterval;
 
-    /// <summary>Reads and writes that take longer are counted and logged; 0: none are.</summary>
+    /// <summary>Reads and writes that take longer than this are counted and logged; 0 disables that.</summary>
     public TimeSpan SlowAfter { get; init; }
 
-    /// <summary>Where the system says which boot this is.</summary>
+    /// <summary>The file from which the operating system's boot id is read.</summary>
     public string BootIdFile { get; init; } = "/proc/sys/kernel/random/boot_id";
 
     public HintOptions Hints { get; init; } = HintOptions.Default;
@@ -130,18 +133,18 @@ public sealed record HostOptions
 
     public TreeOptions Trees { get; init; } = new();
 
-    /// <summary>Which partitions are told of.</summary>
+    /// <summary>The thresholds for reporting outlier partitions.</summary>
     public OutlierOptions Outliers { get; init; } = new();
 
     /// <summary>When the cluster's format level rises.</summary>
     public FormatOptions Formats { get; init; } = new();
 
-    /// <summary>How often the whole store is read again from the disk, and at most how fast.</summary>
+    /// <summary>How often the scrubber rereads the whole store from disk.</summary>
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(7);
 
     public long ScrubBytesPerSecond { get; init; } = 8L << 20;
 
-    /// <summary>It is part of a lab: its replicas may be made to differ on purpose.</summary>
+    /// <summary>True in lab mode, where replicas may be made to diverge on purpose.</summary>
     public bool IsLab { get; init; }
 
     public required LogLevel LogLevel { get; init; }

@@ -17,8 +17,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Configuration;
 
 /// <summary>
-/// Every key that a node understands, with its type, range and default. Strict: whatever is unknown, of the wrong unit, out of range or
-/// missing is a problem, and all problems are found before any is told.
+/// Reads a node's configuration, and defines every key with its type, range and default. Unknown keys, wrong units, out-of-range values and
+/// missing keys are errors, and all errors are collected before any is reported.
 /// </summary>
 public static class HostOptionsReader
 {
@@ -28,17 +28,17 @@ public static class HostOptionsReader
     private const int RowsPerSecondMax = 100_000_000;
     private const int NodesOnMachineMax = 1_000;
 
-    /// <summary>The flag of the command line that stands for <c>InsecureNoAuthNoTls=true</c>.</summary>
+    /// <summary>The command-line flag for <c>InsecureNoAuthNoTls=true</c>.</summary>
     public const string InsecureFlag = "--insecure-no-auth-no-tls";
 
-    /// <summary>Names members of the cluster that the node joins.</summary>
+    /// <summary>The key that lists members of the cluster to join.</summary>
     public const string JoinKey = "Join";
 
-    /// <summary>Names a node that is gone for good, whose place the one that joins takes.</summary>
+    /// <summary>The key that names a permanently lost node for the joining node to replace.</summary>
     public const string ReplaceKey = "Replace";
 
-    /// <param name="targets">What could be read of what the start must check in the world, whatever else is wrong.</param>
-    /// <param name="lookUp">Gives the addresses of a host; null: as the system does.</param>
+    /// <param name="targets">The valid settings that startup must check against the machine, even if others are invalid.</param>
+    /// <param name="lookUp">Resolves a host name. Null uses the system resolver.</param>
     /// <returns>The options, or null if there was any problem.</returns>
     public static HostOptions? Read(
         string? file,
@@ -150,7 +150,13 @@ public static class HostOptionsReader
         CheckApart(settings, "Console:Address", console, ofNode);
         CheckApart(settings, "Metrics:Address", metrics, [.. ofNode, console]);
         CheckApart(settings, "DynamoDb:Address", dynamo?.Address, [.. ofNode, console, metrics]);
-        targets = new StartTargets(clusterName, dataDirectory, cql, peer, localAdmin, console) { RemoteAdminAddress = remoteAdmin, MetricsAddress = metrics, DynamoAddress = dynamo?.Address, Doubts = settings.Doubts };
+        targets = new StartTargets(clusterName, dataDirectory, cql, peer, localAdmin, console)
+        {
+            RemoteAdminAddress = remoteAdmin,
+            MetricsAddress = metrics,
+            DynamoAddress = dynamo?.Address,
+            Doubts = settings.Doubts,
+        };
         if (problems.Count > 0 || clusterName is null || dataDirectory is null || cql is null || peer is null || localAdmin is null)
         {
             return null;
@@ -208,7 +214,7 @@ public static class HostOptionsReader
         };
     }
 
-    /// <summary>The address is as safe as that of CQL: it speaks HTTPS where that one requires TLS.</summary>
+    /// <summary>Reads the DynamoDB API settings. The API is secured like CQL: it uses HTTPS if CQL requires TLS.</summary>
     private static DynamoOptions? Dynamo(SettingReader settings, bool insecure, bool needsLogin, TlsOptions tls)
     {
         var (address, mode) = (settings.Address("DynamoDb:Address"), settings.Choice("DynamoDb:Consistency", TableMode.Global));
@@ -302,7 +308,7 @@ public static class HostOptionsReader
         }
     }
 
-    /// <summary>The nodes that this one begins with: those that form a cluster with it, or members of the one that it joins.</summary>
+    /// <summary>Validates the initial node list: the nodes that bootstrap the cluster, or members of the cluster to join.</summary>
     private static void CheckOthers(SettingReader settings, IPEndPoint? peer, ImmutableArray<IPEndPoint> others, bool joins, bool formsToo)
     {
         var key = joins ? JoinKey : InitialKey;
@@ -347,7 +353,7 @@ public static class HostOptionsReader
         }
     }
 
-    /// <summary>Leaves nothing behind: a file that is made here may belong to another account than the node's.</summary>
+    /// <summary>Checks that the audit file is writable without creating it, as this may run under another account.</summary>
     private static void CheckAuditFile(SettingReader settings, string file)
     {
         if (file.Length == 0)
@@ -382,8 +388,8 @@ public static class HostOptionsReader
         }
     }
 
-    /// <param name="missing">What it takes to listen where others can reach it; null or empty: nothing.</param>
-    /// <param name="mayBeOpen">Whether the flag does instead: who operates nodes must show who they are in any case.</param>
+    /// <param name="missing">The security settings still needed for a non-loopback address. Null or empty if none are.</param>
+    /// <param name="mayBeOpen">Whether the insecure flag can waive them. Operator addresses always need a login.</param>
     private static void CheckReach(SettingReader settings, string key, IPEndPoint? address, string? missing, bool mayBeOpen = true)
     {
         if (address is null)
@@ -403,8 +409,8 @@ public static class HostOptionsReader
 }
 
 /// <summary>
-/// The settings that name something in the world: a start can be refused for what is found there. Null where a setting is missing or
-/// wrong; the others are checked all the same, so that every problem is told at once.
+/// The settings that refer to directories and addresses, which are checked before startup. A missing or invalid setting is null; the others
+/// are still checked, so that all problems are reported at once.
 /// </summary>
 public sealed record StartTargets(string? ClusterName, string? DataDirectory, IPEndPoint? CqlAddress, IPEndPoint? PeerAddress, IPEndPoint? AdminAddress, IPEndPoint? ConsoleAddress)
 {
@@ -414,6 +420,6 @@ public sealed record StartTargets(string? ClusterName, string? DataDirectory, IP
 
     public IPEndPoint? DynamoAddress { get; init; }
 
-    /// <summary>What the start does not refuse but warns of, a line each.</summary>
+    /// <summary>Configuration warnings that do not prevent startup, one line each.</summary>
     public IReadOnlyList<string> Doubts { get; init; } = [];
 }

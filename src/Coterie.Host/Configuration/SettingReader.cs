@@ -6,15 +6,15 @@ using Coterie.Model;
 namespace Coterie.Host.Configuration;
 
 /// <summary>
-/// Reads settings by key and type and gathers what is wrong with them, one line each. A key that nothing asked for is a problem too: call
+/// Reads typed settings by key and collects their errors, one line each. A key that is never read is also an error, so call
 /// <see cref="ReportUnknown"/> last.
 /// </summary>
-/// <param name="lookUp">Gives the addresses of a host.</param>
+/// <param name="lookUp">Resolves a host name to its addresses.</param>
 internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> settings, List<string> problems, Func<string, IEnumerable<IPAddress>> lookUp)
 {
     private readonly SortedSet<string> _known = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>What a node starts with all the same, though it is hardly meant.</summary>
+    /// <summary>Warnings about settings that are probably unintended but do not prevent startup.</summary>
     public List<string> Doubts { get; } = [];
 
     public string? RequiredText(string key)
@@ -160,10 +160,10 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
         return Address(key, setting);
     }
 
-    /// <summary>Null if it is not given, or wrong.</summary>
+    /// <summary>Reads an optional address. Returns null if it is absent or invalid.</summary>
     public IPEndPoint? Address(string key) => Find(key, out var setting) ? Address(key, setting) : null;
 
-    /// <summary>A JSON list, or one text with commas, which is what environment and command line can give.</summary>
+    /// <summary>Reads addresses from a JSON list or, as the environment and command line need, a comma-separated string.</summary>
     public ImmutableArray<AddressName> Addresses(string key, bool isRequired)
     {
         var found = new List<(string Key, Setting Setting)>();
@@ -191,7 +191,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
 
     public void Report(string key, string problem) => problems.Add(Line(key, problem));
 
-    /// <summary>Of what may be right in some place, or may come right while the node runs.</summary>
+    /// <summary>Records a warning about a setting that may be valid in some setups, or may become valid while the node runs.</summary>
     public void Doubt(string key, string problem) => Doubts.Add(Line(key, problem));
 
     public bool IsGiven(string key) => settings.ContainsKey(key);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>One value and where it stood, so that a problem can say which file or variable to mend.</summary>
+/// <summary>A setting's value and its source, so that an error can name the file or variable to fix.</summary>
 internal readonly record struct Setting(string Value, string Source);
 
 /// <summary>
@@ -14,7 +14,7 @@ internal sealed class SettingSources
 {
     private const string EnvironmentPrefix = "COTERIE__";
 
-    /// <summary>Standard variables that say what a key of ours says, too.</summary>
+    /// <summary>Standard OpenTelemetry variables and their equivalent configuration keys.</summary>
     private static readonly (string Variable, string Key)[] TelemetryVariables =
         [("OTEL_EXPORTER_OTLP_ENDPOINT", "Telemetry:Endpoint"), ("OTEL_EXPORTER_OTLP_PROTOCOL", "Telemetry:Protocol")];
 
@@ -24,10 +24,10 @@ internal sealed class SettingSources
 
     public SortedDictionary<string, Setting> All { get; } = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Not among <see cref="All"/>, whose values are shown: they may be secrets.</summary>
+    /// <summary>The OTLP headers. They may be secrets, so they are kept out of <see cref="All"/>, whose values are displayed.</summary>
     public string? TelemetryHeaders { get; private set; }
 
-    /// <summary>To be called first: whatever is said to a node itself counts more than what is said to all programs of a machine or a container.</summary>
+    /// <summary>Adds the OpenTelemetry variables. Call this first, so that node settings override these machine-wide ones.</summary>
     public void AddTelemetryEnvironment(IDictionary variables)
     {
         foreach (var (variable, key) in TelemetryVariables)

@@ -1,6 +1,6 @@
 namespace Coterie.Host.Configuration;
 
-/// <summary>Finds what someone probably meant, by edit distance (Levenshtein, 1966).</summary>
+/// <summary>Finds the closest match to a misspelled word by edit distance (Levenshtein, 1966).</summary>
 internal static class Spelling
 {
     private const int FarthestDistance = 3;

@@ -3,15 +3,15 @@ using Coterie.Host.Telemetry;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>The keys of <c>Telemetry</c>. For what none of them says, the variables of OpenTelemetry are asked (<see cref="SettingSources.AddTelemetryEnvironment"/>).</summary>
+/// <summary>Reads the <c>Telemetry</c> keys, which default to the standard OpenTelemetry environment variables.</summary>
 internal static class TelemetrySettings
 {
     private const string Grpc = "grpc";
     private const string Http = "http/protobuf";
     private const int GrpcPort = 4317;
 
-    /// <param name="headers">What the environment says of them. No problem names them: they may be secrets.</param>
-    /// <returns>Null: nothing is sent.</returns>
+    /// <param name="headers">The OTLP headers from the environment. They may be secrets, so errors never quote them.</param>
+    /// <returns>Null if no telemetry is exported.</returns>
     public static TelemetryOptions? Read(SettingReader settings, string? headers)
     {
         var endpoint = settings.Text("Telemetry:Endpoint", "");
@@ -58,7 +58,7 @@ internal static class TelemetrySettings
         }
     }
 
-    /// <param name="text"><c>name=value</c>, with commas or ends of lines between, and the value encoded as in a URL where it has to be: the form of the variable.</param>
+    /// <param name="text">URL-encoded <c>name=value</c> pairs, separated by commas or newlines, as in OTEL_EXPORTER_OTLP_HEADERS.</param>
     private static ImmutableArray<KeyValuePair<string, string>> Parse(SettingReader settings, string key, string text)
     {
         using var request = new HttpRequestMessage();

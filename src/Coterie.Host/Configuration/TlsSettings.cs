@@ -7,12 +7,12 @@ using Coterie.Host.Network.Tls;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>The keys of TLS, which are read with the files that they name: what cannot be used is known before the node starts.</summary>
+/// <summary>Reads the TLS keys and loads the files that they name, so that unusable files are found before startup.</summary>
 internal static class TlsSettings
 {
     private const string AnyUsage = "2.5.29.37.0";
 
-    /// <param name="isAlone">There are no other nodes that would have to believe this one.</param>
+    /// <param name="isAlone">True if there are no other nodes that need to trust this one.</param>
     public static TlsOptions Read(SettingReader settings, IPEndPoint? cql, IPEndPoint? peer, bool isAlone)
     {
         var clients = settings.Choice("Cql:Tls", ClientTls.Off);
@@ -35,7 +35,9 @@ internal static class TlsSettings
 
         if (certificate.Length == 0 || authorities.Length == 0)
         {
-            settings.Report(certificate.Length == 0 ? "Tls:Certificate" : "Tls:Authorities", "is missing: TLS needs this node's certificate and those of the trusted authorities ('coterie cert' creates both)");
+            settings.Report(
+                certificate.Length == 0 ? "Tls:Certificate" : "Tls:Authorities",
+                "is missing: TLS needs this node's certificate and those of the trusted authorities ('coterie cert' creates both)");
             return TlsOptions.None;
         }
 
@@ -69,8 +71,9 @@ internal static class TlsSettings
     }
 
     /// <summary>
-    /// Whether others will believe this node. Refused is only what no other node can ever take. The rest is a doubt: clocks may be wrong while a machine starts, new files count without a restart, clients may not look at names,
-    /// other nodes may know an authority that this one does not, and while TLS is not required they come without.
+    /// Checks whether others will trust this node's certificate. Only one that no peer could ever accept is an error. Other problems are
+    /// warnings: clocks may be wrong during boot, new files load without a restart, clients may skip name checks, peers may trust other
+    /// authorities, and peers connect without TLS unless it is required.
     /// </summary>
     private static void Check(SettingReader settings, TlsOptions options, NodeCertificates.Loaded loaded, IPEndPoint? cql, IPEndPoint? peer, bool isAlone)
     {
@@ -81,7 +84,8 @@ internal static class TlsSettings
         {
             var isUseless = options.Peers == PeerTls.Required && !isAlone;
             Action<string, string> tell = isUseless ? settings.Report : settings.Doubt;
-            tell(Key, $"is not a node certificate: it is for {(IsFor(own, CertificateTrust.OfServers) ? "servers only" : "a user")}, and is refused where a node certificate is needed ('coterie cert node' creates one)");
+            tell(Key, $"is not a node certificate: it is for {(IsFor(own, CertificateTrust.OfServers) ? "servers only" : "a user")}, "
+                + "and is refused where a node certificate is needed ('coterie cert node' creates one)");
         }
         else if (TimeProvider.System.GetUtcNow() is var now && (now >= loaded.FirstEnd.At || now < own.NotBefore))
         {
@@ -91,17 +95,18 @@ internal static class TlsSettings
         }
         else if ((options.Peers != PeerTls.Off || settings.IsGiven("Console:Address")) && loaded.Trust.Problem(own, loaded.Own.IntermediateCertificates, usages) is { } problem)
         {
-            // Whom clients believe is for them to say: a public authority need not be among those that make users.
+            // Not checked for clients, which choose their own trust: a public authority need not be one that issues user certificates.
             settings.Doubt(Key, $"will not be trusted by nodes with the same Tls:Authorities and Tls:Revoked: {problem}");
         }
 
         var strange = new List<string>();
-        if (cql is not null && options.Clients != ClientTls.Off && !own.MatchesHostname(cql.Address.ToString()) && !own.MatchesHostname(AddressName.Parse(settings.Text("Cql:Address", ""))?.Host ?? ""))
+        if (cql is not null && options.Clients != ClientTls.Off && !own.MatchesHostname(cql.Address.ToString())
+            && !own.MatchesHostname(AddressName.Parse(settings.Text("Cql:Address", ""))?.Host ?? ""))
         {
             strange.Add($"{cql.Address} (Cql:Address)");
         }
 
-        // Nodes go to each other by IP address, whatever names they were given.
+        // Nodes connect to each other by IP address, even if they were configured with host names.
         if (peer is not null && options.Peers != PeerTls.Off && !own.MatchesHostname(peer.Address.ToString()))
         {
             strange.Add($"{peer.Address} (Peer:Address)");
@@ -113,7 +118,7 @@ internal static class TlsSettings
         }
     }
 
-    /// <summary>One that names no purpose is for all.</summary>
+    /// <summary>Whether the certificate allows this usage. One without an extended key usage extension allows all.</summary>
     private static bool IsFor(X509Certificate2 certificate, string usage) =>
         certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault() is not { } named || named.EnhancedKeyUsages.Cast<Oid>().Any(one => one.Value == usage || one.Value == AnyUsage);
 }

@@ -13,14 +13,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Dynamo;
 
-/// <summary>The HTTP of DynamoDB's API: takes a request's body within the limits, gives it to the node, and sends the answer with the headers that SDKs look for.</summary>
-/// <param name="gate">Null: nobody is asked who they are.</param>
+/// <summary>The DynamoDB API's HTTP layer: reads the body within limits, calls the node, and adds the headers that SDKs expect.</summary>
+/// <param name="gate">Verifies request signatures. Null if authentication is off.</param>
 internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
 {
     private const string TargetPrefix = "DynamoDB_20120810.";
     private const string JsonType = "application/x-amz-json-1.0";
 
-    /// <summary>For bodies, and for what is made from them: room for the largest request.</summary>
+    /// <summary>Memory budgets for request bodies and for the objects parsed from them. Each fits the largest request.</summary>
     private readonly RequestBudget _budget = new(4L * DynamoLimits.RequestBytesMax);
     private readonly RequestBudget _objects = new((long)DynamoLimits.RequestTokensMax * DynamoCompiler.TokenBytes);
     private readonly string _run = Guid.NewGuid().ToString("N")[..16];
@@ -62,7 +62,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
                 throw new DynamoException(DynamoException.AccessDeniedType, "Without authentication, requests from web pages are refused", StatusCodes.Status403Forbidden);
             }
 
-            // First: a node that starts knows no keys yet, and must not call a good one unknown.
+            // Check readiness first: a starting node has no keys yet, and must not report a valid key as unknown.
             _ = Frontend;
             var from = new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort);
             var claim = gate?.CheckHeaders(context.Request, from);
@@ -72,7 +72,9 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
             charged = memory == 0 || _objects.TryTake(memory) ? memory : throw RequestBody.Crowded();
             var target = context.Request.Headers["X-Amz-Target"].ToString();
             var operation = HttpMethods.IsPost(context.Request.Method) && target.StartsWith("DynamoDB", StringComparison.Ordinal) ? target.Replace(TargetPrefix, "", StringComparison.Ordinal) : "";
-            return await Frontend.AnswerAsync(new DynamoRequest(operation, body.Bytes, login, from, context.Request.Host.Value ?? "", SignatureClaim.RegionIn(context.Request.Headers.Authorization.ToString())));
+            return await Frontend.AnswerAsync(new DynamoRequest(
+                operation, body.Bytes, login, from, context.Request.Host.Value ?? "",
+                SignatureClaim.RegionIn(context.Request.Headers.Authorization.ToString())));
         }
         catch (DynamoException refusal)
         {
@@ -86,12 +88,17 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
     }
 
     /// <summary>
-    /// A page can point its own host name at this node (DNS rebinding), so the Host header proves nothing, and SDKs may send any. But only browsers send Origin or Referer, and a page cannot forge them.
+    /// Detects requests from non-local web pages when authentication is off. The Host header proves nothing, because of DNS rebinding and
+    /// because SDKs may send any. Only browsers send Origin or Referer, and a page cannot forge them.
     /// </summary>
     private bool IsFromForeignPage(HttpRequest request) =>
-        gate is null && (request.Headers.Origin.FirstOrDefault() ?? request.Headers.Referer.FirstOrDefault()) is { } page && !(Uri.TryCreate(page, UriKind.Absolute, out var origin) && origin.IsLoopback);
+        gate is null && (request.Headers.Origin.FirstOrDefault() ?? request.Headers.Referer.FirstOrDefault()) is { } page
+            && !(Uri.TryCreate(page, UriKind.Absolute, out var origin) && origin.IsLoopback);
 
-    /// <summary>For load balancers, as ScyllaDB's Alternator answers them: <c>/</c> says whether the node serves, and <c>/localnodes</c> lists the nodes of a data centre that are up.</summary>
+    /// <summary>
+    /// Serves load balancer probes as ScyllaDB's Alternator does: <c>/</c> reports whether the node is serving, and <c>/localnodes</c>
+    /// lists a data centre's live nodes.
+    /// </summary>
     private Task AnswerGetAsync(HttpContext context)
     {
         var (request, response, metadata) = (context.Request, context.Response, node.Metadata);

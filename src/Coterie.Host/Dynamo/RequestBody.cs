@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Dynamo;
 
-/// <summary>The body of one request. It takes from the node's budget only what has arrived, so announcing a large body costs others nothing.</summary>
+/// <summary>A request body. Only received bytes count against the node's budget, so announcing a large body blocks no others.</summary>
 internal sealed class RequestBody(RequestBudget budget)
 {
     /// <summary>Requests up to this size are outside the budget, so large ones cannot crowd them out. The limit on connections bounds them.</summary>
@@ -16,7 +16,7 @@ internal sealed class RequestBody(RequestBudget budget)
 
     public ReadOnlyMemory<byte> Bytes => _bytes.WrittenMemory;
 
-    /// <exception cref="DynamoException">It is too large, it is cut off, or there is no room for it now.</exception>
+    /// <exception cref="DynamoException">The body is too large or truncated, or the memory budget is exhausted.</exception>
     public async ValueTask ReadAsync(HttpRequest request)
     {
         if (request.ContentLength > DynamoLimits.RequestBytesMax)

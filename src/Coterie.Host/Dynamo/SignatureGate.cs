@@ -10,13 +10,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Dynamo;
 
-/// <summary>Finds out who has signed a request, by what this node knows of the roles: it needs no other node.</summary>
+/// <summary>Authenticates signed requests against this node's copy of the roles, without contacting other nodes.</summary>
 internal sealed class SignatureGate(Func<ClusterMetadata> metadata, KeyFile keyFile, SignatureLog log, TimeProvider time)
 {
     private volatile Known? _known;
 
-    /// <summary>All that can be checked without the body, so that a stranger's body takes no memory.</summary>
-    /// <exception cref="DynamoException">It is refused.</exception>
+    /// <summary>Checks all that does not need the body, so that bodies from unknown callers use no memory.</summary>
+    /// <exception cref="DynamoException">The request is rejected.</exception>
     public SignatureClaim CheckHeaders(HttpRequest request, IPEndPoint from)
     {
         Signer? signer = null;
@@ -39,10 +39,10 @@ internal sealed class SignatureGate(Func<ClusterMetadata> metadata, KeyFile keyF
         }
     }
 
-    /// <exception cref="DynamoException">It is refused.</exception>
+    /// <exception cref="DynamoException">The request is rejected.</exception>
     public Login Admit(SignatureClaim claim, HttpRequest request, IPEndPoint from, ReadOnlySpan<byte> body)
     {
-        // Once more: the key may have been revoked while the body arrived.
+        // Look the key up again, because it may have been revoked while the body was arriving.
         var signer = Signers().GetValueOrDefault(claim.KeyId);
         if (signer is not { Role.CanLogin: true })
         {
@@ -65,7 +65,7 @@ internal sealed class SignatureGate(Func<ClusterMetadata> metadata, KeyFile keyF
         return signer.Login;
     }
 
-    /// <summary>Tells of a wrong key file before a client meets it.</summary>
+    /// <summary>Logs an error if this node has the wrong key file, before any client is affected.</summary>
     public void CheckKeyFile()
     {
         if (Signers().Values.Any(signer => signer.Key.SealedBy != keyFile.Fingerprint))
@@ -74,7 +74,7 @@ internal sealed class SignatureGate(Func<ClusterMetadata> metadata, KeyFile keyF
         }
     }
 
-    /// <summary>The fault is this node's, so the client may try again, and reach another.</summary>
+    /// <summary>A server error, because the fault is this node's: the client may retry and reach another node.</summary>
     private static DynamoException CannotOpen() => DynamoException.Internal($"This node cannot check the signature: its {KeyFile.Setting} is not the one that sealed the access key");
 
     private DynamoException Refused(IPEndPoint from, Signer? signer, DynamoException refusal)

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Dynamo;
 
-/// <summary>Tells operators and auditors who has signed and who was refused. Every request is signed, so all refusals are counted, but few get a line.</summary>
+/// <summary>Logs and audits signature checks. Every request is signed, so all rejections are counted but only a few are logged.</summary>
 internal sealed partial class SignatureLog(ServerCounters counters, IAuditLog audit, TimeProvider time, ILogger log)
 {
     private const int RefusalsPerMinuteMax = 60;
@@ -25,7 +25,7 @@ internal sealed partial class SignatureLog(ServerCounters counters, IAuditLog au
         }
     }
 
-    /// <param name="signer">Null: the request names no key of this cluster.</param>
+    /// <param name="signer">Null if the request names no access key of this cluster.</param>
     public void Refused(IPEndPoint from, Signer? signer, DynamoException error)
     {
         counters.SignaturesRefused.Increment();
@@ -42,7 +42,10 @@ internal sealed partial class SignatureLog(ServerCounters counters, IAuditLog au
         audit.Note(new AuditEvent(AuditKind.LoginRefused, signer?.Role.Name, from, reason));
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "This node's DynamoDb:KeyFile is not the one that sealed the cluster's access keys, so it cannot check signatures: give it the other nodes' file and restart it")]
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "This node's DynamoDb:KeyFile is not the one that sealed the cluster's access keys, so it cannot check signatures: "
+            + "give it the other nodes' file and restart it")]
     public partial void OtherKeyFile();
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "A request of DynamoDB's API from {From} was refused: {Reason}")]

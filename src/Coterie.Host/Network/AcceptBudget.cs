@@ -1,8 +1,8 @@
 namespace Coterie.Host.Network;
 
 /// <summary>
-/// How many accepted sockets the whole process may have open. It leaves file descriptors for what must not fail: the log, the tables and the
-/// connections to peers. When it is used up nothing is accepted, and clients wait in the kernel's queue, until something closes.
+/// Limits the accepted sockets that the whole process may have open, to reserve file descriptors for the log, the tables and peer
+/// connections. At the limit, clients wait in the kernel's accept queue until a socket closes.
 /// </summary>
 internal sealed class AcceptBudget(int most)
 {

@@ -5,11 +5,10 @@ using Coterie.Model.Threading;
 namespace Coterie.Host.Network;
 
 /// <summary>
-/// The network with a cable that can be pulled out: nothing that this node sends leaves it, nothing arrives, and nobody is told, as with a partition. What was on its way arrives
-/// when the cable is back in, as TCP would send it again. Safe from any thread.
+/// A fault-injecting network that can be disconnected. As in a partition, nothing is sent or received and no error is raised. Data in
+/// flight arrives after reconnecting, as TCP would retransmit it. Thread-safe.
 /// </summary>
-/// <param name="network">What carries the bytes.</param>
-/// <param name="listening">The address whose connections go through the cable, as do all that this node makes.</param>
+/// <param name="listening">The listening address whose connections are affected. All outgoing connections are affected too.</param>
 public class Cable(INetwork network, IPEndPoint listening) : INetwork
 {
     private readonly TrackedLock _gate = new();
@@ -19,7 +18,7 @@ public class Cable(INetwork network, IPEndPoint listening) : INetwork
 
     public bool IsOut => Volatile.Read(ref _out) is not null;
 
-    /// <summary>How long each piece that arrives is held back. Another value lets go of what is held.</summary>
+    /// <summary>How long each received chunk is delayed. Changing the value releases the chunks that are waiting.</summary>
     internal TimeSpan Delay
     {
         get => new(Volatile.Read(ref _delayTicks));
@@ -32,7 +31,7 @@ public class Cable(INetwork network, IPEndPoint listening) : INetwork
         }
     }
 
-    /// <summary>Nothing if it is so already.</summary>
+    /// <summary>Disconnects or reconnects the network. Does nothing if it is already in that state.</summary>
     public void Set(bool isOut)
     {
         TaskCompletionSource? before;
@@ -57,12 +56,12 @@ public class Cable(INetwork network, IPEndPoint listening) : INetwork
     public ValueTask<IAsyncDisposable> ListenAsync(IPEndPoint local, Func<INetworkConnection, Task> handler, CancellationToken cancellationToken) =>
         network.ListenAsync(local, local.Equals(listening) ? connection => handler(new CabledConnection(this, connection)) : handler, cancellationToken);
 
-    /// <summary>Completes when the delay is over or has been changed, or it is not waited for any longer.</summary>
+    /// <summary>Completes when the delay has elapsed or was changed, or on cancellation.</summary>
     internal async ValueTask DelayAsync(CancellationToken cancellationToken) =>
         await Volatile.Read(ref _delayChanged).Task.WaitAsync(Delay, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Completes when the cable is in.</summary>
-    /// <exception cref="OperationCanceledException">It was not waited for any longer.</exception>
+    /// <summary>Completes when the network is connected.</summary>
+    /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     internal async ValueTask InAsync(CancellationToken cancellationToken)
     {
         while (Volatile.Read(ref _out) is { } isOut)

@@ -5,7 +5,7 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Host.Network;
 
-/// <summary>A connection whose bytes, and whose end, wait while the cable is out. One that was broken here does not wait.</summary>
+/// <summary>A connection whose data and close are held back while the network is disconnected, unless it is aborted locally.</summary>
 internal sealed class CabledConnection : INetworkConnection
 {
     private readonly INetworkConnection _connection;
@@ -42,7 +42,7 @@ internal sealed class CabledConnection : INetworkConnection
         return _connection.DisposeAsync();
     }
 
-    /// <returns>When the delay is over and the cable is in, or the connection is broken.</returns>
+    /// <returns>A task that completes when the delay is over and the network is connected, or the connection is aborted.</returns>
     private static async ValueTask WaitAsync(Cable cable, bool isDelayed, CancellationToken broken, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(broken, cancellationToken);
@@ -57,7 +57,7 @@ internal sealed class CabledConnection : INetworkConnection
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // What is read or written next says that it is broken.
+            // The next read or write reports that the connection was aborted.
         }
     }
 
@@ -71,11 +71,11 @@ internal sealed class CabledConnection : INetworkConnection
 
         public override void Complete(Exception? exception = null) => inner.Complete(exception);
 
-        // Pooled: every message of a development cluster comes this way, and costs no allocation that it would not cost without the cable.
+        // Pooled, because every message of a development cluster passes through here and fault injection must add no allocations.
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
         public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
         {
-            // What comes while the cable is out has not come yet.
+            // Data received while disconnected is withheld until the network is reconnected.
             var result = await inner.ReadAsync(cancellationToken);
             if (cable.IsOut || cable.Delay > TimeSpan.Zero)
             {

@@ -8,15 +8,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Network;
 
-/// <summary>HTTP or HTTPS on one address, which other machines may reach.</summary>
+/// <summary>An HTTP or HTTPS server on one address, which may be reachable from other machines.</summary>
 internal sealed class HttpServer : IAsyncDisposable
 {
     private readonly WebApplication _server;
 
-    /// <param name="address">Any of the machine's.</param>
-    /// <param name="secure">Turns TLS on, if the address is to have it.</param>
-    /// <param name="connectionsMax">At once.</param>
-    /// <param name="loggers">Kestrel's.</param>
+    /// <param name="secure">Enables TLS if the address needs it.</param>
     public HttpServer(IPEndPoint address, RequestDelegate answer, Action<ListenOptions> secure, long bodyBytesMax, int connectionsMax, ILoggerFactory loggers)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = typeof(HttpServer).Assembly.GetName().Name });
@@ -35,7 +32,7 @@ internal sealed class HttpServer : IAsyncDisposable
     /// <exception cref="IOException">The address cannot be bound.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _server.StartAsync(cancellationToken);
 
-    /// <summary>Takes no more requests, and waits for so long for those in flight.</summary>
+    /// <summary>Stops accepting requests, and waits up to the timeout for those in flight.</summary>
     public async Task StopAsync(TimeSpan patience)
     {
         using var late = new CancellationTokenSource(patience);

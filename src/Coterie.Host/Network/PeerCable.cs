@@ -3,7 +3,6 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Host.Network;
 
-/// <summary>The cable to the other nodes, which a lab can pull out. Clients are not cut off by it.</summary>
-/// <param name="network">What carries the bytes.</param>
-/// <param name="peers">Where this node listens for the others. Whatever it connects to is another node, too.</param>
+/// <summary>The fault-injecting network between nodes, which a lab can disconnect. Client connections are unaffected.</summary>
+/// <param name="peers">This node's peer listening address. All its outgoing connections also go to peers.</param>
 public sealed class PeerCable(INetwork network, IPEndPoint peers) : Cable(network, peers);

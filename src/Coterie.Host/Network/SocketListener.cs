@@ -8,7 +8,7 @@ namespace Coterie.Host.Network;
 /// <summary>Accepts connections until it is disposed, and owns the tasks that serve them: disposing waits for every one.</summary>
 internal sealed partial class SocketListener : IAsyncDisposable
 {
-    /// <summary>How long to wait after the system refused to accept (out of descriptors or memory), which only closing something can mend.</summary>
+    /// <summary>The pause after accept fails for lack of descriptors or memory, which only closing something can fix.</summary>
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Socket _socket;
@@ -21,7 +21,7 @@ internal sealed partial class SocketListener : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _accepting;
 
-    // On the accept loop alone: so that a lasting trouble is told once, and its end too.
+    // Used only by the accept loop, to log the start and the end of a lasting failure once each.
     private bool _inTrouble;
 
     public SocketListener(
@@ -136,7 +136,7 @@ internal sealed partial class SocketListener : IAsyncDisposable
 
         _budget.Opened();
 
-        // Entered before it runs, so that it finds itself when it ends.
+        // Register the task before it runs, so that it can remove its own entry when it ends.
         var start = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _open[connection] = RunAsync(connection, start.Task);
         start.SetResult();
@@ -155,7 +155,7 @@ internal sealed partial class SocketListener : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The handler was told to stop.
+            // The handler was cancelled.
         }
         finally
         {

@@ -8,12 +8,12 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Network;
 
 /// <summary>
-/// Real sockets behind <see cref="INetwork"/>: Kestrel's socket transport moves the bytes between kernel and pipes, for CQL and between
-/// nodes alike. This folder is the only home of that transport.
+/// Implements <see cref="INetwork"/> over real sockets, for both CQL and peer traffic. Kestrel's socket transport moves the bytes between
+/// the kernel and pipes; only this folder uses that transport.
 /// </summary>
 /// <remarks>
-/// Kestrel's own listener is not used: when the process is out of file descriptors it accepts again at once, for ever, and burns a core.
-/// <see cref="SocketListener"/> pauses instead, so accepted and outgoing sockets go through the one connection factory.
+/// Kestrel's own listener is not used, because it retries accept in a busy loop when file descriptors run out. <see cref="SocketListener"/>
+/// pauses instead. Accepted and outgoing sockets share one connection factory.
 /// </remarks>
 public sealed class SocketNetwork : INetwork, IDisposable
 {
@@ -27,7 +27,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
     private readonly ConcurrentDictionary<SocketNetworkConnection, bool> _open = new();
     private volatile bool _isBroken;
 
-    /// <param name="acceptedMax">Sockets that may be open of those that were accepted, over all listeners.</param>
+    /// <param name="acceptedMax">The maximum number of open accepted sockets, across all listeners.</param>
     public SocketNetwork(ILoggerFactory loggers, TimeProvider time, int acceptedMax = int.MaxValue)
     {
         _budget = new AcceptBudget(acceptedMax);
@@ -84,7 +84,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
         return ValueTask.FromResult<IAsyncDisposable>(new SocketListener(socket, Open, _budget, handler, _time, _logger));
     }
 
-    /// <summary>Breaks every connection, and each that comes after: what the others see when a process dies.</summary>
+    /// <summary>Aborts all current and future connections, so that other nodes see what they would if the process died.</summary>
     public void Break()
     {
         _isBroken = true;

@@ -7,9 +7,7 @@ using Microsoft.AspNetCore.Connections;
 namespace Coterie.Host.Network;
 
 /// <summary>One TCP connection.</summary>
-/// <param name="context">Moves its bytes.</param>
-/// <param name="socket">Under the context.</param>
-/// <param name="ended">Called when it is disposed.</param>
+/// <param name="ended">Called when the connection is disposed.</param>
 /// <remarks>
 /// <see cref="Abort"/> shuts the socket down rather than calling Kestrel's <c>Abort</c>: that one fails pending reads with an
 /// <see cref="OperationCanceledException"/>, while the contract is that they end, or throw <see cref="IOException"/>.
@@ -28,13 +26,13 @@ internal sealed class SocketNetworkConnection(ConnectionContext context, Socket 
     {
         try
         {
-            // A reset instead of an orderly end, so that what is still in the kernel's buffers is dropped with the connection.
+            // Reset instead of closing gracefully, so that data still in the kernel's buffers is dropped.
             socket.LingerState = new LingerOption(true, 0);
             socket.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // Already gone, which is what was asked for.
+            // The socket is already closed, which is the goal.
         }
     }
 

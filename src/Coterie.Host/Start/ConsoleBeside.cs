@@ -8,28 +8,27 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Start;
 
-/// <summary>Starts the console, which stands above this layer; to dispose of what it returns ends it.</summary>
-/// <exception cref="IOException">The address cannot be had.</exception>
+/// <summary>Starts the web console, which is implemented in a higher layer. Disposing the result stops it.</summary>
+/// <exception cref="IOException">The address cannot be bound.</exception>
 public delegate Task<IAsyncDisposable> StartConsole(ConsolePlace place, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken);
 
-/// <summary>The node that a console stands beside, and how it is to be served.</summary>
-/// <param name="Address">Of the console.</param>
-/// <param name="Cql">Where the node speaks CQL.</param>
-/// <param name="Admin">Where it is asked about itself.</param>
-/// <param name="DataDirectory">Of the node.</param>
-/// <param name="NeedsLogin">Whoever comes to it must show a role and its password, as clients of the node do.</param>
+/// <summary>Describes the node that hosts a console, and how to serve that console.</summary>
+/// <param name="Address">The console's listening address.</param>
+/// <param name="Cql">The node's CQL address.</param>
+/// <param name="Admin">The node's admin address.</param>
+/// <param name="NeedsLogin">True if console users must log in with a role and password, like the node's clients.</param>
 public sealed record ConsolePlace(IPEndPoint Address, IPEndPoint Cql, IPEndPoint Admin, string DataDirectory, bool NeedsLogin)
 {
-    /// <summary>Makes it speak HTTPS; null: it does not.</summary>
+    /// <summary>Enables HTTPS on the listener. Null for plain HTTP.</summary>
     public Action<ListenOptions>? Https { get; init; }
 
-    /// <summary>Adds what it takes to be a client of nodes that speak TLS. Asked for each connection, since certificates are renewed.</summary>
+    /// <summary>Adds the TLS settings for connecting to nodes. Called per connection, because certificates can be renewed.</summary>
     public Func<CqlServer, CqlServer> Secured { get; init; } = static server => server;
 }
 
 /// <summary>
-/// The console of a node process, if it is switched on. It starts when clients are served, so that they do not wait for it, and outlives a store that is set
-/// aside. What is for looking at must not keep a node from running: where it cannot start, the log says so.
+/// Runs the web console in a node process, if enabled. It starts once clients are served, so that it does not delay them, and stays up when
+/// a store is set aside. If it cannot start, the error is logged and the node keeps running.
 /// </summary>
 internal sealed partial class ConsoleBeside(StartConsole start, HostOptions options, ILoggerFactory logging) : IAsyncDisposable
 {
@@ -65,7 +64,7 @@ internal sealed partial class ConsoleBeside(StartConsole start, HostOptions opti
             return place;
         }
 
-        // The node logs what there is to say of them.
+        // No logger, because the node already logs events about these certificates.
         var certificates = new NodeCertificates(files, TimeProvider.System, NullLogger.Instance);
         return place with
         {

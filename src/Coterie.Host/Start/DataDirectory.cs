@@ -6,13 +6,11 @@ using Coterie.Storage.Files;
 
 namespace Coterie.Host.Start;
 
-/// <summary>
-/// The directory that holds one node's data, held by one process at a time and by one node of one cluster for ever.
-/// </summary>
+/// <summary>A node's data directory. One process at a time locks it, and it belongs permanently to one node of one cluster.</summary>
 /// <remarks>
-/// Invariants. While this object lives no other process has the lock file open. <c>coterie.node</c> is written at the first start, before the
-/// store, and says whose data this is; a store without it, or with that of another cluster, is refused. It is a guard against a wrong configuration only:
-/// the node's identity is in the store itself, and its address, noted for whoever looks, may be another at each start.
+/// Invariants: while this object lives, no other process has the lock file open. <c>coterie.node</c> is written at the first start, before
+/// the store, and names the data's owner; a store without it, or from another cluster, is rejected. That file only guards against
+/// misconfiguration: the node's identity is in the store, and the address in the file is informational and may change at each start.
 /// </remarks>
 internal sealed class DataDirectory : IDisposable
 {
@@ -28,10 +26,10 @@ internal sealed class DataDirectory : IDisposable
     private const string SecondClusterInfix = ".second-cluster-";
     private const string AsideTime = "yyyyMMdd'T'HHmmss'Z'";
 
-    /// <summary>A store that is damaged again so soon lies on a disk that is going.</summary>
+    /// <summary>The minimum time between setting aside damaged stores. Damage that recurs sooner indicates a failing disk.</summary>
     public static readonly TimeSpan BetweenSetAsides = TimeSpan.FromMinutes(10);
 
-    /// <summary>What may lie in a directory that no node has started in yet.</summary>
+    /// <summary>The names allowed in a directory in which no node has started yet.</summary>
     private static readonly string[] HarmlessNames = [LockName, PidName, OwnerName, "coterie.json", "coterie.log", "lost+found"];
 
     private readonly string _path;
@@ -46,7 +44,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>Where the storage engine keeps its files.</summary>
     public string StorePath => Path.Combine(_path, StoreName);
 
-    /// <summary>Where it is noted that the store may hold writes that were not synced.</summary>
+    /// <summary>The file that records that the store may contain unsynced writes.</summary>
     public string SyncMarkPath => Path.Combine(_path, SyncMarkName);
 
     /// <summary>The file of <see cref="KnownPeers"/>.</summary>
@@ -54,7 +52,7 @@ internal sealed class DataDirectory : IDisposable
 
     private string PidPath => Path.Combine(_path, PidName);
 
-    /// <summary>Adds what prevents the directory from being taken to <paramref name="problems"/>. Changes nothing.</summary>
+    /// <summary>Adds any reasons why the directory cannot be opened to <paramref name="problems"/>. Changes nothing.</summary>
     public static void Check(StartTargets targets, List<string> problems)
     {
         if (targets.DataDirectory is not { } path || !Directory.Exists(path))
@@ -80,8 +78,8 @@ internal sealed class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>Takes the directory, or adds what prevents it to <paramref name="problems"/> and returns null.</summary>
-    /// <exception cref="IOException">The disk is full. Unlike a problem, that may pass.</exception>
+    /// <summary>Opens and locks the directory, or adds the reason to <paramref name="problems"/> and returns null.</summary>
+    /// <exception cref="IOException">The disk is full. Unlike a configuration problem, this may be temporary.</exception>
     public static DataDirectory? TryOpen(HostOptions options, List<string> problems)
     {
         var path = options.DataDirectory;
@@ -116,17 +114,17 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>ENOSPC, or Linux's EDQUOT.</summary>
     public static bool IsOutOfSpace(IOException e) => e.HResult is 28 or 122;
 
-    /// <summary>A node that had its data here has been a member of a cluster, whatever has become of its store.</summary>
+    /// <summary>True if a node with this directory has ever been a cluster member, even if its store is gone.</summary>
     public bool HasBeenMember => File.Exists(Path.Combine(_path, MemberName)) || Directory.EnumerateDirectories(_path, StoreName + AsideInfix + "*").Any();
 
-    /// <summary>This node is a member of this cluster. Kept beside the store, for the case that it is lost.</summary>
-    /// <exception cref="IOException">It could not be written.</exception>
+    /// <summary>Records that this node is a member of the cluster. The record is outside the store, in case that is lost.</summary>
+    /// <exception cref="IOException">The file could not be written.</exception>
     public void NoteMember(string clusterId) => WriteIfChanged(Path.Combine(_path, MemberName), System.Text.Encoding.UTF8.GetBytes(clusterId + "\n"));
 
-    /// <summary>The cluster has gone on without this node: nobody serves from here again, whether or not a member can be reached that would say so.</summary>
+    /// <summary>Records that this node left its cluster, so that it never serves again, even if no member is reachable.</summary>
     public void NoteLeft() => File.WriteAllBytes(Path.Combine(_path, LeftName), []);
 
-    /// <summary>So that a start needs no space for it.</summary>
+    /// <summary>Writes a file only if its content differs, so that a restart needs no free disk space for it.</summary>
     private static void WriteIfChanged(string path, byte[] content)
     {
         if (!File.Exists(path) || !File.ReadAllBytes(path).AsSpan().SequenceEqual(content))
@@ -137,7 +135,7 @@ internal sealed class DataDirectory : IDisposable
 
     public void WritePid() => File.WriteAllText(PidPath, Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n");
 
-    /// <summary>When the store was last read again whole; a node that has never done so begins to count now.</summary>
+    /// <summary>Returns when the store was last scrubbed. If it never was, records and returns the current time.</summary>
     public DateTimeOffset LastScrub(DateTimeOffset now)
     {
         var path = Path.Combine(_path, ScrubName);
@@ -157,15 +155,15 @@ internal sealed class DataDirectory : IDisposable
     }
 
     /// <summary>
-    /// Moves the store, which must be closed, out of the way whole, and leaves an empty one, both durably: if the old one came back after a crash, the node
-    /// would go on with it as if nothing had been written since. Returns where it is now; null: one was set aside too short a while ago.
+    /// Moves the closed store aside and creates an empty one, both durably: if the old store reappeared after a crash, the node would
+    /// resume from it as if nothing had been written since. Returns the new path, or null if another store was set aside too recently.
     /// </summary>
-    /// <exception cref="IOException">It cannot be moved.</exception>
+    /// <exception cref="IOException">The store cannot be moved.</exception>
     public string? TrySetStoreAside(DateTimeOffset now) =>
         Directory.EnumerateDirectories(_path, StoreName + AsideInfix + "*").Any(before => IsRecent(before, now)) ? null : SetStoreAside(AsideInfix, now);
 
-    /// <summary>The same for the store of a cluster that this node formed by mistake. Returns where it is now.</summary>
-    /// <exception cref="IOException">It cannot be moved.</exception>
+    /// <summary>Moves aside the store of a cluster that this node bootstrapped by mistake. Returns the new path.</summary>
+    /// <exception cref="IOException">The store cannot be moved.</exception>
     public string SetSecondClusterAside(DateTimeOffset now) => SetStoreAside(SecondClusterInfix, now);
 
     public void Dispose()
@@ -183,7 +181,7 @@ internal sealed class DataDirectory : IDisposable
         return aside;
     }
 
-    // A time ahead of the clock counts too: which of the two is wrong cannot be known.
+    // A time in the future also counts as recent, because either it or the clock may be wrong.
     private static bool IsRecent(string aside, DateTimeOffset now)
     {
         var time = aside[(aside.LastIndexOf(AsideInfix, StringComparison.Ordinal) + AsideInfix.Length)..];
@@ -191,7 +189,7 @@ internal sealed class DataDirectory : IDisposable
             && (now - then).Duration() < BetweenSetAsides;
     }
 
-    /// <summary>There are the hashes of passwords in it: no other account reads one that is made here.</summary>
+    /// <summary>Creates a directory that other accounts cannot read, because it will contain password hashes.</summary>
     internal static void Make(string path)
     {
         if (OperatingSystem.IsWindows())

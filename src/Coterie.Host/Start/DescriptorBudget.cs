@@ -3,25 +3,25 @@ using Coterie.Model;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// Shares out the file descriptors that the system lets this process have, so that clients cannot take those that the store needs: a log or
-/// table that cannot be opened stops the node. Pure: the limit in, the shares out.
+/// Divides up the process's file descriptor limit, so that clients cannot use up the descriptors that the store needs: failing to open a
+/// log or table stops the node. A pure function of the limit.
 /// </summary>
 internal sealed record DescriptorBudget(int CqlConnections, int IncomingPeers, int AdminConnections, int OpenTables)
 {
-    /// <summary>With fewer a node would not get far.</summary>
+    /// <summary>The lowest limit with which a node can run usefully.</summary>
     public const int LeastLimit = 512;
 
-    /// <summary>The runtime's own, libraries, logs, listeners, connections to peers.</summary>
+    /// <summary>Descriptors reserved for the runtime, libraries, logs, listeners and outgoing peer connections.</summary>
     private const int Own = 256;
 
     private const int OpenTablesMax = 4_096;
     private const int IncomingPeersMax = 1_024;
     private const int AdminConnectionsMax = 100;
 
-    /// <summary>For clients of DynamoDB's API.</summary>
+    /// <summary>The maximum number of DynamoDB API connections.</summary>
     public int DynamoConnections { get; private init; }
 
-    /// <param name="servesDynamo">Then the two kinds of clients share what is left.</param>
+    /// <param name="servesDynamo">If true, CQL and DynamoDB clients split the remaining descriptors.</param>
     public static DescriptorBudget Of(long limit, bool servesDynamo = false)
     {
         var free = Math.Max(0, limit - Own);
@@ -32,7 +32,7 @@ internal sealed record DescriptorBudget(int CqlConnections, int IncomingPeers, i
         return new DescriptorBudget(clients, peers, admin, tables) { DynamoConnections = servesDynamo ? clients : 0 };
     }
 
-    /// <summary>The limit on open files (the runtime has raised it to what the system allows at most); "no limit" where the system does not say.</summary>
+    /// <summary>Returns the open-file limit, which the runtime has raised to the system maximum. Unlimited if it is unknown.</summary>
     public static long SystemLimit()
     {
         const string Limits = "/proc/self/limits";

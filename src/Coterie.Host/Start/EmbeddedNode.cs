@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// A node inside a process that is about something else, a test for one: the parts and the wiring of <c>coterie start</c> without its signals, its console and
-/// its exit codes.
+/// A node embedded in another program, such as a test. It has the components and wiring of <c>coterie start</c>, without the signal
+/// handling, console and exit codes.
 /// </summary>
 public sealed class EmbeddedNode
 {
@@ -19,9 +19,9 @@ public sealed class EmbeddedNode
 
     private EmbeddedNode(DataDirectory directory, RunningNode node) => (_directory, _node) = (directory, node);
 
-    /// <summary>Completes when it serves clients.</summary>
-    /// <param name="settings">As on the command line: <c>--Key=Value</c>. The environment is not read.</param>
-    /// <exception cref="InvalidOperationException">It cannot start as configured: all that is wrong, a line each.</exception>
+    /// <summary>Starts a node. Completes when the node is serving clients.</summary>
+    /// <param name="settings">The settings in command-line form: <c>--Key=Value</c>. The environment is not read.</param>
+    /// <exception cref="InvalidOperationException">The node cannot start as configured; the message lists each problem.</exception>
     public static Task<EmbeddedNode> StartAsync(IEnumerable<string> settings, ILoggerFactory logging, CancellationToken cancellationToken) =>
         StartAsync(settings, rig: null, logging, cancellationToken);
 
@@ -46,10 +46,10 @@ public sealed class EmbeddedNode
         }
     }
 
-    /// <summary>Whether this node takes the one at this peer address for alive.</summary>
+    /// <summary>Whether this node considers the node at the given peer address alive.</summary>
     public bool IsAlive(IPEndPoint peer) => _node.IsAlive(peer);
 
-    /// <summary>Answers what is in flight, and ends.</summary>
+    /// <summary>Stops the node after in-flight requests have been answered.</summary>
     public async Task StopAsync()
     {
         try
@@ -63,7 +63,7 @@ public sealed class EmbeddedNode
         }
     }
 
-    /// <summary>Breaks all connections at once, as the death of a process does, and ends. What was being written may be found at the next start, or not.</summary>
+    /// <summary>Stops the node, aborting all connections as a process crash would. In-flight writes may or may not survive.</summary>
     public Task KillAsync()
     {
         _node.BreakConnections();
@@ -73,7 +73,7 @@ public sealed class EmbeddedNode
     /// <inheritdoc cref="RunningNode.SetCables"/>
     internal void SetCables(bool arePeersOut, bool areClientsOut, TimeSpan delay) => _node.SetCables(arePeersOut, areClientsOut, delay);
 
-    /// <summary>A hash of the rows here, for each table and each group of ranges that this node keeps. Replicas of a group call it by the same name.</summary>
+    /// <summary>Returns a digest of the local rows per table and replica group. A group has the same name on all its replicas.</summary>
     internal List<(string Table, UInt128 Group, UInt128 Digest)> Digests() =>
     [
         .. from keyspace in _node.Node.Metadata.Keyspaces.Values
@@ -83,7 +83,7 @@ public sealed class EmbeddedNode
            select ($"{keyspace.Name}.{table.Name}", ranges.Name, RangeDigest.Of(_node.Engine, table.StorageId, ranges.Ranges)),
     ];
 
-    /// <summary>Begins what <c>coterie repair</c> does, unless the last one is still under way.</summary>
+    /// <summary>Starts a repair as <c>coterie repair</c> does, unless the previous one is still running.</summary>
     internal void Repair()
     {
         if (_repair is null or { IsDone: true })

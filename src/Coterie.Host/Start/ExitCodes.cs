@@ -1,20 +1,20 @@
 namespace Coterie.Host.Start;
 
-/// <summary>How the process ends. The numbers above 63 are those of sysexits.h.</summary>
+/// <summary>The process exit codes. Those above 63 are from sysexits.h.</summary>
 public static class ExitCodes
 {
     public const int Success = 0;
 
-    /// <summary>Asked for something, and it did not work.</summary>
+    /// <summary>The requested operation failed.</summary>
     public const int Failure = 1;
 
-    /// <summary>EX_USAGE: the command line makes no sense.</summary>
+    /// <summary>EX_USAGE: the command line is invalid.</summary>
     public const int Usage = 64;
 
-    /// <summary>EX_UNAVAILABLE: nobody answers.</summary>
+    /// <summary>EX_UNAVAILABLE: no node responds.</summary>
     public const int Unavailable = 69;
 
-    /// <summary>EX_SOFTWARE: an invariant is broken, or the node is stuck; it stopped rather than be wrong.</summary>
+    /// <summary>EX_SOFTWARE: an invariant is broken or the node is stuck, so it stopped instead of risking wrong results.</summary>
     public const int BrokenInvariant = 70;
 
     /// <summary>EX_IOERR: the store has failed or is damaged.</summary>

@@ -5,14 +5,14 @@ using Coterie.Storage.Rocks;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// Gives memory back that a burst of large values has left: the collector keeps it as long as nothing is allocated, and a node that rests allocates next to nothing; and the system's allocator, from which
-/// RocksDB has its memory, keeps what is free between pieces that are not.
+/// Returns memory to the system after a burst of large values. The garbage collector keeps it while nothing is allocated, and an idle node
+/// allocates almost nothing. The native allocator that RocksDB uses also keeps the free gaps between live blocks.
 /// </summary>
 internal sealed class IdleMemory : IDisposable
 {
     private const long KeptBytes = 128L << 20;
 
-    /// <summary>What is still there after so many collections is in use.</summary>
+    /// <summary>The maximum number of forced collections in a row. Memory that survives them is really in use.</summary>
     private const int TriesMax = 2;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
@@ -30,7 +30,7 @@ internal sealed class IdleMemory : IDisposable
         var collections = GC.CollectionCount(GC.MaxGeneration);
         if (collections != _collections)
         {
-            // It is done as it is needed.
+            // Full collections are already running as needed.
             (_collections, _tries) = (collections, 0);
         }
         else if (_tries < TriesMax && GC.GetGCMemoryInfo(GCKind.Any).TotalCommittedBytes > KeptBytes)

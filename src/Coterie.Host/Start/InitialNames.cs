@@ -4,14 +4,14 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// Waits for the names of the other initial nodes, some of which may resolve only when those nodes run. A new cluster needs all of them: it would be formed without
-/// the missing. A member needs one, by which it finds the others, and so does who joins.
+/// Waits for the host names of the other initial nodes to resolve, which some may do only once those nodes run. A new cluster needs all of
+/// them, or it would bootstrap without the rest. An existing member or a joining node needs only one, through which it finds the others.
 /// </summary>
 internal static partial class InitialNames
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <returns>The options with the addresses that the names have now.</returns>
+    /// <returns>The options, updated with the addresses that the names currently resolve to.</returns>
     public static async Task<HostOptions> ResolvedAsync(HostOptions options, bool isMember, TimeProvider time, ILogger log, CancellationToken stop)
     {
         var told = "";

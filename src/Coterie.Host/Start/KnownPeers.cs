@@ -8,7 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// The other members' addresses, in a file beside the store, for a node whose <c>InitialNodes</c> names only itself. If that node loses its store, it rejoins them instead of forming a cluster.
+/// Saves the other members' addresses in a file next to the store, for a node whose <c>InitialNodes</c> lists only itself. If that node
+/// loses its store, it rejoins them instead of bootstrapping a new cluster.
 /// </summary>
 internal sealed partial class KnownPeers(string path, HostOptions options, ILogger log)
 {
@@ -18,10 +19,10 @@ internal sealed partial class KnownPeers(string path, HostOptions options, ILogg
     private readonly TrackedLock _lock = new();
     private bool _hasWarned;
 
-    /// <summary>The options to start with: as if <c>Join</c> named the known peers, if there are any.</summary>
+    /// <summary>Returns the options to start with, as if <c>Join</c> listed the known peers, if there are any.</summary>
     public HostOptions Options() => !options.HasOthers && !options.FormNewCluster && Read() is [_, ..] peers ? options with { Joins = true, InitialNodes = [.. peers] } : options;
 
-    /// <summary>Logs a failure, and tries again at the next call.</summary>
+    /// <summary>Saves the peers' addresses if they changed. A failure is logged, and retried at the next call.</summary>
     public void Update(IReadOnlyList<IPEndPoint> peers)
     {
         if (options.HasOthers)
@@ -51,14 +52,17 @@ internal sealed partial class KnownPeers(string path, HostOptions options, ILogg
         }
     }
 
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <exception cref="IOException">The file could not be written durably.</exception>
     public void Write(IEnumerable<IPEndPoint> peers) => DurableFile.Write(path, Encoding.UTF8.GetBytes(string.Concat(peers.Take(PeersMax).Select(static peer => $"{peer}\n"))));
 
     private List<IPEndPoint> Read() => File.Exists(path)
         ? [.. File.ReadLines(path).Take(PeersMax).Select(static line => IPEndPoint.TryParse(line, out var peer) ? peer : null).OfType<IPEndPoint>().Where(peer => !peer.Equals(options.PeerAddress))]
         : [];
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has several nodes, but InitialNodes names only this one. After losing its disk, it would serve a new, empty cluster until another member reached it. Replace InitialNodes with Join, and name other members")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The cluster has several nodes, but InitialNodes names only this one. After losing its disk, it would serve a new, "
+            + "empty cluster until another member reached it. Replace InitialNodes with Join, and name other members")]
     private static partial void LogAlone(ILogger log);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The other members' addresses could not be saved: {Reason}")]

@@ -9,12 +9,12 @@ using Microsoft.Extensions.Logging.Console;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// The life of one node process: check everything, or refuse with one line for each problem; start; run until told to stop or until
-/// something breaks that must not be survived; drain; say how it ended in the exit code and in the last line.
+/// The lifecycle of a node process: validate the configuration, printing one line per problem; start; run until a stop request or a fatal
+/// error; drain; and report the outcome in the exit code and the last line of output.
 /// </summary>
 public static partial class NodeHost
 {
-    /// <param name="console">Starts what is served at <c>Console:Address</c>, beside the node.</param>
+    /// <param name="console">Starts the web console at <c>Console:Address</c>, alongside the node.</param>
     public static async Task<int> RunAsync(NodeArguments arguments, StartConsole console)
     {
         try
@@ -72,7 +72,10 @@ public static partial class NodeHost
         return exitCode;
     }
 
-    /// <summary>Finds all that would keep a node from starting, or that it would warn of, and starts nothing. A node that runs with this configuration holds its ports and its data: that is no problem.</summary>
+    /// <summary>
+    /// Reports all configuration errors and warnings without starting a node. Ports and the data directory are not checked, because a
+    /// running node with this configuration would hold them.
+    /// </summary>
     public static int Check(NodeArguments arguments)
     {
         var problems = new List<string>();
@@ -99,7 +102,7 @@ public static partial class NodeHost
         DataDirectory.Check(targets, problems);
     }
 
-    /// <summary>Runs the node, and once more from nothing each time that its store was set aside.</summary>
+    /// <summary>Runs the node, and restarts it with an empty store each time its store is set aside.</summary>
     private static async Task<(int ExitCode, IReadOnlyList<string> LastLines)> RunAsync(
         HostOptions options, DataDirectory directory, ILoggerFactory logging, ConsoleBeside console, CancellationToken stop)
     {
@@ -130,7 +133,7 @@ public static partial class NodeHost
         }
     }
 
-    /// <returns>What broke, and whether the others can give back what the store holds; null: the node was told to stop.</returns>
+    /// <returns>The failure (null after a stop request), and whether the store's data can be recovered from other nodes.</returns>
     private static async Task<(Exception? Failure, bool IsReplaceable)> RunOnceAsync(
         HostOptions options, DataDirectory directory, ILoggerFactory logging, ILogger log, ConsoleBeside console, CancellationToken stop)
     {
@@ -142,7 +145,7 @@ public static partial class NodeHost
             await console.StartAsync(stop);
             var failure = await node.UntilStoppedAsync(stop);
             
-            // Of damage that a read has met that is so, or it would not have been told.
+            // Corruption found by a read is reported only once the other nodes have all the data.
             var isReplaceable = failure is StorageCorruptException || node.OthersHaveAll;
             LogStopping(log);
             ServiceManager.Stopping();
@@ -160,14 +163,14 @@ public static partial class NodeHost
         }
         catch (LeftClusterException left)
         {
-            // It was removed while it was down, and has not started: that is no success.
+            // The node was removed while it was down and never started, so this is reported as a failure.
             directory.NoteLeft();
             return (new FormationException([left.Message]), false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StorageFailedException or StorageCorruptException or StorageFullException
             or StorageTooNewException or UnreadableFormatException or FormationException or SecondClusterException or MalformedDataException or BrokenInvariantException)
         {
-            // The node has not started: it serves nothing in any case, and its store cannot say whether there are others.
+            // The node never started, so it serves nothing anyway, and its store cannot tell whether other nodes exist.
             return (e, new KnownPeers(directory.PeersPath, options, log).Options().HasOthers);
         }
     }
@@ -272,7 +275,7 @@ public static partial class NodeHost
     private static partial void LogStopped(ILogger log);
 }
 
-/// <summary>What <c>coterie start</c> was given.</summary>
-/// <param name="Settings">As typed: <c>--Key=Value</c>.</param>
-/// <param name="ExitWithParent">Stop when standard input ends: whoever started this process holds the other end of it.</param>
+/// <summary>The arguments of <c>coterie start</c>.</summary>
+/// <param name="Settings">The settings as typed: <c>--Key=Value</c>.</param>
+/// <param name="ExitWithParent">True to stop when standard input closes, which happens when the parent process exits.</param>
 public sealed record NodeArguments(string? ConfigFile, IReadOnlyList<string> Settings, bool ExitWithParent);

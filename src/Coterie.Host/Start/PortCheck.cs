@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// Tries each address before anything is opened, so that a taken port is told together with every other problem. Another process may still
-/// take it in between; then listening itself fails and says so.
+/// Test-binds each address before anything is opened, so that a port in use is reported with all other problems. If another process takes
+/// the port afterwards, listening fails with its own error.
 /// </summary>
 public static class PortCheck
 {
@@ -17,7 +17,7 @@ public static class PortCheck
         }
     }
 
-    /// <summary>Why nothing can listen there, or null if something can.</summary>
+    /// <summary>Returns why the address cannot be listened on, or null if it can.</summary>
     public static string? ProblemWith(IPEndPoint address)
     {
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

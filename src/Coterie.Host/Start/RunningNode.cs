@@ -29,7 +29,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;
 
-/// <summary>A node with real parts: clock, randomness, sockets, RocksDB; and its admin address. The one place where real parts are made.</summary>
+/// <summary>The only place that builds a node from real components (clock, randomness, sockets, RocksDB) and its admin server.</summary>
 internal sealed partial class RunningNode : IAsyncDisposable
 {
     private static readonly TimeSpan ReplaceablePoll = TimeSpan.FromSeconds(1);
@@ -135,7 +135,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var token = options.MetricsTokenFile is { } tokenFile ? File.ReadLines(tokenFile).First().Trim() : null;
         if (options.MetricsAddress is { } watched)
         {
-            // Without a token it is on loopback, or the operator has said that it need not be safe.
+            // Without a token, the address is either loopback or the operator has explicitly allowed insecure access.
             var gate = Gate(isLocal: token is null);
             _remote.Add(Remote(watched, new AdminRequests(desk.ForWatching(), peers: null, gate, takesNames: token is not null || !IPAddress.IsLoopback(watched.Address))));
         }
@@ -154,9 +154,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 _signatures = new SignatureGate(() => _node.Metadata, options.KeyFile!, new SignatureLog(_node.Counters.Server, audit, time, logging.CreateLogger<SignatureGate>()), time);
             }
 
-            // The API refuses what is over its limit in its own words. Kestrel reads a little beyond that, so that the client gets to hear them.
+            // Kestrel's body limit is above the API's, so that the client receives the API's own error for a large request.
             var secured = dynamo.IsSecured ? certificates : null;
-            _dynamo = new HttpServer(dynamo.Address, new DynamoRequests(_node, _signatures).AnswerAsync, listen => secured?.Serve(listen), 4L * DynamoLimits.RequestBytesMax, descriptors.DynamoConnections, logging);
+            _dynamo = new HttpServer(
+                dynamo.Address, new DynamoRequests(_node, _signatures).AnswerAsync, listen => secured?.Serve(listen),
+                4L * DynamoLimits.RequestBytesMax, descriptors.DynamoConnections, logging);
             _remote.Add(_dynamo);
         }
 
@@ -168,9 +170,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
         AdminGate Gate(bool isLocal) => new(() => _node.Logins, () => _node.Metadata, options.NeedsLogin, isLocal, file, token);
     }
 
-    /// <summary>Completes when clients are served. The admin address answers from the beginning.</summary>
-    /// <param name="answers">Called when it does.</param>
-    /// <param name="giveUp">Ends the process if the node is stuck. Null: the process is not the node's own.</param>
+    /// <summary>Starts the node. Completes when it serves clients; the admin address responds from the beginning.</summary>
+    /// <param name="answers">Called once the admin address responds.</param>
+    /// <param name="giveUp">Terminates the process if the node is stuck. Null if the node does not own the process.</param>
     public static async Task<RunningNode> StartAsync(
         HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, Action? answers = null, TestRig? rig = null, Action<string>? giveUp = null)
     {
@@ -202,7 +204,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             await running.DisposeAsync();
             if (running._node.Failed is { IsCompletedSuccessfully: true, Result: UnreadableFormatException or LeftClusterException or SecondClusterException })
             {
-                // It has stopped itself while it started: whatever is thrown then, a step that was cancelled or one that nobody answered any more, says only that it did.
+                // The node stopped itself during startup. Throw that cause instead of the cancellation or timeout that followed.
                 throw await running._node.Failed;
             }
 
@@ -210,12 +212,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
-    /// <summary>All others are seen alive, and have among them what this node has.</summary>
+    /// <summary>True if all other nodes are alive and together hold all of this node's data.</summary>
     public bool OthersHaveAll => _node.Metadata.Nodes.Count > 1
         && _node.Liveness is { } liveness && _node.Metadata.Nodes.Keys.All(liveness.IsAlive)
         && _node.Deletes is { Index.OthersHaveAll: true };
 
-    /// <summary>Whether this node takes the one at this peer address for alive.</summary>
+    /// <summary>Whether this node considers the node at the given peer address alive.</summary>
     public bool IsAlive(IPEndPoint peer) =>
         _node.Liveness is { } liveness && _node.Metadata.Nodes.Values.Any(node => node.PeerAddress.Equals(peer) && liveness.IsAlive(node.Id));
 
@@ -223,7 +225,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
     public IStorageEngine Engine => _engine;
 
-    /// <summary>Of a node with a <see cref="TestRig"/>.</summary>
+    /// <summary>Sets the injected network faults. Has no effect unless the node has a <see cref="TestRig"/>.</summary>
     public void SetCables(bool arePeersOut, bool areClientsOut, TimeSpan delay)
     {
         if ((_peerCable, _clientCable) is ({ } peers, { } clients))
@@ -234,12 +236,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
-    /// <summary>For good: the node can do nothing after it but end.</summary>
+    /// <summary>Aborts all connections permanently. Afterwards the node can only be stopped.</summary>
     public void BreakConnections() => _network.Break();
 
     /// <returns>
-    /// What broke, or null if the node was told to stop. Damage that a read has met is told when the others have all that is here; until then what is intact
-    /// is served.
+    /// The failure, or null after a stop request. Corruption found by a read is returned only once the other nodes have all of this node's
+    /// data; until then, intact data is still served.
     /// </returns>
     public async Task<Exception?> UntilStoppedAsync(CancellationToken stop)
     {
@@ -252,7 +254,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         return _node.Failed.IsCompletedSuccessfully ? await _node.Failed : await damaged;
     }
 
-    /// <summary>Takes no more clients, answers what is in flight, stores what has been taken.</summary>
+    /// <summary>Stops accepting clients, answers in-flight requests and stores all accepted writes.</summary>
     public async Task DrainAsync()
     {
         await (_dynamo?.StopAsync(_drainTimeout) ?? Task.CompletedTask);
@@ -294,8 +296,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
-    // If it cannot be noted that the store is whole, the next boot takes it for one that may have lost something: that costs an exchange. The other way
-    // round the store may be believed for longer than it should be, on a disk that takes nothing any more.
+    // If a clean stop cannot be recorded, the next boot assumes lost writes, which costs an exchange. If a store failure cannot be
+    // recorded, the store may be trusted for too long, but its disk is already rejecting writes.
     private void NoteStop()
     {
         try
@@ -308,7 +310,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
-    /// <returns>The damage; null if it was cancelled before.</returns>
+    /// <returns>The corruption error, or null if the wait was cancelled first.</returns>
     private async Task<StorageCorruptException?> UntilReplaceableAsync(CancellationToken cancellationToken)
     {
         try
@@ -328,10 +330,16 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Stored data is damaged: {Reason}. The store will be set aside once all other nodes are alive and have all its data; until then, intact data is still served")]
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Stored data is damaged: {Reason}. The store will be set aside once all other nodes are alive and have all its data; "
+            + "until then, intact data is still served")]
     private partial void LogDamaged(string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The store of the new cluster, with all writes that it has acknowledged, was set aside as {Aside}. This node now rejoins its cluster through {Member}")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The store of the new cluster, with all writes that it has acknowledged, was set aside as {Aside}. "
+            + "This node now rejoins its cluster through {Member}")]
     private partial void LogSecondCluster(string aside, IPEndPoint member);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Could not record the state the store was left in: {Reason}")]

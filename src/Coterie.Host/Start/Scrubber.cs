@@ -6,12 +6,12 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// Has the whole store read again now and then. When that was last is kept in the data directory, so that a node that is often restarted is scrubbed too.
-/// What it finds the engine tells (<see cref="RocksEngine.Damaged"/>).
+/// Periodically rereads the whole store to detect corruption, which the engine reports (<see cref="RocksEngine.Damaged"/>). The time of the
+/// last scrub is saved in the data directory, so that a node that restarts often is still scrubbed.
 /// </summary>
 internal sealed partial class Scrubber(RocksEngine engine, DataDirectory directory, TimeSpan interval, long bytesPerSecond, TimeProvider time, ILogger log) : BackgroundLoop
 {
-    // A timer cannot wait for longer than some weeks.
+    // A timer cannot wait for more than a few weeks.
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
     protected override async Task RunAsync()
@@ -25,14 +25,14 @@ internal sealed partial class Scrubber(RocksEngine engine, DataDirectory directo
             }
             else
             {
-                // A thread of its own: it reads for hours, and waits between.
+                // Use a dedicated thread, because a scrub reads for hours and sleeps between reads.
                 await Task.Factory.StartNew(Scrub, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
                 await NoteAsync();
             }
         }
     }
 
-    /// <summary>What cannot be noted now, on a full disk for one, is not a reason never to scrub again.</summary>
+    /// <summary>Records the scrub time. A failure, such as a full disk, must not stop future scrubs.</summary>
     private async Task NoteAsync()
     {
         try

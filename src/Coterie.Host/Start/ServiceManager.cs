@@ -3,8 +3,9 @@ using System.Net.Sockets;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// Tells systemd how far this process is (sd_notify(3)), if it has asked. It is ready when its configuration holds and its admin address answers, and not only when it serves clients: a new cluster does so when its
-/// last node is started, and whoever starts them one after the other would wait for ever for the first.
+/// Reports this process's state to systemd (sd_notify(3)), if requested. The process is ready once its configuration is valid and its admin
+/// address responds. It cannot wait until clients are served: a new cluster serves only when its last node is up, so starting nodes one at
+/// a time would block forever on the first.
 /// </summary>
 internal static class ServiceManager
 {
@@ -27,12 +28,12 @@ internal static class ServiceManager
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
 
-            // The first character of a name that is in no directory.
+            // A leading '@' denotes a socket in the abstract namespace.
             socket.SendTo(System.Text.Encoding.UTF8.GetBytes(state), new UnixDomainSocketEndPoint(path[0] == '@' ? $"\0{path[1..]}" : path));
         }
         catch (SocketException)
         {
-            // Whoever has asked does not listen any more: a node runs without.
+            // The service manager has stopped listening, which does not affect the node.
         }
     }
 }

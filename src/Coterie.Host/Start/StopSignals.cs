@@ -3,7 +3,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Host.Start;
 
-/// <summary>Turns the first Ctrl-C or SIGTERM into a request to stop. The second ends the process at once, as it would have without this.</summary>
+/// <summary>Turns the first Ctrl-C or SIGTERM into a stop request. A second one terminates the process immediately.</summary>
 public sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -21,12 +21,12 @@ public sealed class StopSignals : IDisposable
     public CancellationToken Token => _stop.Token;
 
     /// <summary>
-    /// Asks for a stop when standard input ends: whoever started this process holds the other end of it, and the system closes that even when
-    /// the other process is killed.
+    /// Requests a stop when standard input closes. The parent process holds the other end, and the system closes it even if the parent is
+    /// killed.
     /// </summary>
     public void RequestWhenInputEnds()
     {
-        // A thread of its own: the read blocks for as long as the process lives.
+        // Use a dedicated thread, because the read blocks for the life of the process.
         new Thread(() =>
         {
             var input = Console.OpenStandardInput();

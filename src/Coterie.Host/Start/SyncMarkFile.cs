@@ -6,17 +6,17 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Host.Start;
 
-/// <summary>Keeps the <see cref="SyncMark"/> of a data directory, and knows which boot of the system this is.</summary>
-/// <param name="path">Where it is kept.</param>
-/// <param name="bootIdFile">Where the system says which boot this is.</param>
+/// <summary>Persists a data directory's <see cref="SyncMark"/>, and identifies the current system boot.</summary>
+/// <param name="path">The file that stores the mark.</param>
+/// <param name="bootIdFile">The file from which the operating system's boot id is read.</param>
 internal sealed class SyncMarkFile(string path, string bootIdFile)
 {
     private SyncMark? _noted;
     private string _boot = "";
 
-    /// <summary>Before the store is opened.</summary>
+    /// <summary>Updates the mark at startup. Call this before opening the store.</summary>
     /// <returns>Whether writes may have been lost.</returns>
-    /// <exception cref="IOException">It cannot be noted, or the system does not say which boot this is.</exception>
+    /// <exception cref="IOException">The mark cannot be written, or the boot id is unavailable.</exception>
     public bool Begin(SyncMode mode)
     {
         var found = Read();
@@ -25,11 +25,11 @@ internal sealed class SyncMarkFile(string path, string bootIdFile)
             return false;
         }
 
-        // Only Linux has such a file. Elsewhere each start counts as another boot: after a crash the node compares with its peers, whether or not it has lost anything.
+        // Only Linux has this file. Elsewhere each start counts as a new boot, so any crash triggers a comparison with peers.
         _boot = OperatingSystem.IsLinux() || File.Exists(bootIdFile) ? File.ReadAllText(bootIdFile).Trim() : Guid.NewGuid().ToString();
         if (_boot.Length == 0)
         {
-            // One boot would look like any other, and the death of the machine like that of the process.
+            // Without a boot id, a machine crash could not be told apart from a process crash.
             throw new IOException($"{bootIdFile} is empty: cannot identify the current boot");
         }
 
@@ -38,8 +38,8 @@ internal sealed class SyncMarkFile(string path, string bootIdFile)
         return _noted is { HasLost: true };
     }
 
-    /// <summary>When the node has started.</summary>
-    /// <exception cref="IOException">It cannot be noted.</exception>
+    /// <summary>Updates the mark once the node has started.</summary>
+    /// <exception cref="IOException">The mark cannot be written.</exception>
     public void Started(SyncMode mode)
     {
         var before = _noted;
@@ -50,8 +50,8 @@ internal sealed class SyncMarkFile(string path, string bootIdFile)
         }
     }
 
-    /// <summary>When the store has been closed.</summary>
-    /// <exception cref="IOException">It cannot be noted.</exception>
+    /// <summary>Updates the mark once the store has been closed.</summary>
+    /// <exception cref="IOException">The mark cannot be written.</exception>
     public void Stopped(bool isStoreWhole)
     {
         var before = _noted;
@@ -74,7 +74,7 @@ internal sealed class SyncMarkFile(string path, string bootIdFile)
         }
     }
 
-    /// <summary>It is there, so not every write was synced; more cannot be known.</summary>
+    /// <summary>Stands in for an unreadable mark, whose existence shows only that some writes were unsynced.</summary>
     private static SyncMark Unknown { get; } = new("", HasLost: true);
 
     private void Note()

@@ -2,7 +2,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Host.Start;
 
-/// <summary>Random identities from the operating system: <see cref="Guid.NewGuid"/> draws from its cryptographic source.</summary>
+/// <summary>Generates random ids with <see cref="Guid.NewGuid"/>, which uses the system's cryptographic random source.</summary>
 internal sealed class SystemIdSource : IdSource
 {
     public override Guid NextGuid() => Guid.NewGuid();

@@ -2,8 +2,8 @@ using Coterie.Storage.Memory;
 
 namespace Coterie.Host.Start;
 
-/// <summary>What a node inside a test has that others have not: cables to peers and clients, a clock for TTLs, and perhaps a disk in memory. It outlives the node's restarts.</summary>
-/// <param name="isInMemory">False: the node has the store of production.</param>
+/// <summary>Test-only parts that survive a node's restarts: fault-injecting networks, a TTL clock, an optional in-memory disk.</summary>
+/// <param name="isInMemory">False to use the production store.</param>
 /// <param name="expiry">The clock by which values expire.</param>
 internal sealed class TestRig(bool isInMemory, TimeProvider expiry)
 {

@@ -8,7 +8,7 @@ internal sealed partial class WatchdogThread : IDisposable
 {
     private readonly TaskCompletionSource _stopped = new();
 
-    /// <param name="giveUp">Ends the process, with the reason. Null in an embedded node, which only reports.</param>
+    /// <param name="giveUp">Terminates the process with the given reason. Null in an embedded node, which only logs.</param>
     public WatchdogThread(Watchdog watchdog, TimeSpan interval, Action<string>? giveUp, ILogger log) =>
         new Thread(() => Run(watchdog, interval, giveUp, log)) { IsBackground = true, Name = "watchdog" }.Start();
 

@@ -4,8 +4,8 @@ using OpenTelemetry;
 
 namespace Coterie.Host.Telemetry;
 
-/// <summary>Says in the log when what is sent does not arrive, and when it does again: a line for each change, however often it is tried.</summary>
-/// <param name="what">Metrics or traces: there are receivers that take only one of them.</param>
+/// <summary>Logs when telemetry exports start failing and when they recover: one line per change, not per attempt.</summary>
+/// <param name="what">"Metrics" or "Traces". They are tracked separately, because some collectors accept only one.</param>
 internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
 {
     private bool _isFailing;
@@ -22,7 +22,7 @@ internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
         return client;
     }
 
-    /// <summary>Called after each try, by one thread.</summary>
+    /// <summary>Records the result of an export attempt. Called by one thread only.</summary>
     public ExportResult Note(ExportResult result)
     {
         var fails = result != ExportResult.Success;
@@ -45,7 +45,7 @@ internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
     [LoggerMessage(Level = LogLevel.Information, Message = "{What} are reaching {Endpoint} again")]
     private partial void LogArriving(string what, Uri endpoint);
 
-    /// <summary>The library says only that something went wrong.</summary>
+    /// <summary>Captures the reason for a failed export, which the OpenTelemetry library does not report.</summary>
     private sealed class ReasonHandler(Delivery delivery) : DelegatingHandler(new SocketsHttpHandler())
     {
         protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken)

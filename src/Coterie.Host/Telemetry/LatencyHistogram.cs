@@ -7,10 +7,10 @@ using OpenTelemetry.Metrics;
 namespace Coterie.Host.Telemetry;
 
 /// <summary>
-/// The latencies that a node counts for itself, as a histogram of the library. That can only be told of one request after the other, so it is told each second, and before it is read, of all that
-/// have come since: requests count once, as ever, and do not pay for it.
+/// Copies the node's own latency counts into an OpenTelemetry histogram. That histogram takes one value at a time, so new requests are
+/// replayed into it every second and before each export. Requests are thus counted only once on the hot path, at no extra cost.
 /// </summary>
-/// <remarks>Buckets are the node's own. In each the library is told the same place between its ends, the one by which the sum comes out right.</remarks>
+/// <remarks>Uses the node's buckets, recording at the same relative position in each, chosen so that the sum is correct.</remarks>
 internal sealed class LatencyHistogram : IDisposable
 {
     private static readonly double[] Bounds = [.. RequestLatencies.Bounds.Select(static bound => bound.TotalSeconds)];
@@ -29,7 +29,7 @@ internal sealed class LatencyHistogram : IDisposable
         _series = [new Series("read", counters.Latencies(RequestKind.Read)), new Series("write", counters.Latencies(RequestKind.Write))];
     }
 
-    /// <summary>When the library listens: what it were told before would be lost.</summary>
+    /// <summary>Starts the updates. Call this once OpenTelemetry is listening, because earlier values would be lost.</summary>
     public void Start()
     {
         using (_gate.Enter())
@@ -76,7 +76,7 @@ internal sealed class LatencyHistogram : IDisposable
                 span += (counts[i] - _told[i]) * (End(i) - Begin(i));
             }
 
-            // The total is not read in the same moment as the counts: what is too much now is made up for next time.
+            // The total and the counts are not read atomically; the next update compensates for any excess.
             var place = span > 0 ? Math.Clamp((latencies.Total.TotalSeconds - _toldSeconds - least) / span, 0.001, 1) : 1;
             for (var i = 0; i < counts.Count; i++)
             {
@@ -91,7 +91,7 @@ internal sealed class LatencyHistogram : IDisposable
 
         private static double Begin(int bucket) => bucket == 0 ? 0 : Bounds[bucket - 1];
 
-        /// <summary>The last bucket has none; twice its beginning will do.</summary>
+        /// <summary>Returns a bucket's upper bound. The last bucket is unbounded, so twice its lower bound is used.</summary>
         private static double End(int bucket) => bucket < Bounds.Length ? Bounds[bucket] : 2 * Bounds[^1];
     }
 }

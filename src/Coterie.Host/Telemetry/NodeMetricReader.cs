@@ -4,8 +4,8 @@ using OpenTelemetry.Metrics;
 
 namespace Coterie.Host.Telemetry;
 
-/// <summary>Reads a node's metrics each interval, on a thread of its own.</summary>
-/// <param name="before">Called each time before they are read.</param>
+/// <summary>Collects a node's metrics at each interval, on a dedicated thread.</summary>
+/// <param name="before">Called before each collection.</param>
 internal sealed class NodeMetricReader(NodeMetricExporter exporter, TimeSpan interval, Action before) : PeriodicExportingMetricReader(exporter, (int)interval.TotalMilliseconds)
 {
     protected override bool OnCollect(int timeoutMilliseconds)

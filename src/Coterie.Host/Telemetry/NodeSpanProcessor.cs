@@ -4,7 +4,7 @@ using OpenTelemetry.Exporter;
 
 namespace Coterie.Host.Telemetry;
 
-/// <summary>Gathers the spans of one node, on a thread of its own. The library hands it those of all nodes in the process.</summary>
+/// <summary>Batches one node's spans on a dedicated thread. OpenTelemetry passes in the spans of all nodes in the process.</summary>
 internal sealed class NodeSpanProcessor(NodeSpanExporter exporter, ActivitySource source) : BatchActivityExportProcessor(exporter, scheduledDelayMilliseconds: DelayMilliseconds)
 {
     private const int DelayMilliseconds = 1_000;

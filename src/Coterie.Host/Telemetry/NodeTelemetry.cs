@@ -12,13 +12,13 @@ using OpenTelemetry.Trace;
 
 namespace Coterie.Host.Telemetry;
 
-/// <summary>Sends what a node knows of itself to a collector, by OTLP. Made only where an endpoint is set: the library is not even loaded without.</summary>
+/// <summary>Exports a node's metrics and traces over OTLP. Without an endpoint, it is not created and the library is not loaded.</summary>
 internal sealed partial class NodeTelemetry : IAsyncDisposable
 {
-    /// <summary>An answer that takes longer is not waited for.</summary>
+    /// <summary>The timeout for an export request.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <summary>At a stop, for the last of it.</summary>
+    /// <summary>The timeout for the final export at shutdown.</summary>
     private static readonly TimeSpan LastPatience = TimeSpan.FromSeconds(1);
 
     private readonly TelemetryOptions _options;
@@ -32,7 +32,6 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
     private Task _sendingTraces = Task.CompletedTask;
     private MeterProvider? _metricProvider;
 
-    /// <param name="traces">Where the node's come from.</param>
     public NodeTelemetry(TelemetryOptions options, TraceQueue traces, CoterieNode node, NodeMeter meter, ILogger log)
     {
         (_options, _traces, _node, _meter, _log) = (options, traces, node, meter, log);
@@ -40,7 +39,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
         _spans = new RequestSpans(node);
     }
 
-    /// <summary>When the node has its id. Does not wait: the library takes a moment to get ready.</summary>
+    /// <summary>Starts exporting in the background, as OpenTelemetry is slow to initialize. Call this once the node has its id.</summary>
     public void Start(HostOptions node)
     {
         var resource = ResourceOf(node);
@@ -56,7 +55,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
         _sendingTraces = TryAsync(() => SendTracesAsync(resource));
     }
 
-    /// <summary>Sends what is left, if that takes no more than a moment.</summary>
+    /// <summary>Flushes the remaining telemetry, with a short timeout.</summary>
     public async ValueTask DisposeAsync()
     {
         _traces.End();
@@ -67,7 +66,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
         _latencies.Dispose();
     }
 
-    /// <summary>A node is none the worse for what goes wrong here.</summary>
+    /// <summary>Runs an export task and logs any failure, so that telemetry errors cannot affect the node.</summary>
     private async Task TryAsync(Func<Task> send)
     {
         try
@@ -116,7 +115,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
 
     private OtlpExporterOptions Exporter(string path, Delivery delivery) => new()
     {
-#pragma warning disable CS0618 // It is what most collectors are reached by.
+#pragma warning disable CS0618 // Most collectors are reached over gRPC.
         Protocol = _options.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
 #pragma warning restore CS0618
         Endpoint = _options.IsGrpc ? _options.Endpoint : new Uri($"{_options.Endpoint.AbsoluteUri.TrimEnd('/')}/{path}"),
@@ -125,7 +124,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
         HttpClientFactory = () => delivery.CreateClient(_options.Headers, Patience),
     };
 
-    /// <summary>What tells this node from all others. The standard variables (OTEL_SERVICE_NAME, OTEL_RESOURCE_ATTRIBUTES) add to it, and count more.</summary>
+    /// <summary>Returns the attributes that identify this node. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES take precedence.</summary>
     private ResourceBuilder ResourceOf(HostOptions node) => ResourceBuilder.CreateEmpty()
         .AddAttributes(new Dictionary<string, object>
         {

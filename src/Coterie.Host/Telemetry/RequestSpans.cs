@@ -8,12 +8,12 @@ using Trace = Coterie.Server.Cql.Tracing.Trace;
 namespace Coterie.Host.Telemetry;
 
 /// <summary>
-/// The traces that <c>system_traces</c> is made of, as spans under OpenTelemetry's names for databases: one for the request, one for each answer of a replica in it, and what the coordinator did meanwhile
-/// as events.
+/// Converts the traces behind <c>system_traces</c> to spans, using OpenTelemetry's database conventions: one span for the request, one for
+/// each replica reply, and events for the coordinator's own steps.
 /// </summary>
 internal sealed class RequestSpans(CoterieNode node) : IDisposable
 {
-    /// <summary>What drivers for it call the system: the same database has one name, whoever speaks of it.</summary>
+    /// <summary>The <c>db.system.name</c> that Cassandra drivers report, so that client and server spans use the same name.</summary>
     private const string System = "cassandra";
 
     public ActivitySource Source { get; } = new(NodeMeter.MeterName);
@@ -23,7 +23,10 @@ internal sealed class RequestSpans(CoterieNode node) : IDisposable
         ActivityContext.TryParse(trace.Parent, null, isRemote: true, out var parent);
         var (operation, keyspace, table, _) = trace.Subject;
         var target = table is null ? keyspace : $"{keyspace}.{table}";
-        if (Source.StartActivity(target is null ? operation : $"{operation} {target}", ActivityKind.Server, parent, Tags(trace).Where(static tag => tag.Value is not null), links: null, trace.StartedAt) is not { } request)
+        if (Source.StartActivity(
+            target is null ? operation : $"{operation} {target}", ActivityKind.Server, parent,
+            Tags(trace).Where(static tag => tag.Value is not null), links: null, trace.StartedAt)
+            is not { } request)
         {
             return;
         }
@@ -67,7 +70,7 @@ internal sealed class RequestSpans(CoterieNode node) : IDisposable
         yield return new("client.port", trace.Client.Port);
         yield return new("error.type", trace.Error);
 
-        // By which a driver's user finds what system_traces has shown him.
+        // Lets a driver's user find the span for a session shown in system_traces.
         yield return new("coterie.session_id", trace.IsAskedFor ? trace.Id.ToString() : null);
     }
 

@@ -2,21 +2,21 @@ using System.Collections.Immutable;
 
 namespace Coterie.Host.Telemetry;
 
-/// <summary>Where metrics and traces are sent by OTLP, and how.</summary>
+/// <summary>The settings for exporting metrics and traces over OTLP.</summary>
 public sealed record TelemetryOptions
 {
-    /// <summary>Of a collector, without the path of metrics or traces.</summary>
+    /// <summary>The collector's base URL, without the metrics or traces path.</summary>
     public required Uri Endpoint { get; init; }
 
-    /// <summary>Otherwise requests are plain HTTP.</summary>
+    /// <summary>True for OTLP over gRPC; false for OTLP over HTTP.</summary>
     public required bool IsGrpc { get; init; }
 
-    /// <summary>Go with each request. They may be secrets.</summary>
+    /// <summary>The headers sent with each request. They may be secrets.</summary>
     public ImmutableArray<KeyValuePair<string, string>> Headers { get; init; } = [];
 
-    /// <summary>How often metrics are sent; 0: never.</summary>
+    /// <summary>How often metrics are exported; 0 disables them.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>So many requests a second are traced at most though no client has asked.</summary>
+    /// <summary>The maximum number of requests per second that are traced without a client asking for it.</summary>
     public int TracesPerSecond { get; init; } = 1;
 }

@@ -3,7 +3,7 @@ using Coterie.Server.Cql.Tracing;
 
 namespace Coterie.Host.Telemetry;
 
-/// <summary>Traces between who answers requests and who sends what is known of them. What comes faster than it can be sent is dropped.</summary>
+/// <summary>A bounded queue of traces between request handling and the exporter. Traces are dropped when it is full.</summary>
 internal sealed class TraceQueue(int perSecond) : ITraceListener
 {
     private const int WaitingMax = 1_000;
@@ -14,7 +14,7 @@ internal sealed class TraceQueue(int perSecond) : ITraceListener
 
     public void Ended(Trace trace) => _traces.Writer.TryWrite(trace);
 
-    /// <summary>Until <see cref="End"/>, and then those that are left.</summary>
+    /// <summary>Yields traces until <see cref="End"/> has been called and the queue is empty.</summary>
     public IAsyncEnumerable<Trace> All() => _traces.Reader.ReadAllAsync();
 
     public void End() => _traces.Writer.TryComplete();

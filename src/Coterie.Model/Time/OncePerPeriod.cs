@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Coterie.Model.Time;
 
-/// <summary>Picks what is worth a line in a log: the first of its kind in each period, and only so many kinds.</summary>
+/// <summary>Rate-limits log lines: admits the first event of each kind per period, up to a maximum number of kinds.</summary>
 public sealed class OncePerPeriod<TKind>(TimeSpan length, int kindsMax, TimeProvider time)
     where TKind : notnull
 {

@@ -11,19 +11,19 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.Host.Admin.Access;
 
 /// <summary>
-/// Whether who asks may, before anything else of a request is looked at than its line and its headers. A role shows its name and password with each request (Basic, RFC 7617): there is no session, so no page of
-/// another site can use one.
+/// Authorizes an admin request from its request line and headers alone, before the body is read. A role sends its name and password with
+/// each request (Basic, RFC 7617), so there is no session for a cross-site page to exploit.
 /// </summary>
-/// <param name="logins">Null: this node does not know the roles yet.</param>
-/// <param name="needsLogin">Else who reaches an address may do all that it offers.</param>
-/// <param name="isLocal">Only who is on this machine reaches the address.</param>
-/// <param name="file">Has the secret of who may say for whom it asks.</param>
-/// <param name="metricsToken">Lets programs read the metrics; null: none does.</param>
+/// <param name="logins">Returns the login service, or null if this node has not loaded the roles yet.</param>
+/// <param name="needsLogin">If false, any caller that reaches the address may use everything it offers.</param>
+/// <param name="isLocal">True if the address is reachable only from this machine.</param>
+/// <param name="file">Holds the secret that lets a proxy state which client address it forwards for.</param>
+/// <param name="metricsToken">The bearer token that lets programs read the metrics, or null if there is none.</param>
 internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> metadata, bool needsLogin, bool isLocal, OperatorFile? file, string? metricsToken)
 {
     private readonly byte[]? _bearer = metricsToken is null ? null : Encoding.UTF8.GetBytes($"Bearer {metricsToken}");
 
-    /// <returns>Who asks, if that was shown and is known; and why it is refused.</returns>
+    /// <returns>The authenticated role, if any, and the error response if the request is denied.</returns>
     public async ValueTask<(RoleAuthority? By, AdminAnswer? Refusal)> AdmitAsync(HttpContext context, AdminNeed need)
     {
         if (need == AdminNeed.Presence && !isLocal)
@@ -40,7 +40,9 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
         {
             return isLocal && need is AdminNeed.Metrics or AdminNeed.Watching or AdminNeed.LoginOrPresence
                 ? default
-                : Refused(StatusCodes.Status401Unauthorized, need == AdminNeed.Metrics ? "Metrics require the token, a user's certificate, or a role's name and password." : "This requires a role's name and password.");
+                : Refused(StatusCodes.Status401Unauthorized, need == AdminNeed.Metrics
+                    ? "Metrics require the token, a user's certificate, or a role's name and password."
+                    : "This requires a role's name and password.");
         }
 
         if (logins() is not { } doors)
@@ -73,7 +75,10 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
 
     private static AdminAnswer Text(int status, string reason) => new(status, AdminAnswer.PlainText, $"{reason}\n");
 
-    /// <summary>Whoever has the token, or the certificate of a user: the connection took no other. With neither of them asked for, and no login, it is anybody.</summary>
+    /// <summary>
+    /// Whether the caller may read metrics: it has the token or a client certificate (the connection accepts only user certificates). If no
+    /// token is configured and login is off, every caller may.
+    /// </summary>
     private bool IsWatcher(HttpContext context) =>
         context.Connection.ClientCertificate is not null
         || (_bearer is null ? !needsLogin : CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(context.Request.Headers.Authorization.ToString()), _bearer));

@@ -2,41 +2,41 @@ using Coterie.Host.Admin.AccessKeys;
 
 namespace Coterie.Host.Admin.Access;
 
-/// <summary>What it takes to be answered at the admin address, where clients must log in.</summary>
+/// <summary>The authorization that an admin path requires when authentication is on.</summary>
 internal enum AdminNeed
 {
-    /// <summary>Everybody is told.</summary>
+    /// <summary>Open to every caller.</summary>
     Nothing,
 
-    /// <summary>To be on this machine, the token or a certificate of a user, or to log in.</summary>
+    /// <summary>Requires a local connection, the metrics token, a user certificate or a login.</summary>
     Metrics,
 
-    /// <summary>To be on this machine, or to log in.</summary>
+    /// <summary>Requires a local connection or a login.</summary>
     Watching,
 
-    /// <summary>To log in.</summary>
+    /// <summary>Requires a login.</summary>
     Login,
 
-    /// <summary>The permission to read the table that is asked about.</summary>
+    /// <summary>Requires permission to read the requested table.</summary>
     Reading,
 
-    /// <summary>A superuser.</summary>
+    /// <summary>Requires a superuser.</summary>
     Operating,
 
-    /// <summary>To be on this machine, whoever it is: the answer asks for a secret of its own.</summary>
+    /// <summary>Requires a local connection but no login; the handler checks a secret of its own.</summary>
     Presence,
 
-    /// <summary>To log in, or to be on this machine. The answer itself decides who may, asks for a secret in the place of a login, and tells the auditor.</summary>
+    /// <summary>Requires a login or a local connection. The handler does the authorization (by login or secret) and auditing.</summary>
     LoginOrPresence,
 }
 
-/// <summary>Which path needs what.</summary>
+/// <summary>Maps admin paths to the authorization they require.</summary>
 public static class AdminNeeds
 {
-    /// <summary>Answers with a <see cref="SelfReport"/>.</summary>
+    /// <summary>The path that returns a <see cref="SelfReport"/>.</summary>
     public const string Self = "/api/self";
 
-    /// <summary>What nobody has said the need of is for superusers.</summary>
+    /// <summary>Returns the authorization that a path requires. Unlisted paths require a superuser.</summary>
     internal static AdminNeed Of(string path) => path switch
     {
         "/healthz" or "/readyz" => AdminNeed.Nothing,
@@ -47,7 +47,7 @@ public static class AdminNeeds
         "/role" => AdminNeed.Presence,
         AccessKeyPaths.Create or AccessKeyPaths.List or AccessKeyPaths.Revoke => AdminNeed.LoginOrPresence,
 
-        // Keys of partitions are data.
+        // This path reveals partition keys, which are user data.
         "/api/partitions" => AdminNeed.Operating,
         _ => AdminNeed.Operating,
     };

@@ -5,21 +5,21 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.Host.Admin.Access;
 
 /// <summary>
-/// The address of whom a console asks for, so that passwords are braked and noted by whoever tries them, and not by the console. Believed of who can read the node's data directory: any other program on the machine could otherwise
-/// try passwords under as many addresses as it likes.
+/// The client address that a console forwards, so that login attempts are throttled and logged per client, not per console. It is trusted
+/// only with the secret from the node's data directory; otherwise any local program could guess passwords under any number of addresses.
 /// </summary>
-/// <param name="From">Of the browser.</param>
-/// <param name="Secret">Of the node that is asked.</param>
+/// <param name="From">The browser's address.</param>
+/// <param name="Secret">The secret from the target node's data directory.</param>
 public sealed record AskedFor(IPAddress From, string Secret)
 {
     internal const string Header = "Coterie-Asked-For";
 
     internal string Text => $"{From} {Secret}";
 
-    /// <returns>Null: the request says nothing of the kind that can be believed.</returns>
+    /// <returns>The forwarded address, or null if the request has no such header with a valid secret.</returns>
     internal static IPAddress? Read(HttpRequest request, OperatorFile file) =>
         request.Headers[Header].ToString().Split(' ') is [var from, var secret] && file.IsShown(secret) && IPAddress.TryParse(from, out var address) ? address : null;
 
-    /// <summary>A record would print the secret.</summary>
+    /// <summary>Omits the secret, which a record's default ToString would print.</summary>
     public override string ToString() => $"{From}";
 }

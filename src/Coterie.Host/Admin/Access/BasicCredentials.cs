@@ -5,17 +5,18 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin.Access;
 
-/// <summary>The name and the password of a role, as a program shows them with each request (RFC 7617). A name with a colon cannot be shown.</summary>
+/// <summary>Encodes a role's name and password for HTTP Basic authentication (RFC 7617). Names cannot contain a colon.</summary>
 public static class BasicCredentials
 {
     private const string Scheme = "Basic";
 
     public static AuthenticationHeaderValue Header(CqlCredentials credentials) => new(Scheme, Convert.ToBase64String(Encoding.UTF8.GetBytes($"{credentials.User}:{credentials.Password}")));
 
-    /// <returns>Null: none are shown.</returns>
+    /// <returns>The credentials, or null if the request has none.</returns>
     public static CqlCredentials? Read(HttpRequest request)
     {
-        if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out var shown) || shown is not { Parameter: { } encoded } || !shown.Scheme.Equals(Scheme, StringComparison.OrdinalIgnoreCase))
+        if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out var shown)
+            || shown is not { Parameter: { } encoded } || !shown.Scheme.Equals(Scheme, StringComparison.OrdinalIgnoreCase))
         {
             return null;
         }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Host.Admin.AccessKeys;
 
-/// <summary>Where an <see cref="AccessKeyRequest"/> is posted.</summary>
+/// <summary>The paths to which an <see cref="AccessKeyRequest"/> is posted.</summary>
 public static class AccessKeyPaths
 {
     public const string Create = "/access-keys/create";
@@ -10,27 +10,27 @@ public static class AccessKeyPaths
     public const string Revoke = "/access-keys/revoke";
 }
 
-/// <param name="Role">Whose key is to be created, or whose keys are to be listed; a list without it has all that the caller may see.</param>
-/// <param name="Id">Of the key that is to be revoked.</param>
-/// <param name="Secret">Of the node's data directory, in the place of a login.</param>
+/// <param name="Role">The role whose key to create or whose keys to list. If null, all keys visible to the caller are listed.</param>
+/// <param name="Id">The id of the key to revoke.</param>
+/// <param name="Secret">The secret from the node's data directory, used instead of a login.</param>
 public sealed record AccessKeyRequest(string? Role = null, string? Id = null, string? Secret = null)
 {
-    /// <summary>A record would print the secret.</summary>
+    /// <summary>Omits the secret, which a record's default ToString would print.</summary>
     public override string ToString() => $"{Role}{Id}";
 }
 
-/// <summary>The only time that the secret is told.</summary>
-/// <param name="Warning">Which nodes have not heard of it yet; null: all have.</param>
+/// <summary>A newly created access key. This is the only time that its secret is returned.</summary>
+/// <param name="Warning">Names the nodes that do not have the key yet. Null if all do.</param>
 public sealed record CreatedAccessKey(string Id, string Secret, string? Warning)
 {
-    /// <summary>A record would print the secret.</summary>
+    /// <summary>Omits the secret, which a record's default ToString would print.</summary>
     public override string ToString() => Id;
 }
 
-/// <param name="Warning">Which nodes have not heard of it yet, and still accept the key; null: all have.</param>
+/// <param name="Warning">Names the nodes that have not applied the revocation and still accept the key. Null if all have.</param>
 public sealed record RevokedAccessKey(string Role, string? Warning);
 
-/// <param name="Problem">Why the node that was asked would not accept it; null: it would.</param>
+/// <param name="Problem">Why the responding node would reject the key, or null if it would accept it.</param>
 public sealed record AccessKeyReport(string Id, string Role, DateTimeOffset CreatedAt, string? Problem);
 
 public sealed record AccessKeysReport(IReadOnlyList<AccessKeyReport> Keys);

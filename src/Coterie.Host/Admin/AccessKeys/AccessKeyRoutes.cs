@@ -13,11 +13,14 @@ using Coterie.Server.Access;
 
 namespace Coterie.Host.Admin.AccessKeys;
 
-/// <summary>Creates, lists and revokes the access keys of a role, for whoever could set its password: the role itself, a role with ALTER on it, or who can read the node's data directory.</summary>
-/// <param name="keyFile">Null: this node has none, and creates no keys.</param>
+/// <summary>
+/// Manages a role's access keys for callers that could set its password: the role itself, a role with ALTER on it, or a reader of the
+/// node's data directory.
+/// </summary>
+/// <param name="keyFile">Null if this node has no key file, in which case it creates no keys.</param>
 internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFile? keyFile, IAuditLog audit, TimeProvider time)
 {
-    // Ids and secrets are as long as Amazon's, and have nothing that a shell or a URL would change.
+    // Ids and secrets are as long as Amazon's, and use no characters that need escaping in a shell or URL.
     private const string IdLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private const string SecretLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private const string IdPrefix = "CK";
@@ -100,7 +103,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
             new RevokeAccessKey(owner.Name, id), caller, $"coterie access-key revoke {id}", warning => Json(new RevokedAccessKey(owner.Name, warning), AccessKeyJson.Default.RevokedAccessKey));
     }
 
-    /// <param name="done">Given the warning about nodes that have not heard of it.</param>
+    /// <param name="done">Builds the response, given the warning about nodes that have not applied the change yet.</param>
     private async ValueTask<AdminAnswer> ChangeAsync(RoleChange change, AdminCaller caller, string noted, Func<string?, AdminAnswer> done)
     {
         try
@@ -126,13 +129,13 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
         : keyFile.Open(key) is null ? $"sealed with another {KeyFile.Setting} than this node's"
         : null;
 
-    /// <summary>Permission comes first, so that nobody learns here which roles there are.</summary>
+    /// <summary>Checks the permission before the role's existence, so that callers cannot discover which roles exist.</summary>
     private AdminAnswer? RoleProblem(ClusterMetadata metadata, AdminCaller caller, string role) =>
         !MayAlter(caller, role) ? Refuse(caller, $"{caller.By!.Name} has no ALTER permission on {Resource.OfRole(Quoted.Of(role))} or any of its parents")
         : !metadata.Roles.ContainsKey(role) ? Text(404, $"there is no role {Quoted.Of(role)}")
         : null;
 
-    /// <summary>Who has come this far without a login has shown the secret.</summary>
+    /// <summary>Whether the caller may alter the role. A caller without a login has already presented the secret.</summary>
     private static bool MayAlter(AdminCaller caller, string role) => caller.By is not { } by || by.Name == role || by.Has(Permissions.Alter, Resource.OfRole(role));
 
     private AdminAnswer Refuse(AdminCaller caller, string reason)

@@ -2,14 +2,14 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Host.Admin.Drops;
 
-/// <summary>What was dropped or truncated and can come back, the last first.</summary>
+/// <summary>The dropped or truncated data that can still be restored, newest first.</summary>
 public sealed record DropsReport(IReadOnlyList<DropReport> Dropped);
 
-/// <param name="Name">By which it can be told from others that had the same: <c>shop.orders@17</c>.</param>
-/// <param name="What">A table, rows or a keyspace.</param>
-/// <param name="Goes">When its time is over.</param>
-/// <param name="Tables">How many it has.</param>
-/// <param name="Bytes">About what it takes on the node that answers.</param>
+/// <param name="Name">A name that distinguishes it from earlier drops of the same name: <c>shop.orders@17</c>.</param>
+/// <param name="What">Whether it is a table, a table's truncated rows or a keyspace.</param>
+/// <param name="Goes">When its retention period ends.</param>
+/// <param name="Tables">The number of tables it contains.</param>
+/// <param name="Bytes">Its approximate size on the responding node.</param>
 public sealed record DropReport(string Name, DroppedKind What, DateTimeOffset Dropped, DateTimeOffset Goes, int Tables, long Bytes);
 
 [JsonConverter(typeof(JsonStringEnumConverter<DroppedKind>))]
@@ -18,21 +18,21 @@ public enum DroppedKind
     Keyspace,
     Table,
 
-    /// <summary>What a table had before TRUNCATE.</summary>
+    /// <summary>A table's rows from before a TRUNCATE.</summary>
     Rows,
 }
 
-/// <summary>The body of a POST to <c>/undrop</c>: it comes back, or goes for good.</summary>
-/// <param name="Name">Of a keyspace, or of a table with its keyspace; as it was, which means the last of that name, or as the list has it.</param>
-/// <param name="As">The new name; null: the one that it had.</param>
-/// <param name="Forget">It goes now.</param>
+/// <summary>The body of a POST to <c>/undrop</c>, which restores dropped data or deletes it permanently.</summary>
+/// <param name="Name">A keyspace or qualified table name: either as listed, or the original name, meaning its latest drop.</param>
+/// <param name="As">The name to restore it under, or null for its original name.</param>
+/// <param name="Forget">True to delete it permanently instead of restoring it.</param>
 public sealed record UndropRequest(string Name, string? As = null, bool Forget = false);
 
-/// <param name="Name">As the list had it.</param>
-/// <param name="As">What it is called now; null: it is gone.</param>
+/// <param name="Name">The name under which it was listed.</param>
+/// <param name="As">Its name after restoring, or null if it was permanently deleted.</param>
 public sealed record UndropAnswer(string Name, string? As);
 
-/// <summary>The JSON of what was dropped: what is asked for must be understood whole.</summary>
+/// <summary>The JSON context for dropped data. Parsing is strict, so that no option is silently ignored.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

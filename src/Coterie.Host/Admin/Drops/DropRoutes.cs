@@ -11,8 +11,8 @@ using Coterie.Storage;
 
 namespace Coterie.Host.Admin.Drops;
 
-/// <summary>Lists what was dropped or truncated, and brings it back.</summary>
-/// <param name="keepFor">How long it can come back.</param>
+/// <summary>Lists and restores dropped or truncated data.</summary>
+/// <param name="keepFor">How long dropped data can be restored.</param>
 internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSpan keepFor)
 {
     private const int NamedMax = 5;
@@ -53,8 +53,8 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         return change is null ? Text(400, "a keyspace needs a keyspace name, not a table name") : await ChangeAsync(changer, thing, change, name);
     }
 
-    /// <param name="to">The new name, of a table with or without its keyspace's; null: the one that it had.</param>
-    /// <returns>What is to be changed, and the whole new name; null: no keyspace can have it.</returns>
+    /// <param name="to">The new name (for a table, optionally with its keyspace), or null for the original name.</param>
+    /// <returns>The metadata change and the full new name. The change is null if a keyspace is given a table's name.</returns>
     internal static (DropChange? Change, string Name) Undropping(ClusterMetadata metadata, DroppedName dropped, string? to, Guid id)
     {
         var keyspace = DroppedNames.Original(dropped.Keyspace);
@@ -68,11 +68,12 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         return (new UndropTable(dropped, toKeyspace, name, id), $"{toKeyspace}.{name}");
     }
 
-    /// <summary>Nothing is guessed: what is forgotten is gone for good.</summary>
+    /// <summary>Suggests commands for similar names instead of guessing one, because --forget is irreversible.</summary>
     private static string WhatToType(UndropRequest request, IReadOnlyList<DroppedName> like)
     {
         var commands = like.Take(NamedMax).Select(name => $"coterie undrop {name}{(request.Forget ? " --forget" : "")}");
-        return $"the list has no {request.Name}; specify which one: {string.Join(", or ", commands)}{(like.Count > NamedMax ? $", or one of {like.Count - NamedMax} more that coterie undrop lists" : "")}";
+        return $"the list has no {request.Name}; specify which one: {string.Join(", or ", commands)}"
+            + $"{(like.Count > NamedMax ? $", or one of {like.Count - NamedMax} more that coterie undrop lists" : "")}";
     }
 
     private static async Task<AdminAnswer> ChangeAsync(IMetadataChanger changer, DroppedThing thing, DropChange change, string? name)
@@ -84,7 +85,8 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
             {
                 ChangeRefusal.None => new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new UndropAnswer(thing.Name.ToString(), name), DropJson.Default.UndropAnswer)),
                 ChangeRefusal.TableExists => Text(409, $"{outcome.Message}: give another name with --as"),
-                ChangeRefusal.KeyspaceExists => Text(409, $"{outcome.Message}: give another name with --as {(thing.Name.Table is null ? "KEYSPACE" : "KEYSPACE.TABLE, since the table's own keyspace was dropped with it")}"),
+                ChangeRefusal.KeyspaceExists => Text(409, $"{outcome.Message}: give another name with --as "
+                    + (thing.Name.Table is null ? "KEYSPACE" : "KEYSPACE.TABLE, since the table's own keyspace was dropped with it")),
                 _ => Text(409, outcome.Message),
             };
         }

@@ -3,42 +3,42 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Host.Admin.History;
 
-/// <summary><c>/api/history</c>: what an operator looks at first, for the last quarter of an hour or since the node started.</summary>
-/// <param name="PeriodSeconds">Between two samples, while the node runs.</param>
-/// <param name="Samples">The oldest first.</param>
+/// <summary>The response of <c>/api/history</c>: key metrics for the last 15 minutes, or since the node started.</summary>
+/// <param name="PeriodSeconds">The interval between samples while the node runs.</param>
+/// <param name="Samples">The samples, oldest first.</param>
 public sealed record HistoryReport(double PeriodSeconds, IReadOnlyList<HistorySample> Samples)
 {
     public const string Path = "/api/history";
 
-    /// <summary>How far back it goes.</summary>
+    /// <summary>How far back the history goes.</summary>
     public static TimeSpan Reach { get; } = TimeSpan.FromMinutes(15);
 }
 
-/// <summary>Rates and latencies cover the time since the sample before. The rest is as it was at that moment.</summary>
+/// <summary>One sample. Rates and latencies cover the time since the previous sample; other values are instantaneous.</summary>
 public sealed record HistorySample
 {
-    /// <summary>An age and not a time of day, so that a clock that is off does not move it.</summary>
+    /// <summary>The sample's age. Unlike a time of day, it is not affected by a wrong clock.</summary>
     public double SecondsAgo { get; init; }
 
     public double RequestsPerSecond { get; init; }
 
     public double ErrorsPerSecond { get; init; }
 
-    /// <summary>Null: nobody read.</summary>
+    /// <summary>Read latency, or null if there were no reads.</summary>
     public HistoryLatency? Reads { get; init; }
 
-    /// <summary>Null: nobody wrote.</summary>
+    /// <summary>Write latency, or null if there were no writes.</summary>
     public HistoryLatency? Writes { get; init; }
 
-    /// <summary>Kept by this node for all others.</summary>
+    /// <summary>The number of hints that this node stores for all other nodes.</summary>
     public long HintsWaiting { get; init; }
 
     public long DiskBytes { get; init; }
 
-    /// <summary>Of the pairs of replicas that this node compares and has found equal, the one that lags most; null: there is none.</summary>
+    /// <summary>The longest time since one of this node's replica pairs was last found equal. Null if none has been.</summary>
     public double? SecondsSinceEqual { get; init; }
 
-    /// <summary>Pairs that it has not found equal since it started.</summary>
+    /// <summary>The number of replica pairs that this node has not found equal since it started.</summary>
     public int PairsNeverEqual { get; init; }
 }
 

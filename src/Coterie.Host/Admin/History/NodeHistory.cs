@@ -7,10 +7,10 @@ using Coterie.Server;
 namespace Coterie.Host.Admin.History;
 
 /// <summary>
-/// Keeps a few numbers of the last quarter of an hour in memory: an operator looks after something went wrong, and nobody was asking then.
-/// It samples on the common beat, so it wakes no node that rests.
+/// Keeps key metrics of the last 15 minutes in memory, so that an operator can look back at an incident that nothing was monitoring. It
+/// samples on the shared timer tick, so it does not wake an idle node.
 /// </summary>
-/// <param name="read">Called by one thread at a time.</param>
+/// <param name="read">Reads the node's counters. Called by one thread at a time.</param>
 internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : BackgroundLoop
 {
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
@@ -31,7 +31,7 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
         }
     }
 
-    /// <summary>The first reading makes no sample: it is what the next one is measured from.</summary>
+    /// <summary>Records a sample. The first reading produces none; it is only the baseline for the next.</summary>
     internal void Sample()
     {
         var now = (At: time.GetTimestamp(), Reading: read());

@@ -4,10 +4,10 @@ using Coterie.Storage;
 
 namespace Coterie.Host.Admin.History;
 
-/// <summary>Reads from a node's counters what its history is made of.</summary>
+/// <summary>Reads the node counters from which its history is built.</summary>
 internal sealed class NodeReader(CoterieNode node, IStorageEngine engine, TimeProvider time)
 {
-    /// <summary>Listing pairs of replicas is the one thing here that grows with the schema: for each so many, a reading repeats the one before.</summary>
+    /// <summary>Listing replica pairs gets slower as the schema grows, so the list is reused once more per this many pairs.</summary>
     private const int PairsPerReading = 200;
     private const int RepeatsMax = 5;
 
@@ -45,7 +45,7 @@ internal sealed class NodeReader(CoterieNode node, IStorageEngine engine, TimePr
     }
 }
 
-/// <summary>A node at one moment. Requests, errors and the buckets of <see cref="RequestLatencies"/> count from its start.</summary>
+/// <summary>A snapshot of a node's counters. Requests, errors and <see cref="RequestLatencies"/> buckets are cumulative.</summary>
 internal sealed record NodeReading
 {
     public long Requests { get; init; }

@@ -2,21 +2,21 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Host.Admin.Partitions;
 
-/// <summary><c>/api/partitions</c>: what stands out on the node that is asked, the worst of each kind first.</summary>
-/// <param name="Hot">Partitions that took a tenth or more of its requests, in the last hour.</param>
-/// <param name="Huge">Partitions over the limit, when sizes were last looked at.</param>
-/// <param name="Deleted">Reads that passed over many deleted rows, in the last hour.</param>
+/// <summary>The response of <c>/api/partitions</c>: the responding node's outlier partitions, worst first in each list.</summary>
+/// <param name="Hot">Partitions that received a tenth or more of the node's requests at some time in the last hour.</param>
+/// <param name="Huge">Partitions that exceeded the size limit at the last size check.</param>
+/// <param name="Deleted">Reads in the last hour that skipped many deleted rows.</param>
 public sealed record PartitionsReport(IReadOnlyList<HotPartition> Hot, IReadOnlyList<HugePartition> Huge, IReadOnlyList<DeletedRowsRead> Deleted);
 
-/// <param name="Share">Of the node's requests, from 0 to 1.</param>
-/// <param name="SeenAt">The last time that it was so.</param>
+/// <param name="Share">The partition's fraction of the node's requests, from 0 to 1.</param>
+/// <param name="SeenAt">When the partition was last seen to be hot.</param>
 public sealed record HotPartition(string Keyspace, string Table, string Key, long RequestsPerSecond, double Share, DateTimeOffset SeenAt);
 
-/// <param name="Bytes">As they lie on the disk.</param>
+/// <param name="Bytes">The partition's size on disk.</param>
 public sealed record HugePartition(string Keyspace, string Table, string Key, long Bytes, DateTimeOffset SeenAt);
 
-/// <param name="Key">Of the partition that was read; empty: there were several.</param>
-/// <param name="Rows">That the last such read has passed over.</param>
+/// <param name="Key">The key of the partition that was read. Empty if the read covered several.</param>
+/// <param name="Rows">The number of deleted rows that the latest such read skipped.</param>
 public sealed record DeletedRowsRead(string Keyspace, string Table, string Key, long Rows, DateTimeOffset SeenAt);
 
 [JsonSourceGenerationOptions(System.Text.Json.JsonSerializerDefaults.Web)]

@@ -10,14 +10,14 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.Host.Admin.Peers;
 
 /// <summary>
-/// Passes on what is asked of another node, below <c>/nodes/ID</c>, over the connection that the two have. So any node answers for the whole cluster, and
-/// an admin address need not be reached from another machine.
+/// Forwards admin requests under <c>/nodes/ID</c> to that node over the peer connection. Any node can therefore answer for the whole
+/// cluster, and admin addresses need not be reachable from other machines.
 /// </summary>
 internal sealed class PeerDesk(Func<ClusterMetadata> metadata, Func<IMessenger?> messenger)
 {
     public static string PathOf(string id) => $"/nodes/{id}";
 
-    /// <summary>Takes apart what <see cref="PathOf"/> begins.</summary>
+    /// <summary>Splits a path that starts with <see cref="PathOf"/> into the node id and the rest.</summary>
     public static bool TryRead(string path, out NodeId peer, [NotNullWhen(true)] out string? rest)
     {
         var start = PathOf("").Length;
@@ -32,7 +32,7 @@ internal sealed class PeerDesk(Func<ClusterMetadata> metadata, Func<IMessenger?>
         return true;
     }
 
-    /// <param name="patience">For its answer.</param>
+    /// <param name="patience">How long to wait for the peer's reply.</param>
     public async ValueTask<AdminAnswer> AskAsync(NodeId peer, string path, ReadOnlyMemory<byte> body, TimeSpan patience, CancellationToken cancellationToken)
     {
         if (!PeerQuestions.Allows(path))
@@ -51,7 +51,10 @@ internal sealed class PeerDesk(Func<ClusterMetadata> metadata, Func<IMessenger?>
         return reply.Status switch
         {
             ReplyStatus.Ok => Answer(peer, reply.Body),
-            ReplyStatus.Failed => Text(StatusCodes.Status501NotImplemented, $"{known.CqlAddress} runs an earlier version, which other nodes cannot query: it answers at its admin address {known.AdminAddress} only"),
+            ReplyStatus.Failed => Text(
+                StatusCodes.Status501NotImplemented,
+                $"{known.CqlAddress} runs an earlier version, which other nodes cannot query: "
+                + $"it answers at its admin address {known.AdminAddress} only"),
             ReplyStatus.Overloaded => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} is too busy to answer"),
             ReplyStatus.Unreachable or ReplyStatus.Lost => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} cannot be reached at {known.PeerAddress}"),
             _ => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} did not answer in time"),

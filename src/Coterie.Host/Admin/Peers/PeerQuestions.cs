@@ -7,18 +7,20 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin.Peers;
 
-/// <summary>Answers what other nodes ask of this one, from the desk that its admin address answers from.</summary>
-/// <remarks>Made before the node, which hands it the questions, and opened after it, whose answers they are.</remarks>
+/// <summary>Handles admin requests forwarded by peers, using the same endpoints as the local admin address.</summary>
+/// <remarks>Created before the node, which routes requests to it, and opened afterwards, as the endpoints need the node.</remarks>
 internal sealed class PeerQuestions : IRequestHandler, IAsyncDisposable
 {
     private const int AtOnceMax = 16;
 
     /// <summary>
-    /// What the commands and pages about a whole cluster need. Nothing else: what is done to a node in a lab, and what any node can do for all, is asked for at an admin address.
+    /// The paths that peers may call: only those needed by cluster-wide commands and console pages. Lab actions, and actions that any node
+    /// can perform for the whole cluster, must be requested at an admin address.
     /// </summary>
     private static readonly string[] Allowed =
     [
-        "/accept-loss", "/api/history", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status", PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, "/metrics", "/repair", "/snapshot", "/snapshot/clear",
+        "/accept-loss", "/api/history", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
+        PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, "/metrics", "/repair", "/snapshot", "/snapshot/clear",
     ];
 
     private readonly SemaphoreSlim _room = new(AtOnceMax);
@@ -40,7 +42,7 @@ internal sealed class PeerQuestions : IRequestHandler, IAsyncDisposable
             return;
         }
 
-        // Elsewhere: some answers take a while, and this thread has other requests to receive. The stop waits for them.
+        // Run on the thread pool: some handlers are slow, and this thread must keep receiving. Disposal waits for them.
         var reply = request.Reply;
         _ = Task.Run(() => AnswerAsync(desk, question, reply));
     }
@@ -65,7 +67,7 @@ internal sealed class PeerQuestions : IRequestHandler, IAsyncDisposable
         }
         catch (Exception)
         {
-            // The edge of a request: whoever asked is told that there is no answer, and the next one is served.
+            // Request boundary: report the failure to the sender and keep serving.
             status = ReplyStatus.Overloaded;
             answer.ResetWrittenCount();
         }

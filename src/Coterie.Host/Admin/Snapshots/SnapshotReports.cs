@@ -2,18 +2,17 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Host.Admin.Snapshots;
 
-/// <summary>Asks for a snapshot of this node's store, or for the end of one.</summary>
+/// <summary>A request to take or clear a snapshot of this node's store.</summary>
 public sealed record SnapshotRequest(string Name);
 
-/// <param name="Made">When.</param>
-/// <param name="Bytes">All that is in it.</param>
-/// <param name="HeldBytes">What the store has no use for any more.</param>
+/// <param name="Bytes">The snapshot's total size.</param>
+/// <param name="HeldBytes">The size of the files that only snapshots still use, and the store does not.</param>
 public sealed record SnapshotReport(string Name, DateTimeOffset Made, long Bytes, long HeldBytes);
 
-/// <summary>The oldest first.</summary>
+/// <summary>A node's snapshots, oldest first.</summary>
 public sealed record SnapshotsReport(IReadOnlyList<SnapshotReport> Snapshots);
 
-/// <summary>The JSON of snapshots: what is asked for must be understood whole.</summary>
+/// <summary>The JSON context for snapshots. Parsing is strict, so that no option is silently ignored.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

@@ -5,7 +5,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Admin.Snapshots;
 
-/// <summary>Lists, takes and clears snapshots of this node's store. They are the store's alone, so a node that is not serving has them too.</summary>
+/// <summary>Lists, takes and clears snapshots. They need only the store, so they also work on a node that is not serving.</summary>
 internal sealed class SnapshotRoutes(RocksEngine engine)
 {
     public void AddTo(IDictionary<string, AdminRoute> routes, IDictionary<string, AdminJob> jobs)

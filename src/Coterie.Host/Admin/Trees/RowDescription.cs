@@ -12,13 +12,13 @@ using Coterie.Protocol;
 
 namespace Coterie.Host.Admin.Trees;
 
-/// <summary>Stored keys and rows in words: by the table's columns, each cell with its timestamp, tombstones too. Pure.</summary>
+/// <summary>Formats stored keys and rows for display: by column, with each cell's timestamp, including tombstones. Pure.</summary>
 internal static class RowDescription
 {
     public const int CellsMax = 100;
     public const int TextMax = 300;
 
-    /// <exception cref="MalformedDataException">Not a key of the table.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a key of the table.</exception>
     public static string KeyOf(TableSchema table, byte[] key)
     {
         var partition = new ArrayBufferWriter<byte>();
@@ -39,7 +39,7 @@ internal static class RowDescription
         });
     }
 
-    /// <exception cref="MalformedDataException">Not a row.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a valid row.</exception>
     public static RowVersionReport VersionOf(TableSchema table, byte[] key, byte[] row)
     {
         var cells = new List<RowCellReport>();
@@ -95,7 +95,9 @@ internal static class RowDescription
         MapType map => Cell(Cut($"{name}[{Value(map.Key, reader.ElementKey)}]"), map.Value, reader.Cell),
         SetType set => Cell(Cut($"{name}: {Value(set.Element, reader.ElementKey)}"), null, reader.Cell),
         ListType list => Cell($"{name}[…]", list.Element, reader.Cell),
-        UserType user when BinaryPrimitives.ReadUInt16BigEndian(reader.ElementKey) is var place && place < user.Fields.Length => Cell(Cut($"{name}.{user.Fields[place].Name}"), user.Fields[place].Type, reader.Cell),
+        UserType user when BinaryPrimitives.ReadUInt16BigEndian(reader.ElementKey) is var place
+            && place < user.Fields.Length =>
+            Cell(Cut($"{name}.{user.Fields[place].Name}"), user.Fields[place].Type, reader.Cell),
         _ => Cell(Cut($"{name}[0x{Convert.ToHexStringLower(reader.ElementKey)}]"), null, reader.Cell),
     };
 

@@ -11,15 +11,15 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin.Trees;
 
-/// <summary>What a query string asks about trees, checked against the metadata. Pure.</summary>
-/// <param name="Table">It has trees.</param>
-/// <param name="Groups">Of its replicas.</param>
+/// <summary>A Merkle tree query, parsed from a query string and validated against the metadata. Pure.</summary>
+/// <param name="Table">A leaderless table, which therefore has Merkle trees.</param>
+/// <param name="Groups">The table's replica groups.</param>
 internal sealed record TreeQuestion(TableSchema Table, ImmutableArray<ReplicaGroup> Groups)
 {
-    /// <summary>Hex digits of a key in a query string: what fits into a request line twice.</summary>
+    /// <summary>The maximum hex digits of a key in a query string, chosen so that two keys fit in a request line.</summary>
     public const int HexMax = 3_000;
 
-    /// <returns>The question; or why there is none, and the status of that answer.</returns>
+    /// <returns>The parsed query, or null and the error response.</returns>
     public static (TreeQuestion? Question, AdminAnswer Refusal) Of(IQueryCollection query, ClusterMetadata metadata, string datacenter)
     {
         var (keyspace, table) = (query["keyspace"].ToString(), query["table"].ToString());
@@ -43,7 +43,7 @@ internal sealed record TreeQuestion(TableSchema Table, ImmutableArray<ReplicaGro
         return (new TreeQuestion(metadata.Table(keyspace, table)!, map.Groups), default);
     }
 
-    /// <summary>Every two nodes that share ranges, the lesser id first.</summary>
+    /// <summary>Returns every pair of nodes that share ranges, with the lower id first.</summary>
     public IReadOnlyList<TreePairReport> Pairs() =>
     [
         .. from @group in Groups
@@ -55,7 +55,7 @@ internal sealed record TreeQuestion(TableSchema Table, ImmutableArray<ReplicaGro
            select new TreePairReport(pair.Key.left.ToString(), pair.Key.right.ToString(), pair.Sum(static one => one.Ranges.Length)),
     ];
 
-    /// <summary>The two nodes, and what they share; null: the query names no such two.</summary>
+    /// <summary>Returns the query's two nodes and their shared ranges, or null unless it names two nodes that share some.</summary>
     public (NodeId Left, NodeId Right, IReadOnlyList<TokenSpan> Shared)? Pair(IQueryCollection query)
     {
         if (!Guid.TryParse(query["left"], out var one) || !Guid.TryParse(query["right"], out var other) || one == other)
@@ -69,7 +69,7 @@ internal sealed record TreeQuestion(TableSchema Table, ImmutableArray<ReplicaGro
         return shared.Count == 0 ? null : (left, right, shared);
     }
 
-    /// <summary>The range from lower to upper; all of the table where the query has neither; null: that is no range of it.</summary>
+    /// <summary>Returns the key range from <c>lower</c> to <c>upper</c> (by default the whole table), or null if it is invalid.</summary>
     public static KeyRange? Range(IQueryCollection query, KeyRange whole)
     {
         if (query["lower"].Count == 0 && query["upper"].Count == 0)
@@ -84,7 +84,8 @@ internal sealed record TreeQuestion(TableSchema Table, ImmutableArray<ReplicaGro
     }
 
     /// <summary>
-    /// The key of a row: key in the engine's form, or, where a partition is one row, the partition key that the driver would route by; null: that is none of the table's.
+    /// Returns a row's storage key, from the parameter <c>key</c> or, for single-row partitions, from <c>partition</c> (the driver's
+    /// routing key). Returns null if it is not a key of the table.
     /// </summary>
     public byte[]? Key(IQueryCollection query) =>
         Bytes(query["partition"]) is { Length: <= Limits.PartitionKeyBytesMax } partition && Table.Clustering.IsEmpty ? KeyOf(partition)

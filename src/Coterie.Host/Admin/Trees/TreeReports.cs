@@ -3,21 +3,24 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Host.Admin.Trees;
 
-/// <summary>The answer of <c>/api/trees</c>: which replicas of a table share ranges, and so have trees to compare.</summary>
-/// <param name="Columns">Name and CQL type of each, in the order of <c>SELECT *</c>.</param>
+/// <summary>The response of <c>/api/trees</c>: the replica pairs of a table that share ranges and can compare Merkle trees.</summary>
+/// <param name="Columns">Each column's name and CQL type, in the order of <c>SELECT *</c>.</param>
 public sealed record TreesReport(string Keyspace, string Table, IReadOnlyList<TreeColumn> Columns, IReadOnlyList<TreePairReport> Pairs);
 
 public sealed record TreeColumn(string Name, string Type);
 
-/// <param name="Left">A node's id.</param>
-/// <param name="Right">The other's.</param>
-/// <param name="Ranges">Ranges of tokens that both keep; neighbours count as one.</param>
+/// <param name="Left">The id of one node.</param>
+/// <param name="Right">The id of the other node.</param>
+/// <param name="Ranges">The number of token ranges that both nodes hold; adjacent ranges count as one.</param>
 public sealed record TreePairReport(string Left, string Right, int Ranges);
 
-/// <summary>The answer of <c>/api/trees/compare</c>: the trees of two replicas at one range of a table's keys. Either parts of it, or, where it is one leaf, the rows that differ.</summary>
-/// <param name="Lower">The first key, in the engine's form, as hex.</param>
-/// <param name="Upper">The first key behind it.</param>
-/// <param name="Leaf">Null: there are parts.</param>
+/// <summary>
+/// The response of <c>/api/trees/compare</c>: two replicas' Merkle trees for one key range of a table. It lists the subranges or, if the
+/// range is a single leaf, the rows that differ.
+/// </summary>
+/// <param name="Lower">The range's first storage key, in hex.</param>
+/// <param name="Upper">The range's exclusive upper bound, in hex.</param>
+/// <param name="Leaf">The comparison of a single leaf, or null if the range has subranges.</param>
 public sealed record TreeReport(
     string Keyspace,
     string Table,
@@ -30,37 +33,37 @@ public sealed record TreeReport(
     IReadOnlyList<TreePartReport> Parts,
     TreeLeafReport? Leaf);
 
-/// <param name="Hash">The sum of the hashes of the entries, 32 hex digits; null: too much of it has just changed to be read for one answer.</param>
-/// <param name="Rows">Entries.</param>
+/// <param name="Hash">The sum of the entry hashes, as 32 hex digits. Null if too much has changed to rehash for one request.</param>
+/// <param name="Rows">The number of entries.</param>
 public sealed record TreeHashReport(string? Hash, long Rows);
 
-/// <param name="Equal">Both know their hash of it, and it is the same.</param>
+/// <param name="Equal">True if both replicas know their hash of the subrange and the hashes match.</param>
 public sealed record TreePartReport(string Lower, string Upper, TreeHashReport Left, TreeHashReport Right, bool Equal);
 
-/// <param name="Left">Entries of the one.</param>
-/// <param name="Right">Entries of the other.</param>
-/// <param name="Different">Entries that differ, or that only one has.</param>
-/// <param name="Rows">The first of those.</param>
+/// <param name="Left">The number of entries on the left replica.</param>
+/// <param name="Right">The number of entries on the right replica.</param>
+/// <param name="Different">The number of entries that differ or exist on only one replica.</param>
+/// <param name="Rows">The first few of the differing entries.</param>
 public sealed record TreeLeafReport(int Left, int Right, int Different, IReadOnlyList<TreeRowReport> Rows);
 
-/// <param name="Id">The key in the engine's form, as hex: what to ask <c>/api/trees/row</c> for.</param>
-/// <param name="Key">For people.</param>
-/// <param name="Left">When its newest cell was written, microseconds since 1970; null: that replica has no such row.</param>
-/// <param name="Right">The same of the other.</param>
+/// <param name="Id">The storage key in hex, to pass to <c>/api/trees/row</c>.</param>
+/// <param name="Key">The key in human-readable form.</param>
+/// <param name="Left">The left replica's newest cell timestamp (microseconds since 1970), or null if it has no such row.</param>
+/// <param name="Right">The same for the right replica.</param>
 public sealed record TreeRowReport(string Id, string Key, long? Left, long? Right);
 
-/// <summary>The answer of <c>/api/trees/row</c>: one row as each of two replicas has it on its disk.</summary>
-/// <param name="Left">Null: that replica has no such row.</param>
+/// <summary>The response of <c>/api/trees/row</c>: one row as each of two replicas stores it.</summary>
+/// <param name="Left">The left replica's version, or null if it has no such row.</param>
 public sealed record RowReport(string Id, string Key, bool Equal, RowVersionReport? Left, RowVersionReport? Right);
 
-/// <param name="Hash">Of key and row, 32 hex digits: what the tree adds up.</param>
-/// <param name="LeftOut">Cells that are not shown, since there are very many.</param>
+/// <param name="Hash">The hash of the key and row, as 32 hex digits. The Merkle tree sums these hashes.</param>
+/// <param name="LeftOut">The number of cells omitted because the row has too many.</param>
 public sealed record RowVersionReport(string Hash, IReadOnlyList<RowCellReport> Cells, int LeftOut);
 
-/// <param name="Name">The column, with the element's key where it is a collection; or what is deleted.</param>
-/// <param name="Value">A CQL literal, cut off where it is long; null: there is none, as of a tombstone.</param>
+/// <param name="Name">The column name, with the element key for a collection; or a description of what was deleted.</param>
+/// <param name="Value">A CQL literal, truncated if long. Null if the cell has no value, as with a tombstone.</param>
 /// <param name="Kind">value, expiring, tombstone, marker or deletion.</param>
-/// <param name="Timestamp">Microseconds since 1970, as text: JSON numbers lose the last digits of 64-bit integers in many readers.</param>
+/// <param name="Timestamp">Microseconds since 1970, as a string: many JSON parsers lose the last digits of 64-bit integers.</param>
 public sealed record RowCellReport(string Name, string? Value, string Kind, string Timestamp);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]

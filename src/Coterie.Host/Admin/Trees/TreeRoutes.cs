@@ -12,8 +12,8 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.Host.Admin.Trees;
 
 /// <summary>
-/// <c>/api/trees</c>: what an exchange between two replicas would find, one range at a time. Any node can be asked about any two: it asks them by
-/// message, as the driver of an exchange does.
+/// Serves <c>/api/trees</c>, which shows what a repair exchange between two replicas would find, one range at a time. Any node can inspect
+/// any pair: it queries both by message, like the node that drives an exchange.
 /// </summary>
 internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 {

@@ -2,8 +2,8 @@ using System.IO.Pipelines;
 
 namespace Coterie.Host.Network.Tls;
 
-/// <summary>The two pipes of a connection as the one stream that TLS goes over.</summary>
-/// <param name="turn">Of the handshake: what has come is given out when it is its turn. Null: it waits for none.</param>
+/// <summary>Adapts a connection's two pipes to the single stream that TLS runs over.</summary>
+/// <param name="turn">The handshake's CPU permit, acquired before received data is returned. Null if none is needed.</param>
 internal sealed class DuplexStream(PipeReader input, PipeWriter output, HandshakeTurn? turn = null) : Stream
 {
     private readonly Stream _input = input.AsStream(leaveOpen: true);

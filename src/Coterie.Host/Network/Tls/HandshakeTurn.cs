@@ -1,9 +1,10 @@
 namespace Coterie.Host.Network.Tls;
 
 /// <summary>
-/// The part that one handshake has of the processors that all of them may use. It is held while there is something to compute, and not while the other side is waited for: who begins and goes on slowly, or not at all, keeps nobody out.
+/// One TLS handshake's permit for the CPU share that all handshakes may use. It is held while computing and released while waiting for the
+/// other side, so that a slow or stalled client cannot block others.
 /// </summary>
-/// <remarks>Used by one handshake, which does one thing at a time.</remarks>
+/// <remarks>Not thread-safe: it is used by one handshake, which runs sequentially.</remarks>
 internal sealed class HandshakeTurn(SemaphoreSlim places)
 {
     private bool _isHeld;
@@ -25,7 +26,7 @@ internal sealed class HandshakeTurn(SemaphoreSlim places)
         }
     }
 
-    /// <summary>The handshake has ended, well or not. What the connection carries from now on waits for no turn.</summary>
+    /// <summary>Marks the handshake as ended, successfully or not. Later traffic on the connection needs no permit.</summary>
     public void End()
     {
         IsOver = true;

@@ -6,16 +6,16 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Coterie.Host.Network.Tls;
 
-/// <summary>HTTPS with the certificate that the node shows everywhere.</summary>
+/// <summary>Configures a Kestrel listener for HTTPS with the node's certificate.</summary>
 internal static class HttpsListening
 {
-    /// <param name="takesUsers">Whether a client may show the certificate of a user. It need not; another one ends the connection.</param>
+    /// <param name="takesUsers">Whether a client may present a user certificate. Any other certificate ends the connection.</param>
     public static void Serve(this NodeCertificates certificates, ListenOptions listen, bool takesUsers = false) => listen.UseHttps(new HttpsConnectionAdapterOptions
     {
         ClientCertificateMode = takesUsers ? ClientCertificateMode.AllowCertificate : ClientCertificateMode.NoCertificate,
         ClientCertificateValidation = (certificate, chain, errors) => certificates.Current.Trust.Problem(certificate, chain, errors, CertificateTrust.OfClients) is null,
 
-        // Asked for with each connection, so that a renewed certificate holds from the next one on.
+        // Evaluated per connection, so that a renewed certificate applies to the next one.
         ServerCertificateSelector = (_, _) => certificates.Current.Own.TargetCertificate,
         OnAuthenticate = (_, tls) =>
         {

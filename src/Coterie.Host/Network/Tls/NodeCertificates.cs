@@ -9,7 +9,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Network.Tls;
 
-/// <summary>This node's certificate, and whose it believes: read again when the files change, for the connections that come then. What cannot be read leaves those of before.</summary>
+/// <summary>
+/// This node's certificate and trusted authorities. They are reloaded for new connections when the files change; if the new files cannot be
+/// read, the previous ones stay in use.
+/// </summary>
 internal sealed partial class NodeCertificates
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
@@ -25,7 +28,7 @@ internal sealed partial class NodeCertificates
     private long _lookedAt;
     private DateTimeOffset _warnedAt;
 
-    /// <exception cref="IOException">They cannot be read.</exception>
+    /// <exception cref="IOException">The certificate files cannot be read.</exception>
     public NodeCertificates(CertificateFiles files, TimeProvider time, ILogger log)
     {
         (_files, _time, _log) = (files, time, log);
@@ -35,7 +38,7 @@ internal sealed partial class NodeCertificates
         WarnOfEnd();
     }
 
-    /// <summary>From when on nobody believes this node: its certificate has ended, or one that has signed it.</summary>
+    /// <summary>When this node stops being trusted: the earliest expiry of its certificate and its issuers.</summary>
     public DateTimeOffset EndsAt => Current.FirstEnd.At;
 
     public Loaded Current
@@ -56,10 +59,10 @@ internal sealed partial class NodeCertificates
         }
     }
 
-    /// <summary>Null if there is nothing to watch.</summary>
+    /// <summary>Closes a connection if its chain is later revoked. Returns null if there is no chain or no revocation list.</summary>
     public RevocationWatch? Watch(IReadOnlyList<byte[]> chain, Action close) => _files.Revoked is null || chain.Count == 0 ? null : new(this, chain, close, _time);
 
-    /// <exception cref="IOException">They cannot be read, or do not go together.</exception>
+    /// <exception cref="IOException">The files cannot be read, or do not match each other.</exception>
     public static Loaded Load(CertificateFiles files)
     {
         try
@@ -77,7 +80,7 @@ internal sealed partial class NodeCertificates
         }
     }
 
-    /// <exception cref="IOException">They cannot be read.</exception>
+    /// <exception cref="IOException">The authorities or the revocation list cannot be read.</exception>
     private static CertificateTrust LoadTrust(CertificateFiles files) => CertificateTrust.Load(files.Authorities, files.Revoked is { } revoked ? RevokedCertificates.Load(revoked) : null);
 
     private static X509Certificate2Collection ReadPem(string certificate, string key, string? password)
@@ -88,12 +91,12 @@ internal sealed partial class NodeCertificates
             : password is null ? throw new IOException($"{key} is encrypted: Tls:PasswordFile must name the file with its password")
             : X509Certificate2.CreateFromEncryptedPemFile(certificate, password, key);
 
-        // Some systems serve TLS only with a key that has been through a store.
+        // Round-trip through PKCS#12, because some systems can serve TLS only with a key loaded that way.
         chain[0] = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), password: null);
         return chain;
     }
 
-    /// <summary>Of what is in the files: their times say nothing where files are moved into place, or links are turned to others.</summary>
+    /// <summary>Hashes the files' content. Modification times are unreliable when files are moved into place or symlinks change.</summary>
     private static UInt128 ContentOf(CertificateFiles files)
     {
         var all = new XxHash128();
@@ -109,7 +112,7 @@ internal sealed partial class NodeCertificates
     {
         try
         {
-            // Taken first: what is written while they are read the next look finds.
+            // Hash before loading, so that the next check detects a change made during the load.
             var content = ContentOf(_files);
             if (content != _seen)
             {

@@ -4,7 +4,7 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Host.Network.Tls;
 
-/// <summary>A connection that should have been encrypted: the other side is told so, in the protocol that it speaks.</summary>
+/// <summary>A plaintext connection where TLS is required. It exists so that the client gets an error in its own protocol.</summary>
 internal sealed class PlainConnection(INetworkConnection connection, string refusal) : INetworkConnection
 {
     public IPEndPoint LocalEndPoint => connection.LocalEndPoint;

@@ -11,7 +11,7 @@ internal sealed class RevocationWatch : IDisposable
     private readonly ITimer _timer;
     private CertificateTrust? _checked;
 
-    /// <param name="chain">The other side's certificate and its issuers, encoded.</param>
+    /// <param name="chain">The encoded certificates of the other side and its issuers.</param>
     public RevocationWatch(NodeCertificates certificates, IReadOnlyList<byte[]> chain, Action close, TimeProvider time) =>
         _timer = time.CreateTimer(_ => Look(certificates.Current.Trust, chain, close), null, Interval, Interval);
 

@@ -5,8 +5,8 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Host.Network.Tls;
 
-/// <summary>A connection whose bytes are encrypted on their way.</summary>
-/// <param name="refusal">Why the other side is told nothing else; null: it is welcome.</param>
+/// <summary>A TLS-encrypted connection.</summary>
+/// <param name="refusal">The error to send to the other side instead of serving it, or null if it is accepted.</param>
 internal sealed class TlsConnection(INetworkConnection connection, SslStream stream, string? refusal, RevocationWatch? watch) : INetworkConnection
 {
     private const int BufferBytes = 16 * 1024;

@@ -9,19 +9,20 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Network.Tls;
 
 /// <summary>
-/// The network with TLS: for clients, and between nodes, where both sides show certificates that were made for nodes. The first byte says what comes, so one port can take both while a cluster goes over.
+/// Adds TLS to a network: for clients, and between nodes, where both sides present node certificates. The first byte distinguishes TLS from
+/// plaintext, so one port can serve both while a cluster migrates.
 /// </summary>
 /// <remarks>
-/// A client that is not let in is served a connection on which it is told why (<see cref="INetworkConnection.Refusal"/>): an alert of TLS cannot be sent from here, and drivers would wait for an answer until they give up.
+/// A rejected client still gets a connection, on which it receives the reason (<see cref="INetworkConnection.Refusal"/>). A TLS alert
+/// cannot be sent from here, and drivers would otherwise wait until they time out.
 /// </remarks>
-/// <param name="network">What carries the bytes.</param>
-/// <param name="peers">Where this node listens for the others. Whatever it connects to is another node, too.</param>
+/// <param name="peers">This node's peer listening address. All its outgoing connections also go to peers.</param>
 internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCertificates certificates, IPEndPoint peers, TimeProvider time, ILogger log) : INetwork
 {
-    /// <summary>With which TLS begins (RFC 8446, 5.1). No message of CQL, nor between nodes, does.</summary>
+    /// <summary>The first byte of a TLS connection (RFC 8446, 5.1). No CQL or peer message starts with it.</summary>
     private const byte Handshake = 0x16;
 
-    /// <summary>Who opens connections and says nothing loses them.</summary>
+    /// <summary>The handshake timeout, after which a silent connection is closed.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private const string NotPlain = "This server requires TLS";
@@ -47,7 +48,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         var isOfPeers = local.Equals(peers);
         var (isOff, isRequired) = isOfPeers ? (options.Peers == PeerTls.Off, options.Peers == PeerTls.Required) : (options.Clients == ClientTls.Off, options.Clients == ClientTls.Required);
 
-        // A thousand handshakes that come at once leave half of the processors to the requests of those who are in.
+        // Limit handshakes to half of the processors, so that a burst of them cannot starve established connections.
         var places = new SemaphoreSlim(Math.Max(1, Environment.ProcessorCount / 2));
         return network.ListenAsync(local, isOff ? handler : connection => ServeAsync(connection, handler, places, isOfPeers, isRequired), cancellationToken);
     }
@@ -60,7 +61,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
             using var end = new CancellationTokenSource(Patience, time);
             if (await FirstByteAsync(connection, end.Token) is not { } first)
             {
-                // Somebody has looked whether this node is here.
+                // Closed without sending anything: just a probe of whether this node is up.
                 return;
             }
 
@@ -72,7 +73,9 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
                         ServerCertificateContext = own,
                         CertificateChainPolicy = CertificateTrust.SystemPolicy,
                         ClientCertificateRequired = isOfPeers || options.NeedsClientCertificate,
-                        RemoteCertificateValidationCallback = isOfPeers ? trust(CertificateTrust.OfServers, CertificateTrust.OfClients) : options.NeedsClientCertificate ? trust(CertificateTrust.OfClients) : null,
+                        RemoteCertificateValidationCallback = isOfPeers
+                            ? trust(CertificateTrust.OfServers, CertificateTrust.OfClients)
+                            : options.NeedsClientCertificate ? trust(CertificateTrust.OfClients) : null,
                     },
                     cancellationToken),
                 end.Token,
@@ -96,11 +99,11 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         }
     }
 
-    /// <returns>Null: nothing is said to it.</returns>
+    /// <returns>The plaintext connection to serve, or null if it must be closed without a reply.</returns>
     private static INetworkConnection? Plain(INetworkConnection connection, bool isOfPeers, bool isRequired) =>
         !isRequired ? connection : isOfPeers ? null : new PlainConnection(connection, NotPlain);
 
-    /// <summary>Takes nothing of what has come. Null: nothing will.</summary>
+    /// <summary>Peeks at the first byte without consuming it. Returns null if the connection ended without data.</summary>
     private static async Task<byte?> FirstByteAsync(INetworkConnection connection, CancellationToken cancellationToken)
     {
         var result = await connection.Input.ReadAsync(cancellationToken);
@@ -109,7 +112,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         return first;
     }
 
-    /// <exception cref="IOException">The other side is not whom it should be, or is gone.</exception>
+    /// <exception cref="IOException">The other side failed authentication or disconnected.</exception>
     private async Task<INetworkConnection> OpenAsync(
         INetworkConnection connection,
         Func<SslStream, Believing, SslStreamCertificateContext, CancellationToken, Task> authenticate,
@@ -125,7 +128,9 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         {
             await authenticate(stream, Trust, current.Own, cancellationToken);
             turn?.End();
-            return new TlsConnection(connection, stream, problem is null ? null : $"This server requires a user certificate: {problem}", certificates.Watch(problem is null ? shown : [], connection.Abort));
+            return new TlsConnection(
+                connection, stream, problem is null ? null : $"This server requires a user certificate: {problem}",
+                certificates.Watch(problem is null ? shown : [], connection.Abort));
         }
         catch (Exception e)
         {
@@ -142,6 +147,6 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         };
     }
 
-    /// <summary>Whether a certificate is believed that must be for all of this.</summary>
+    /// <summary>Creates a callback that accepts only trusted certificates that allow all the given usages.</summary>
     private delegate RemoteCertificateValidationCallback Believing(params string[] usages);
 }

@@ -1,44 +1,47 @@
 namespace Coterie.Host.Network.Tls;
 
-/// <summary>What clients may speak.</summary>
+/// <summary>Whether clients may or must use TLS.</summary>
 public enum ClientTls
 {
     Off,
 
-    /// <summary>TLS or not, at the same port.</summary>
+    /// <summary>Both TLS and plaintext are accepted on the same port.</summary>
     Optional,
     Required,
 }
 
-/// <summary>What is spoken between nodes. A running cluster goes from one to the next, node by node: all must have taken a step before the first takes the next.</summary>
+/// <summary>
+/// The TLS mode between nodes. A running cluster moves through the modes in order, node by node; all nodes must reach one mode before any
+/// moves to the next.
+/// </summary>
 public enum PeerTls
 {
     Off,
 
-    /// <summary>Others may come with TLS; this node goes to them without.</summary>
+    /// <summary>Incoming connections may use TLS; outgoing ones do not.</summary>
     Accepted,
 
-    /// <summary>This node goes to others with TLS; they may still come without.</summary>
+    /// <summary>Outgoing connections use TLS; incoming ones may still be plaintext.</summary>
     Offered,
     Required,
 }
 
-/// <summary>What is encrypted, and with which files.</summary>
-/// <param name="Files">Null: nothing is.</param>
+/// <summary>Which connections use TLS, and with which certificate files.</summary>
+/// <param name="Files">The certificate files, or null if TLS is off.</param>
 public sealed record TlsOptions(ClientTls Clients, bool NeedsClientCertificate, PeerTls Peers, CertificateFiles? Files)
 {
-    /// <summary>So long before a certificate ends operators are told.</summary>
+    /// <summary>How long before a certificate expires operators are warned.</summary>
     public static TimeSpan WarnsBefore { get; } = TimeSpan.FromDays(30);
 
     public static TlsOptions None { get; } = new(ClientTls.Off, false, PeerTls.Off, null);
 }
 
-/// <summary>PEM, or PKCS#12 where there is no key of its own.</summary>
-/// <param name="Certificate">Of the node, with those between it and the authority.</param>
-/// <param name="Authorities">Who makes certificates of nodes and users: one, or two while a new one follows the old.</param>
-/// <param name="PasswordFile">Its first line is the password of PKCS#12, or of a key that is encrypted.</param>
+/// <summary>The paths of a node's TLS files. The certificate is PEM, or PKCS#12 if there is no separate key file.</summary>
+/// <param name="Certificate">The node's certificate and any intermediate certificates.</param>
+/// <param name="Authorities">The authorities that issue node and user certificates: one, or two during a rotation.</param>
+/// <param name="PasswordFile">The file whose first line is the password of the PKCS#12 file or encrypted key.</param>
 public sealed record CertificateFiles(string Certificate, string? Key, string Authorities, string? PasswordFile)
 {
-    /// <summary>A list of certificates that are believed no more. Null: there is none.</summary>
+    /// <summary>The file that lists revoked certificates, or null if there is none.</summary>
     public string? Revoked { get; init; }
 }
