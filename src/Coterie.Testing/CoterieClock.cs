@@ -1,15 +1,16 @@
 namespace Coterie.Testing;
 
 /// <summary>
-/// The clock by which the values of a <see cref="CoterieCluster"/> expire. It runs like the system's, and a test can move it forward. The code under test can use it as its own
-/// <see cref="TimeProvider"/>; timers are not affected.
+/// The clock that expires values in a <see cref="CoterieCluster"/>. It runs with the system clock, and a test can move it forward. The code
+/// under test can use it as its own <see cref="TimeProvider"/>; timers are not affected.
 /// </summary>
 /// <remarks>
-/// Write timestamps and <c>now()</c> keep following the system's clock, as drivers' timestamps do. Otherwise a write that a node stamps after a jump would beat every later write of a driver.
+/// Write timestamps and <c>now()</c> keep following the system clock, as drivers' timestamps do. Otherwise a write timestamped by a node
+/// after a jump would win over every later write from a driver.
 /// </remarks>
 public sealed class CoterieClock : TimeProvider
 {
-    /// <summary>The protocol counts a request's time in 32 bits of seconds.</summary>
+    /// <summary>The latest allowed time, because the protocol encodes a request's time as 32-bit seconds.</summary>
     private static readonly DateTimeOffset Latest = DateTimeOffset.FromUnixTimeSeconds(int.MaxValue).AddDays(-1);
 
     private readonly Lock _gate = new();
@@ -22,8 +23,8 @@ public sealed class CoterieClock : TimeProvider
     /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddTicks(Volatile.Read(ref _aheadTicks));
 
-    /// <summary>Moves the clock forward on all nodes at once. Every later request sees the values whose TTL has run out as gone.</summary>
-    /// <param name="span">How far.</param>
+    /// <summary>Moves the clock forward on all nodes at once. Later requests do not see values whose TTL has run out.</summary>
+    /// <param name="span">How far to move the clock.</param>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative, or leads beyond 18 January 2038.</exception>
     public void Advance(TimeSpan span)
     {
@@ -35,7 +36,7 @@ public sealed class CoterieClock : TimeProvider
         }
     }
 
-    /// <summary>Moves the clock forward to a point in time, from which it runs on.</summary>
+    /// <summary>Moves the clock forward to the given time, from which it keeps running.</summary>
     /// <param name="now">The new time.</param>
     /// <exception cref="ArgumentOutOfRangeException">The time is in this clock's past, or beyond 18 January 2038.</exception>
     public void SetUtcNow(DateTimeOffset now)

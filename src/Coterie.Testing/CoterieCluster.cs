@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coterie.Testing;
 
 /// <summary>
-/// A Coterie cluster inside this process, for tests: real nodes with real sockets on free loopback addresses and real stores in a temporary directory.
-/// Disposing it ends the nodes and removes the directory. Any number of clusters may run side by side.
+/// An in-process Coterie cluster for tests: real nodes, with sockets on free loopback addresses and stores in a temporary directory.
+/// Disposing it stops the nodes and removes the directory. Any number of clusters may run side by side.
 /// </summary>
 /// <example>
 /// <code>
@@ -30,9 +30,9 @@ public sealed class CoterieCluster : IAsyncDisposable
 
     private readonly ScratchDirectory? _scratch;
 
-    /// <summary>Chooses the addresses, and starts no node.</summary>
-    /// <param name="directory">Where the data is, and stays; null: in a temporary directory.</param>
-    /// <param name="loggingOf">Where the node with this index logs; null: where the options say.</param>
+    /// <summary>Chooses the nodes' addresses without starting any node.</summary>
+    /// <param name="directory">A persistent data directory, or null to use a temporary one.</param>
+    /// <param name="loggingOf">Returns the logger factory for a node index. Null uses the one in the options.</param>
     internal CoterieCluster(CoterieClusterOptions options, string? directory = null, Func<int, ILoggerFactory>? loggingOf = null)
     {
         var addresses = NodeAddresses.Free(options.Nodes * options.Datacenters);
@@ -55,26 +55,26 @@ public sealed class CoterieCluster : IAsyncDisposable
         ];
     }
 
-    /// <summary>All nodes, whether they run or not.</summary>
+    /// <summary>All nodes, running or not.</summary>
     public IReadOnlyList<CoterieClusterNode> Nodes { get; }
 
-    /// <summary>Where the nodes serve CQL: what a driver is given.</summary>
+    /// <summary>The nodes' CQL addresses, to pass to a driver.</summary>
     public IReadOnlyList<IPEndPoint> ContactPoints => [.. Nodes.Select(node => node.ContactPoint)];
 
     /// <summary>The clock by which values expire. Move it forward, and TTLs run out at once.</summary>
     public CoterieClock Clock { get; } = new();
 
     /// <summary>Starts a cluster of one data centre. Completes when every node serves clients and sees all others.</summary>
-    /// <param name="nodes">How many nodes it has.</param>
-    /// <param name="cancellationToken">Gives the start up, and leaves nothing behind.</param>
+    /// <param name="nodes">The number of nodes.</param>
+    /// <param name="cancellationToken">Cancels the start and cleans up.</param>
     public static Task<CoterieCluster> StartAsync(int nodes = 3, CancellationToken cancellationToken = default) =>
         StartAsync(new CoterieClusterOptions { Nodes = nodes }, cancellationToken);
 
     /// <summary>Starts a cluster. Completes when every node serves clients and sees all others.</summary>
-    /// <param name="options">What it is to be like.</param>
-    /// <param name="cancellationToken">Gives the start up, and leaves nothing behind.</param>
-    /// <exception cref="InvalidOperationException">It cannot start as configured; the message says why.</exception>
-    /// <exception cref="TimeoutException">It was not ready within a minute.</exception>
+    /// <param name="options">The cluster's configuration.</param>
+    /// <param name="cancellationToken">Cancels the start and cleans up.</param>
+    /// <exception cref="InvalidOperationException">The cluster cannot start as configured; the message says why.</exception>
+    /// <exception cref="TimeoutException">The cluster was not ready within a minute.</exception>
     public static async Task<CoterieCluster> StartAsync(CoterieClusterOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Nodes, 1);
@@ -92,9 +92,12 @@ public sealed class CoterieCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Has the first node that runs, and is neither paused nor cut off, execute a statement at QUORUM: for a schema and first rows. What a test is about goes through its driver.</summary>
-    /// <param name="statement">One statement of CQL.</param>
-    /// <param name="cancellationToken">Gives up waiting; the statement may be executed all the same.</param>
+    /// <summary>
+    /// Executes a statement at QUORUM on the first running node that is neither paused nor cut off. Use it for schema and seed data; the
+    /// behaviour under test should go through a driver.
+    /// </summary>
+    /// <param name="statement">One CQL statement.</param>
+    /// <param name="cancellationToken">Cancels the wait; the statement may still be executed.</param>
     /// <exception cref="CqlErrorException">The statement was refused, or could not be executed.</exception>
     public async Task ExecuteAsync(string statement, CancellationToken cancellationToken = default)
     {
@@ -102,9 +105,9 @@ public sealed class CoterieCluster : IAsyncDisposable
         await CqlClientConnection.ExecuteAsync(node.ContactPoint, statement, cancellationToken);
     }
 
-    /// <summary>Completes when all replicas have the same rows, and has them repair each other until then. Nodes that do not run, are paused or are cut off do not count.</summary>
-    /// <param name="cancellationToken">Gives up waiting.</param>
-    /// <exception cref="TimeoutException">They still differ after a minute; the message names the tables.</exception>
+    /// <summary>Runs repairs until all replicas have the same rows. Stopped, paused and cut-off nodes are ignored.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="TimeoutException">The replicas still differ after a minute; the message names the tables.</exception>
     public Task WaitUntilReplicasAreEqualAsync(CancellationToken cancellationToken = default) => UntilAsync(
         () =>
         {
@@ -123,17 +126,17 @@ public sealed class CoterieCluster : IAsyncDisposable
         cancellationToken);
 
     /// <summary>
-    /// Completes when the nodes have noticed what was done to them: each sees those as up that it can reach, and all others as down. From then on a
-    /// request that needs more replicas than there are fails at once, instead of timing out. A silent node is noticed after a few seconds.
+    /// Waits until failure detection has settled: each node sees the nodes that it can reach as up, and all others as down. A request that
+    /// needs more replicas than are available then fails at once instead of timing out. Detecting a silent node takes a few seconds.
     /// </summary>
-    /// <param name="cancellationToken">Gives up waiting.</param>
-    /// <exception cref="TimeoutException">They have not noticed within a minute.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="TimeoutException">Failure detection has not settled within a minute.</exception>
     public Task WaitUntilSettledAsync(CancellationToken cancellationToken = default) => UntilAsync(
         () => Nodes.All(node => Nodes.All(node.IsRightAbout)) ? null : "The nodes do not agree on who is up",
         Pause,
         cancellationToken);
 
-    /// <summary>Ends all nodes and removes what they have stored.</summary>
+    /// <summary>Stops all nodes and deletes their data.</summary>
     public async ValueTask DisposeAsync()
     {
         try
@@ -146,13 +149,13 @@ public sealed class CoterieCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Where the node with this index has its data, in the directory of its cluster.</summary>
+    /// <summary>Returns the data directory of the node with this index, inside the cluster's directory.</summary>
     internal static string DirectoryOf(string directory, int index) => Path.Combine(directory, $"node{index + 1}");
 
-    /// <param name="obstacle">Says why it is too early; null: the wait is over.</param>
+    /// <param name="obstacle">Returns the reason to keep waiting, or null when the wait is over.</param>
     private static async Task UntilAsync(Func<string?> obstacle, TimeSpan pause, CancellationToken cancellationToken)
     {
-        // Away from a test's own scheduler: the loops that a repair begins stay on the one they begin on.
+        // Leave the test's scheduler, because the loops that a repair starts stay on the scheduler they start on.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var began = Stopwatch.GetTimestamp();
         while (obstacle() is { } reason)

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Testing;
 
-/// <summary>One node of a <see cref="CoterieCluster"/>. A test can end it and start it again, pause it, cut it off and slow it down; its data and its addresses stay.</summary>
-/// <remarks>A pause, a cut and a delay end when the node ends.</remarks>
+/// <summary>One node of a <see cref="CoterieCluster"/>, which a test can stop, restart, pause, cut off or slow down.</summary>
+/// <remarks>The node keeps its data and addresses. Stopping it clears any pause, cut-off or delay.</remarks>
 public sealed class CoterieClusterNode
 {
     private static readonly TimeSpan DelayMax = TimeSpan.FromHours(1);
@@ -27,60 +27,60 @@ public sealed class CoterieClusterNode
         _logging = logging;
     }
 
-    /// <summary>Where it serves CQL.</summary>
+    /// <summary>The node's CQL address.</summary>
     public IPEndPoint ContactPoint => Addresses.Cql;
 
-    /// <summary>Where it answers HTTP: <c>/metrics</c>, <c>/readyz</c> and the reports.</summary>
+    /// <summary>The node's HTTP admin address, which serves <c>/metrics</c>, <c>/readyz</c> and the reports.</summary>
     public IPEndPoint AdminAddress => Addresses.Admin;
 
-    /// <summary>The name of its data centre, which some drivers ask for.</summary>
+    /// <summary>The name of the node's data centre, which some drivers require.</summary>
     public string Datacenter { get; }
 
-    /// <summary>Whether it has been started and not ended since.</summary>
+    /// <summary>Whether the node is running.</summary>
     public bool IsRunning => _running is not null;
 
     internal NodeAddresses Addresses { get; }
 
-    /// <summary>The node, if it runs and is neither paused nor cut off.</summary>
+    /// <summary>The node if it is running and neither paused nor cut off; otherwise null.</summary>
     internal EmbeddedNode? Reachable => _faults is { IsPaused: false, IsCutOff: false } ? _running : null;
 
-    /// <summary>Whether it takes the other for up exactly if it can reach it. A node that does not run, or is paused, has no opinion that matters.</summary>
+    /// <summary>Whether this node sees the other as up exactly when it can reach it. Always true if it is stopped or paused.</summary>
     internal bool IsRightAbout(CoterieClusterNode other) =>
         other == this || _running is not { } running || _faults.IsPaused || running.IsAlive(other.Addresses.Peer) == (Reachable is not null && other.Reachable is not null);
 
-    /// <summary>Starts it, if it does not run. Completes when it serves clients; the other nodes notice within a second.</summary>
-    /// <param name="cancellationToken">Gives the start up.</param>
-    /// <exception cref="InvalidOperationException">It cannot start as configured; the message says why.</exception>
+    /// <summary>Starts the node unless it is running. Completes when it serves clients; the others notice within a second.</summary>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="InvalidOperationException">The node cannot start as configured; the message says why.</exception>
     public Task StartAsync(CancellationToken cancellationToken = default) => InTurnAsync(async () =>
     {
         _running ??= await EmbeddedNode.StartAsync(_settings, _rig, _logging, cancellationToken);
     });
 
-    /// <summary>Stops it, if it runs, as a service manager does: what is in flight is answered first.</summary>
+    /// <summary>Stops the node gracefully, as a service manager would: in-flight requests are answered first.</summary>
     public Task StopAsync() => EndAsync(static node => node.StopAsync());
 
-    /// <summary>Ends it, if it runs, as the death of its process would: its connections break at once, in the middle of what they carry.</summary>
+    /// <summary>Stops the node abruptly, as a process crash would: its connections break at once, even in mid-message.</summary>
     public Task KillAsync() => EndAsync(static node => node.KillAsync());
 
-    /// <summary>Makes it silent, like a process that hangs: its connections stay open, and neither clients nor nodes get an answer until it is resumed.</summary>
-    /// <exception cref="InvalidOperationException">It does not run.</exception>
+    /// <summary>Pauses the node like a hung process: its connections stay open, but nothing is answered until it is resumed.</summary>
+    /// <exception cref="InvalidOperationException">The node is not running.</exception>
     public Task PauseAsync() => ChangeAsync(static faults => faults with { IsPaused = true });
 
-    /// <summary>Ends a pause. What was sent to it meanwhile arrives now.</summary>
-    /// <exception cref="InvalidOperationException">It does not run.</exception>
+    /// <summary>Resumes a paused node. Messages sent to it during the pause are then delivered.</summary>
+    /// <exception cref="InvalidOperationException">The node is not running.</exception>
     public Task ResumeAsync() => ChangeAsync(static faults => faults with { IsPaused = false });
 
-    /// <summary>Cuts it off from the other nodes, like a network partition. Clients still reach it.</summary>
-    /// <exception cref="InvalidOperationException">It does not run.</exception>
+    /// <summary>Cuts the node off from the other nodes, like a network partition. Clients can still reach it.</summary>
+    /// <exception cref="InvalidOperationException">The node is not running.</exception>
     public Task CutOffAsync() => ChangeAsync(static faults => faults with { IsCutOff = true });
 
-    /// <summary>Ends a cut. What was on its way arrives now.</summary>
-    /// <exception cref="InvalidOperationException">It does not run.</exception>
+    /// <summary>Reconnects a cut-off node. Messages that were in flight are then delivered.</summary>
+    /// <exception cref="InvalidOperationException">The node is not running.</exception>
     public Task ReconnectAsync() => ChangeAsync(static faults => faults with { IsCutOff = false });
 
-    /// <summary>Delays everything that it receives, from clients and from nodes, by at least so long and at most twice as long.</summary>
-    /// <param name="delay">Up to an hour; zero makes it fast again.</param>
-    /// <exception cref="InvalidOperationException">It does not run.</exception>
+    /// <summary>Delays everything that the node receives, from clients and peers, by one to two times the given delay.</summary>
+    /// <param name="delay">At most an hour. Zero removes the delay.</param>
+    /// <exception cref="InvalidOperationException">The node is not running.</exception>
     public Task SlowDownAsync(TimeSpan delay)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
@@ -105,7 +105,7 @@ public sealed class CoterieClusterNode
         }
     });
 
-    /// <summary>One change after the other, on the thread pool: a test's own scheduler may have one thread, and its tests may block it.</summary>
+    /// <summary>Runs changes one at a time on the thread pool, because a test's scheduler may have one thread that tests block.</summary>
     private Task InTurnAsync(Func<Task> change)
     {
         lock (_gate)

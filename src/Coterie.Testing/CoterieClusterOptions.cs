@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Testing;
 
-/// <summary>What a cluster in this process is to be like, if not like the default: three nodes in one data centre.</summary>
+/// <summary>The options for an in-process cluster. The default is three nodes in one data centre.</summary>
 public sealed record CoterieClusterOptions
 {
     private readonly int? _datacenters;
@@ -11,7 +11,8 @@ public sealed record CoterieClusterOptions
     public int Nodes { get; init; } = 3;
 
     /// <summary>
-    /// How many data centres there are. If it is set they are called <c>dc1</c>, <c>dc2</c> and so on. If not there is one, called <c>datacenter1</c> as in Cassandra's containers.
+    /// The number of data centres. If set, they are named <c>dc1</c>, <c>dc2</c> and so on. Otherwise there is one, named
+    /// <c>datacenter1</c> as in Cassandra's containers.
     /// </summary>
     public int Datacenters
     {
@@ -19,13 +20,16 @@ public sealed record CoterieClusterOptions
         init => _datacenters = value;
     }
 
-    /// <summary>Keeps the rows in memory instead of RocksDB. Writes wait for no disk, and rows still outlive a node's restart; snapshots and backups are not available.</summary>
+    /// <summary>
+    /// Keeps rows in memory instead of in RocksDB. Writes do not wait for a disk, and rows still survive a node restart. Snapshots and
+    /// backups are not available.
+    /// </summary>
     public bool InMemory { get; init; }
 
-    /// <summary>Configuration keys of a node, as its configuration file has them, with their values: <c>["Timeouts:Write"] = "500ms"</c>.</summary>
+    /// <summary>Node settings, keyed as in the configuration file: <c>["Timeouts:Write"] = "500ms"</c>.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Where the nodes log to; null: nowhere.</summary>
+    /// <summary>The logger factory for the nodes, or null to discard their logs.</summary>
     public ILoggerFactory? Logging { get; init; }
 
     internal string DatacenterOf(int node) =>

@@ -4,23 +4,23 @@ using System.Net.Sockets;
 
 namespace Coterie.Testing;
 
-/// <summary>Where one node listens.</summary>
+/// <summary>The addresses on which one node listens.</summary>
 internal sealed record NodeAddresses(IPEndPoint Cql, IPEndPoint Peer, IPEndPoint Admin)
 {
     private const int CqlPort = 9042;
     private const int PeerPort = 7000;
     private const int AdminPort = 9180;
 
-    // What is asked for stays below the ports that the system gives to outgoing connections.
+    // Keeps the chosen ports below the ephemeral range that the system uses for outgoing connections.
     private const int ShiftMax = 20_000;
     private const int AttemptsMax = 100;
 
     /// <summary>
-    /// Addresses that nothing listens on. Each node has one of its own somewhere in 127.0.0.0/8, with the ports that drivers take for granted, so no two
-    /// clusters meet. Where another program has taken those ports on all addresses they are others; where the system has 127.0.0.1 alone (macOS) each node has
-    /// ports of its own.
+    /// Finds free addresses. Each node gets its own IP address in 127.0.0.0/8 with the drivers' default ports, so that clusters do not
+    /// collide. If another program holds those ports on all addresses, other ports are used. If the system has only 127.0.0.1 (macOS), each
+    /// node gets its own ports.
     /// </summary>
-    /// <exception cref="IOException">There are none.</exception>
+    /// <exception cref="IOException">No free addresses were found.</exception>
     public static ImmutableArray<NodeAddresses> Free(int nodes)
     {
         var areSeparate = IsFree(new IPEndPoint(new IPAddress([127, 0, 0, 2]), 0));

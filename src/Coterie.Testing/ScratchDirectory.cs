@@ -3,10 +3,10 @@ using System.Diagnostics;
 
 namespace Coterie.Testing;
 
-/// <summary>A temporary directory that goes away with its owner, even if the test's process is killed.</summary>
+/// <summary>A temporary directory that is deleted with its owner, even if the test process is killed.</summary>
 /// <remarks>
-/// On Linux and macOS a shell waits for the end of a pipe that this process holds, and then removes the directory. Where there is no shell, or it was killed too, the next cluster
-/// of any process removes the directories whose lock nobody holds.
+/// On Linux and macOS, a shell waits for a pipe held by this process to close, and then deletes the directory. If there is no shell, or it
+/// was killed too, the next cluster in any process deletes the directories that are not locked.
 /// </remarks>
 internal sealed class ScratchDirectory : IDisposable
 {
@@ -23,7 +23,7 @@ internal sealed class ScratchDirectory : IDisposable
         RemoveOrphans();
         _directory = Directory.CreateTempSubdirectory(Prefix);
 
-        // Locked before it has the name that others look for.
+        // Lock the file before giving it the name that other processes look for.
         var unnamed = System.IO.Path.Combine(Path, LockName + ".new");
         _lock = new FileStream(unnamed, FileMode.CreateNew, FileAccess.Write, OperatingSystem.IsWindows() ? FileShare.Delete : FileShare.None);
         File.Move(unnamed, System.IO.Path.Combine(Path, LockName));
@@ -59,7 +59,7 @@ internal sealed class ScratchDirectory : IDisposable
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // It is in use, another user's, or not a cluster's.
+                // The directory is in use, belongs to another user, or is not a cluster's.
             }
         }
     }
@@ -72,7 +72,7 @@ internal sealed class ScratchDirectory : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Somebody else removes it at the same time, or a virus scanner holds a file. That is no reason to fail a test.
+            // Another process is deleting it too, or a virus scanner holds a file. Neither should fail a test.
         }
     }
 
