@@ -1,8 +1,8 @@
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// What clients appended to one list and what they read of it. Every value is appended once, so a list shows the order of all that happened to it, and each read
-/// must be a prefix of what is there in the end (list-append: Kingsbury and Alvaro, "Elle", VLDB 2020).
+/// Checks the appends and reads of one list (list-append: Kingsbury and Alvaro, "Elle", VLDB 2020). Each value is appended once, so the
+/// list shows the order of all appends, and each read must be a prefix of the final list.
 /// </summary>
 public sealed class AppendHistory
 {
@@ -18,8 +18,8 @@ public sealed class AppendHistory
 
     public void AddRead(IReadOnlyList<string> seen, long invoked, long returned) => _reads.Add((seen, invoked, returned));
 
-    /// <param name="last">What is there in the end.</param>
-    /// <returns>What is wrong, or null.</returns>
+    /// <param name="last">The final contents of the list.</param>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(IReadOnlyList<string> last)
     {
         var places = new Dictionary<string, int>(StringComparer.Ordinal);
@@ -50,7 +50,7 @@ public sealed class AppendHistory
             ? $"{lost.Value} is gone, which was acknowledged at {new TimeSpan(lost.Acknowledged!.Value)}"
             : null;
 
-    /// <summary>One that began after another had been acknowledged stands behind it.</summary>
+    /// <summary>Checks real-time order: an append that began after another was acknowledged must come after it.</summary>
     private string? OutOfOrder(IReadOnlyList<string> last)
     {
         Append? latest = null;
@@ -79,7 +79,7 @@ public sealed class AppendHistory
             : null;
     }
 
-    /// <summary>A read that began after another had ended sees no less.</summary>
+    /// <summary>Checks monotonic reads: a read that began after another ended must see at least as many elements.</summary>
     private string? WentBack()
     {
         var ended = _reads.OrderBy(static read => read.Returned).ToList();
@@ -107,10 +107,10 @@ public sealed class AppendHistory
 
         public long Invoked { get; } = invoked;
 
-        /// <summary>Null: the outcome is unknown, or it was refused.</summary>
+        /// <summary>When the append was acknowledged. Null if it was refused or its outcome is unknown.</summary>
         public long? Acknowledged { get; set; }
 
-        /// <summary>The client was told that nothing was done.</summary>
+        /// <summary>True if the client got an error that guarantees that the append was not applied.</summary>
         public bool IsRefused { get; set; }
     }
 }

@@ -2,7 +2,7 @@ using Coterie.Simulator.Client;
 
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>Which batches were begun, what their clients were told, and which of their rows were found.</summary>
+/// <summary>Checks that logged batches are atomic, from each batch's outcome and the rows that were found at the end.</summary>
 public sealed class BatchHistory
 {
     private readonly List<Batch> _batches = [];
@@ -32,7 +32,7 @@ public sealed class BatchHistory
         }
     }
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check()
     {
         for (var number = 0; number < _batches.Count && _wrong is null; number++)

@@ -7,10 +7,10 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>Looks at every replica for what logged batches of leader-based keyspaces keep while they are under way: records and holds. Rows that a node has handed over are removed later, and count for nothing.</summary>
+/// <summary>Finds leftover records and write intents of leader-based logged batches. Skips handed-over ranges, removed later.</summary>
 public static class BatchRemains
 {
-    /// <returns>One of them, or null.</returns>
+    /// <returns>A description of one leftover, or null if there is none.</returns>
     public static string? In(SimulatedCluster cluster)
     {
         var tables = cluster.Newest.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).ToDictionary(static table => table.StorageId);

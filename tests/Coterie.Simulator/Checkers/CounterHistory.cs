@@ -3,15 +3,15 @@ using System.Globalization;
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// What was added to counters, and what they were seen to be: each value has in it all that was acknowledged before the read began, and nothing beyond that but what was under way by its end or ended
-/// without an answer.
+/// Checks counter reads. A value must include every increment acknowledged before the read began. Beyond those, it may include only
+/// increments that began before the read ended, including ones whose outcome is unknown.
 /// </summary>
 public sealed class CounterHistory
 {
     private readonly List<Increment> _increments = [];
     private string? _wrong;
 
-    /// <param name="counter">Which one.</param>
+    /// <param name="counter">The index of the counter.</param>
     public Increment Begin(int counter, long amount, long now)
     {
         var increment = new Increment(counter, amount, now);
@@ -19,7 +19,7 @@ public sealed class CounterHistory
         return increment;
     }
 
-    /// <summary>It was refused before anything was done.</summary>
+    /// <summary>Forgets an increment that was refused before it could be applied.</summary>
     public void NotApplied(Increment increment) => _increments.Remove(increment);
 
     public void Observe(int counter, long value, long invoked, long returned)
@@ -46,7 +46,7 @@ public sealed class CounterHistory
         }
     }
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => _wrong;
 
     public sealed class Increment(int counter, long amount, long invoked)
@@ -57,7 +57,7 @@ public sealed class CounterHistory
 
         public long Invoked => invoked;
 
-        /// <summary>Never, until it is.</summary>
+        /// <summary>When the increment was acknowledged, or <c>long.MaxValue</c> if it has not been.</summary>
         public long Acknowledged { get; set; } = long.MaxValue;
     }
 }

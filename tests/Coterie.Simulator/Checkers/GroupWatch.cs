@@ -4,26 +4,26 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>What one member of a group says of itself.</summary>
+/// <summary>The state that one member of a Raft group reports.</summary>
 public readonly record struct GroupView(GroupId Group, RaftRole Role, long Term, long Committed, long Applied)
 {
-    /// <summary>A node that has left a group and comes into it again has another, and begins with nothing.</summary>
+    /// <summary>The member id. A node that leaves a group and rejoins it gets a new id and starts with empty state.</summary>
     public int Seat { get; init; }
 }
 
 /// <summary>
-/// Looks at the members of groups on all nodes now and then, and remembers the first sign that Raft's safety is gone: a second leader in a term, a
-/// term or a committed index that falls while the process lives, something applied that is not committed.
+/// Samples the Raft members on all nodes and records the first safety violation: two leaders in one term, a term or commit index that
+/// decreases within one process, or an applied entry that is not committed.
 /// </summary>
 public sealed class GroupWatch
 {
     private readonly Dictionary<(GroupId Group, long Term), string> _leaders = [];
     private readonly Dictionary<(string Node, GroupId Group), (object Process, GroupView View)> _last = [];
 
-    /// <summary>What was wrong first, or null.</summary>
+    /// <summary>The first violation, or null if there is none.</summary>
     public string? Wrong { get; private set; }
 
-    /// <summary>How many terms had a leader that was seen.</summary>
+    /// <summary>The number of terms in which a leader was observed.</summary>
     public int Leaders => _leaders.Count;
 
     public void Observe(SimulatedNode node)
@@ -37,7 +37,7 @@ public sealed class GroupWatch
         }
     }
 
-    /// <param name="process">What a member forgets, it forgets with its process.</param>
+    /// <param name="process">Identifies the process. Indexes may decrease only across a restart.</param>
     public void Observe(string node, object process, GroupView now)
     {
         if (now.Role == RaftRole.Leader && !_leaders.TryAdd((now.Group, now.Term), node) && _leaders[(now.Group, now.Term)] is var other && other != node)

@@ -6,19 +6,19 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// Looks at the horizons of nodes now and then: each only rises, and what a node has had for a while it has after a crash too, unless its store is lost.
-/// For nodes whose disks take what is written: one that is full may forget a horizon that it has heard of, which does no harm.
+/// Samples the nodes' purge horizons. A horizon must never fall, and one held for a while must survive a crash unless the store is lost.
+/// Use it only where disks accept writes: a node with a full disk may harmlessly forget a horizon.
 /// </summary>
 public sealed class HorizonWatch(Simulation simulation, Probes probes)
 {
     private static readonly FormationTime Start = new(SimulatedTimeProvider.Origin.ToUnixTimeMilliseconds());
 
-    /// <summary>Longer than the slowest disk takes to write it.</summary>
+    /// <summary>Longer than the slowest disk takes to persist a horizon.</summary>
     private static readonly TimeSpan DurableAfter = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<(int Node, int Store, string Group), Seen> _seen = [];
 
-    /// <summary>What has fallen, or null.</summary>
+    /// <summary>A description of the first horizon that fell, or null if none did.</summary>
     public string? Wrong { get; private set; }
 
     public void Observe(SimulatedNode node)
@@ -51,7 +51,7 @@ public sealed class HorizonWatch(Simulation simulation, Probes probes)
             probes.Hit("horizon within the run");
         }
 
-        // Of an earlier process only what it had had for long enough is known to be durable.
+        // After a restart, only a horizon that the earlier process held for long enough is known to be durable.
         var least = seen.Process == process ? seen.Latest : seen.Durable;
         if (horizon.CompareTo(least) < 0)
         {
@@ -68,9 +68,9 @@ public sealed class HorizonWatch(Simulation simulation, Probes probes)
         }
     }
 
-    /// <param name="Durable">The latest that must have reached the disk.</param>
-    /// <param name="Latest">What it was at some moment since.</param>
-    /// <param name="At">That moment.</param>
-    /// <param name="Process">Whose it was.</param>
+    /// <param name="Durable">The latest horizon that must have reached the disk.</param>
+    /// <param name="Latest">A horizon observed since then.</param>
+    /// <param name="At">When the latest horizon was observed.</param>
+    /// <param name="Process">The process in which it was observed.</param>
     private sealed record Seen(FormationTime Durable, FormationTime Latest, TimeSpan At, SimulatedProcess? Process);
 }

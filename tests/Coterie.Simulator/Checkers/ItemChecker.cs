@@ -1,11 +1,13 @@
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// Decides whether a history of operations on a few items is strictly serializable, which for operations on single items is linearizable. It keeps all states that the history so far allows, and lets
-/// an operation take effect only when it, or another one, ends. (Just-in-time linearization: Lowe, Testing for linearizability, 2017.)
+/// Checks that a history on a few items is strictly serializable (linearizable, for single-item operations). It keeps every state that the
+/// history so far allows, and lets an operation take effect only when it or another one ends. (Just-in-time linearization: Lowe, Testing
+/// for linearizability, 2017.)
 /// </summary>
 /// <remarks>
-/// A write with an unknown outcome ends when it is first seen. If it is never seen it is left out, which changes nothing that anybody saw; only a deletion leaves no id, and stays possible for ever.
+/// A write with an unknown outcome ends when it is first observed. If it is never observed it is left out, which changes no read. A
+/// deletion is the exception: it leaves no id, so it stays possible for ever.
 /// </remarks>
 public sealed class ItemChecker
 {
@@ -13,14 +15,14 @@ public sealed class ItemChecker
 
     private readonly List<ItemOperation> _operations;
 
-    /// <summary>By their places in <see cref="_operations"/>.</summary>
+    /// <summary>The operations that have begun but not ended, as indexes into <see cref="_operations"/>.</summary>
     private readonly List<int> _open = [];
 
     private List<State> _states;
 
     private ItemChecker(List<ItemOperation> operations, int keys) => (_operations, _states) = (operations, [new State([.. Enumerable.Repeat("", keys)], [], [])]);
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public static string? Check(IReadOnlyList<ItemOperation> history, int keys)
     {
         var firstSeen = new Dictionary<int, TimeSpan>();
@@ -45,7 +47,8 @@ public sealed class ItemChecker
         }
 
         var bounded = history.Select(one => one.Ended is null && firstSeen.TryGetValue(one.Id, out var seen) ? one with { Ended = seen } : one);
-        return new ItemChecker([.. bounded.Where(static one => one.Ended is not null || one.Steps.Any(static step => step.Effect == ItemEffect.Delete)).OrderBy(static one => one.Invoked)], keys).Search();
+        var kept = bounded.Where(static one => one.Ended is not null || one.Steps.Any(static step => step.Effect == ItemEffect.Delete));
+        return new ItemChecker([.. kept.OrderBy(static one => one.Invoked)], keys).Search();
     }
 
     private string? Search()
@@ -72,13 +75,13 @@ public sealed class ItemChecker
         return null;
     }
 
-    /// <summary>All ways in which open operations can take effect, up to this one.</summary>
+    /// <summary>Returns every state reachable by applying open operations in any order, ending with the given one.</summary>
     private List<State> StatesAfter(int last)
     {
         var (met, after, waiting) = (new StateSet(), new StateSet(), new Queue<State>(_states));
         while (waiting.TryDequeue(out var state))
         {
-            // A read that fits now loses nothing by taking effect now.
+            // Apply every read that matches this state at once: doing so rules out no valid order.
             state = state with { Done = [.. _open.Where(place => state.Done.Contains(place) || (_operations[place].Id == 0 && Fits(place, state)))] };
             if (state.Done.Contains(last))
             {
@@ -93,7 +96,7 @@ public sealed class ItemChecker
         return after.ToList();
     }
 
-    /// <summary>Of lone deletions of one item with unknown outcomes, any is as good as another.</summary>
+    /// <summary>Returns the successor states. Unknown-outcome single deletes of one item are interchangeable, so tries only one.</summary>
     private List<State> Next(State state) =>
     [
         .. _open.Where(place => !state.Done.Contains(place) && !state.Spent.Contains(place) && Fits(place, state))
@@ -115,10 +118,10 @@ public sealed class ItemChecker
     }
 
     /// <param name="Done">Open operations that have taken effect.</param>
-    /// <param name="Spent">The same, of those that never end.</param>
+    /// <param name="Spent">Operations with unknown outcomes, which never end, that have taken effect.</param>
     private sealed record State(string[] Trails, int[] Done, int[] Spent);
 
-    /// <summary>Leaves out a state if another is the same and has spent less.</summary>
+    /// <summary>A set of states that drops a state if an equal one has used only a subset of its unknown-outcome operations.</summary>
     private sealed class StateSet
     {
         private readonly Dictionary<string, List<State>> _alike = [];

@@ -9,14 +9,15 @@ public enum ItemEffect : byte
 }
 
 /// <summary>
-/// What an operation does to one item. An item is its <i>trail</i>: the ids of the put that made it and of the updates since, as in <c>" 4 7 9"</c>. The trail of no item is empty.
+/// An operation's effect on one item. An item's value is its <i>trail</i>: the ids of the put that created it and of all later updates, as
+/// in <c>" 4 7 9"</c>. An absent item has an empty trail.
 /// </summary>
 public readonly record struct ItemStep(int Key, ItemEffect Effect)
 {
-    /// <summary>The trail that it found; null: it was not told.</summary>
+    /// <summary>The trail that the operation observed, or null if the reply did not include it.</summary>
     public string? Seen { get; init; }
 
-    /// <summary>Its condition: the id that the trail ends with, 0 for no item; null: it has none.</summary>
+    /// <summary>The condition: the id that the trail must end with, or 0 if the item must be absent. Null if unconditional.</summary>
     public int? Last { get; init; }
 
     public static int LastOf(string trail) => trail.Length == 0 ? 0 : int.Parse(trail.AsSpan(trail.LastIndexOf(' ') + 1), provider: null);
@@ -36,10 +37,10 @@ public readonly record struct ItemStep(int Key, ItemEffect Effect)
     public override string ToString() => $"item {Key} {Effect}{(Last is null ? "" : $" if last is {Last}")}{(Seen is null ? "" : $" saw [{Seen}]")}";
 }
 
-/// <summary>A request that has been applied, or may have been: all of its steps at one moment.</summary>
-/// <param name="Id">What it writes; 0 for a read.</param>
-/// <param name="Invoked">When it began.</param>
-/// <param name="Ended">When it was answered; null: its outcome is unknown.</param>
+/// <summary>A request that was or may have been applied. All its steps take effect atomically.</summary>
+/// <param name="Id">The id that the operation writes, or 0 for a read.</param>
+/// <param name="Invoked">When the request was sent.</param>
+/// <param name="Ended">When the reply arrived, or null if the outcome is unknown.</param>
 public sealed record ItemOperation(int Id, string Name, TimeSpan Invoked, TimeSpan? Ended, IReadOnlyList<ItemStep> Steps)
 {
     public override string ToString() => $"{Invoked} to {Ended?.ToString() ?? "unknown"} {Name} {Id}: {string.Join(", ", Steps)}";

@@ -9,8 +9,8 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>Looks at what a healed cluster has kept of items: their indexes through DynamoDB's API, and holds, records and entries as the rows that they are.</summary>
-/// <param name="limit">For one request.</param>
+/// <summary>Inspects a healed cluster: indexes through DynamoDB's API, and write intents, records and entries as raw rows.</summary>
+/// <param name="limit">The timeout for one request.</param>
 internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients clients, TimeSpan limit)
 {
     /// <summary>Odd, so that pages end within partitions.</summary>
@@ -24,7 +24,7 @@ internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients client
 
     private DynamoTable Table => Catalog.Find(ItemRequests.Table)!;
 
-    /// <returns>What is still wrong after so long, or null.</returns>
+    /// <returns>The violation that persists when the time is up, or null if it clears.</returns>
     public string? Await(Func<string?> wrong, TimeSpan within)
     {
         var end = cluster.Simulation.Now + within;
@@ -45,7 +45,7 @@ internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients client
         : Cells(records).Select(static stored => TransactionRecord.Of(stored.Item)!)
             .Where(static record => record.State != TransactionState.Finished).Select(static record => $"a record is still open: {record}").FirstOrDefault();
 
-    /// <summary>No run is as long as a token is kept.</summary>
+    /// <summary>Finds a transaction token that has no record. No run lasts long enough for a token to expire.</summary>
     public string? ForgottenToken(IEnumerable<string> tokens) => tokens
         .Except(Catalog.TransactionsOf(Table.Keyspace.Name) is { } records ? Rows(records.Schema, "name").Select(static row => Encoding.UTF8.GetString(row[0]!)) : [])
         .Select(static token => $"the token of transaction {token} was forgotten: it has no record").FirstOrDefault();
@@ -70,7 +70,7 @@ internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients client
         return null;
     }
 
-    /// <summary>Its scans are the readers that have entries swept.</summary>
+    /// <summary>Finds an index with unswept dead entries. The scans done here are the reads that trigger the sweep.</summary>
     public string? DeadEntry() => (
         from index in Table.Indexes
         let dead = Rows(index.Entries, "basis").Count - Scan($"'IndexName':'{index.Definition.Name}'").Count
@@ -92,7 +92,7 @@ internal sealed class ItemRemains(SimulatedCluster cluster, DynamoClients client
         return items;
     }
 
-    /// <summary>A cell lacks its key, which nothing here depends on.</summary>
+    /// <summary>Decodes a table's item cells. A cell does not contain its key, so a dummy key is used; no check depends on it.</summary>
     private IEnumerable<StoredItem> Cells(DynamoTable table) =>
         Rows(table.Schema, "item").Select(row => ItemCodec.Read(row[0], new Item(new() { [table.Key.Hash.Name] = ItemValue.Of("") })));
 

@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>Batches that each append one value to several lists. In the end each is in all its lists or in none, and the lists agree on one order of them.</summary>
+/// <summary>Checks that each batch's value ends up in all its lists or none, and that all lists agree on one batch order.</summary>
 public sealed class OrderedBatchHistory
 {
     private readonly SortedDictionary<string, Batch> _batches = new(StringComparer.Ordinal);
@@ -12,8 +12,8 @@ public sealed class OrderedBatchHistory
         return batch;
     }
 
-    /// <param name="last">What each list has in the end. No value is in one twice; values of other writes are passed over.</param>
-    /// <returns>What is wrong, or null.</returns>
+    /// <param name="last">The final contents of each list, without duplicates. Values of other writes are ignored.</param>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(IReadOnlyList<IReadOnlyList<string>> last)
     {
         foreach (var (value, batch) in _batches)
@@ -28,7 +28,7 @@ public sealed class OrderedBatchHistory
         return Circle([.. last.Select(list => new Queue<string>(list.Where(_batches.ContainsKey)))]);
     }
 
-    /// <summary>Takes off, again and again, a batch that is first in all its lists.</summary>
+    /// <summary>Detects a cycle in the order of batches by repeatedly removing a batch that is first in all its lists.</summary>
     private string? Circle(Queue<string>[] lists)
     {
         while (Firsts().FirstOrDefault(value => _batches[value].Lists.All(list => lists[list].TryPeek(out var first) && first == value)) is { } next)
@@ -48,7 +48,7 @@ public sealed class OrderedBatchHistory
     {
         public IReadOnlyList<int> Lists { get; } = lists;
 
-        /// <summary>The client was told that it is applied, or will be.</summary>
+        /// <summary>True if the reply said that the batch has been or will be applied.</summary>
         public bool IsPromised { get; set; }
     }
 }

@@ -1,11 +1,11 @@
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>A row that is inserted once and deleted once, or not at all.</summary>
-/// <param name="Partition">Where it is.</param>
-/// <param name="Clustering">And under which key.</param>
+/// <summary>A row that is inserted once and deleted at most once.</summary>
+/// <param name="Partition">The partition key.</param>
+/// <param name="Clustering">The clustering key.</param>
 public sealed record PassingRow(int Partition, int Clustering)
 {
-    /// <summary>When the insert was acknowledged, in ticks; null: it was not.</summary>
+    /// <summary>When the insert was acknowledged, in ticks. Null if it was not.</summary>
     public long? Inserted { get; set; }
 
     /// <summary>When the first deletion was begun.</summary>
@@ -13,21 +13,21 @@ public sealed record PassingRow(int Partition, int Clustering)
 
     public long? Deleted { get; set; }
 
-    /// <summary>When the first strong read had ended that did not see it although it had been inserted.</summary>
+    /// <summary>The end time of the first strong read that missed the row after its insert.</summary>
     public long? SeenGone { get; set; }
 
     public override string ToString() => $"row {Partition}/{Clustering}: inserted {Inserted}, deletion begun {DeletionBegun}, acknowledged {Deleted}, seen gone {SeenGone}";
 }
 
 /// <summary>
-/// What strong reads may see of rows that come once and go once: from the acknowledged insert until a deletion has begun a row is there, and from its acknowledged
-/// deletion on, or once a read has not seen it, never again.
+/// Checks strong reads of rows that are inserted once and deleted once. A row must be visible from its acknowledged insert until a deletion
+/// begins, and never again after an acknowledged deletion or a read that missed it.
 /// </summary>
 public sealed class PassingRows
 {
     private readonly List<List<PassingRow>> _partitions = [];
 
-    /// <summary>What was wrong first, or null.</summary>
+    /// <summary>The first violation, or null if there is none.</summary>
     public string? Wrong { get; private set; }
 
     public int Deletions { get; private set; }
@@ -66,9 +66,9 @@ public sealed class PassingRows
         }
     }
 
-    /// <param name="seen">Clustering keys of the whole partition.</param>
+    /// <param name="seen">The clustering keys that a read of the whole partition returned.</param>
     /// <param name="invoked">When the read began, in ticks.</param>
-    /// <param name="ended">And when it was answered.</param>
+    /// <param name="ended">When the read ended, in ticks.</param>
     public void Observe(int partition, IReadOnlySet<int> seen, long invoked, long ended)
     {
         foreach (var row in _partitions[partition])

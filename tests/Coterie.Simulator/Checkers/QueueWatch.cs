@@ -4,13 +4,13 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>How much is in one queue, and how much may be.</summary>
+/// <summary>The current size of a queue, and its limit.</summary>
 public readonly record struct QueueLevel(string Queue, long Level, long Limit);
 
-/// <summary>Looks at the queues of nodes now and then, and remembers the first that held more than it may.</summary>
+/// <summary>Samples the nodes' queues and records the first that exceeds its limit.</summary>
 public sealed class QueueWatch(Func<CoterieNode, IEnumerable<QueueLevel>> levels)
 {
-    /// <summary>What was too full, or null.</summary>
+    /// <summary>A description of the first queue that exceeded its limit, or null if none did.</summary>
     public string? Wrong { get; private set; }
 
     public void Observe(SimulatedNode node)

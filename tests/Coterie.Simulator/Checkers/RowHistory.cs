@@ -1,12 +1,12 @@
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// What clients did to rows and what their scans saw. Each row is a register whose states are ordered by timestamp, a deletion being a state of
-/// its own; a scan that covers a row reads that register, also where it returns nothing.
+/// Checks row writes and scans. Each row is a register whose states, including deletions, are ordered by timestamp. A scan reads the
+/// register of every row that it covers, even if it does not return the row.
 /// </summary>
 /// <remarks>
-/// The rule is the one of <see cref="RegisterRule.Begin"/>, or of <see cref="RegisterRule.Recency"/>. An absent row does not tell which deletion it
-/// is absent by: it is given the benefit of the latest that had been begun.
+/// The rule is <see cref="RegisterRule.Begin"/> or <see cref="RegisterRule.Recency"/>. An absent row does not show which deletion removed
+/// it, so the checker assumes the newest deletion that had begun.
 /// </remarks>
 public sealed class RowHistory
 {
@@ -14,7 +14,7 @@ public sealed class RowHistory
     private readonly Dictionary<string, RowChange> _inserts = [];
     private readonly List<Observation> _observations = [];
 
-    /// <param name="value">Unique; null: a deletion.</param>
+    /// <param name="value">A unique value, or null for a deletion.</param>
     /// <param name="rows">The rows that it changes.</param>
     public RowChange Begin(string? value, long timestamp, long now, IReadOnlyList<RowKey> rows)
     {
@@ -37,7 +37,7 @@ public sealed class RowHistory
         return change;
     }
 
-    /// <summary>It is known not to have been applied.</summary>
+    /// <summary>Forgets a change that is known not to have been applied.</summary>
     public void NotApplied(RowChange change)
     {
         foreach (var row in change.Rows)
@@ -51,10 +51,10 @@ public sealed class RowHistory
         }
     }
 
-    /// <param name="value">Null: the scan covered the row and did not return it.</param>
+    /// <param name="value">Null if the scan covered the row but did not return it.</param>
     public void Observe(RowKey row, string? value, long invoked, long returned) => _observations.Add(new Observation(row, value, invoked, returned));
 
-    /// <returns>The first thing that should not have been seen, or null.</returns>
+    /// <returns>A description of the first violation, or null if there is none.</returns>
     public string? Check(RegisterRule rule)
     {
         var effects = new Dictionary<RowChange, long>();
@@ -130,9 +130,10 @@ public sealed class RowChange(string? value, long timestamp, long invoked, IRead
 
     public IReadOnlyList<RowKey> Rows { get; } = rows;
 
-    /// <summary>Null: failed, or the outcome is unknown.</summary>
+    /// <summary>When the change was acknowledged. Null if it failed or its outcome is unknown.</summary>
     public long? Acknowledged { get; set; }
 
     public override string ToString() =>
-        $"{(Value is null ? $"deletion of {Rows[0]} to {Rows[^1]}" : $"insert of {Value}")} @{Timestamp} from {new TimeSpan(Invoked)} to {(Acknowledged is { } at ? new TimeSpan(at).ToString() : "unknown")}";
+        $"{(Value is null ? $"deletion of {Rows[0]} to {Rows[^1]}" : $"insert of {Value}")} @{Timestamp} "
+        + $"from {new TimeSpan(Invoked)} to {(Acknowledged is { } at ? new TimeSpan(at).ToString() : "unknown")}";
 }

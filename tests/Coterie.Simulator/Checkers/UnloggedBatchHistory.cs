@@ -1,8 +1,8 @@
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// What clients wrote in batches over several partitions, and what was seen of each batch in each partition. Within a partition a batch is an atom,
-/// always; all of its partitions together are none, unless it was acknowledged. (Logged batches: <see cref="BatchHistory"/>.)
+/// Checks multi-partition unlogged batches. A batch is always atomic within a partition, but must be in all its partitions only if it was
+/// acknowledged. For logged batches see <see cref="BatchHistory"/>.
 /// </summary>
 public sealed class UnloggedBatchHistory
 {
@@ -10,8 +10,8 @@ public sealed class UnloggedBatchHistory
 
     public IReadOnlyList<WrittenBatch> Batches => _batches;
 
-    /// <param name="partitions">Where it writes, each once.</param>
-    /// <param name="rows">How many rows in each.</param>
+    /// <param name="partitions">The distinct partitions that the batch writes.</param>
+    /// <param name="rows">The number of rows written in each partition.</param>
     public WrittenBatch Begin(IReadOnlyList<int> partitions, int rows)
     {
         var batch = new WrittenBatch(_batches.Count, partitions, rows);
@@ -19,14 +19,14 @@ public sealed class UnloggedBatchHistory
         return batch;
     }
 
-    /// <summary>While everything is under way: all rows of the batch in one partition, or none.</summary>
-    /// <returns>What is wrong, or null.</returns>
+    /// <summary>Checks that a partition shows all rows of the batch or none. This must hold at any time.</summary>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public static string? CheckPartition(WrittenBatch batch, int partition, int seen) => seen == 0 || seen == batch.Rows
         ? null
         : $"{batch} shows {seen} of its {batch.Rows} rows in partition {partition}";
 
-    /// <summary>Once everything is healed, with what is there in the end of each batch in each partition (0 where nothing is said).</summary>
-    /// <returns>The first thing that is wrong, or null.</returns>
+    /// <summary>Checks the final row counts per batch and partition after healing. A missing entry means 0 rows.</summary>
+    /// <returns>A description of the first violation, or null if there is none.</returns>
     public string? Check(IReadOnlyDictionary<(int Batch, int Partition), int> seen)
     {
         foreach (var batch in _batches)
@@ -65,7 +65,6 @@ public enum BatchEnding : byte
     NotApplied,
 }
 
-/// <summary>One batch.</summary>
 public sealed class WrittenBatch(int number, IReadOnlyList<int> partitions, int rows)
 {
     public int Number { get; } = number;

@@ -43,7 +43,7 @@ internal ref struct BodyCursor(ReadOnlySpan<byte> body)
         return value;
     }
 
-    /// <summary>Passes over an [option] that describes a type: one without parameters, or a collection.</summary>
+    /// <summary>Skips a type [option]. Supports types without parameters, and collections.</summary>
     public void Type()
     {
         const ushort list = 0x20;

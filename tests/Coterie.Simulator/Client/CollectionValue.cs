@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Coterie.Simulator.Client;
 
-/// <summary>Takes collections apart, as the native protocol has them (v4 §6.11 to 6.13): a count, then elements.</summary>
+/// <summary>Decodes collections in the native protocol's format (v4 §6.11 to 6.13): a count, then the elements.</summary>
 internal static class CollectionValue
 {
     public static List<string> Texts(byte[]? value)

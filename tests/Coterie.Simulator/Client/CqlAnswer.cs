@@ -5,26 +5,26 @@ public enum CqlOutcome : byte
 {
     Ok,
 
-    /// <summary>Refused before anything was done.</summary>
+    /// <summary>The statement was refused before any of it was applied.</summary>
     Unavailable,
 
-    /// <summary>The node said that it timed out, failed or was overloaded: what was done is unknown.</summary>
+    /// <summary>The node reported a timeout, failure or overload, so the statement may or may not have been applied.</summary>
     Unknown,
 
-    /// <summary>The statement itself is refused: in a simulation that is a mistake, of the workload or of the server.</summary>
+    /// <summary>The statement was rejected as invalid. In a simulation, that is a bug in the workload or the server.</summary>
     Refused,
 
     /// <summary>The connection broke or could not be made, or no answer came in time.</summary>
     Broken,
 }
 
-/// <param name="Rows">Values as bytes, null where there is none; empty unless the statement selects.</param>
+/// <param name="Rows">The column values as bytes, or null for a missing value. Empty unless the statement returns rows.</param>
 public sealed record CqlAnswer(CqlOutcome Outcome, string Text, IReadOnlyList<byte[]?[]> Rows)
 {
     /// <summary>Where the next page begins; null if this was the last.</summary>
     public byte[]? PagingState { get; init; }
 
-    /// <summary>Of a write that timed out; else null.</summary>
+    /// <summary>The write type of a write timeout error; otherwise null.</summary>
     public string? WriteType { get; init; }
 
     public static CqlAnswer Broken(string why) => new(CqlOutcome.Broken, why, []);

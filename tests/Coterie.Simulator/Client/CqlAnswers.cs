@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Client;
 
-/// <summary>Reads answers of the native protocol (v4 §4.2).</summary>
+/// <summary>Decodes responses of the native protocol (v4 §4.2).</summary>
 internal static class CqlAnswers
 {
     private const byte ErrorOpcode = 0x00;
@@ -9,7 +9,7 @@ internal static class CqlAnswers
     private const byte ResultOpcode = 0x08;
     private const byte AuthSuccessOpcode = 0x10;
 
-    /// <summary>What the text says of the answer to a client that has to log in.</summary>
+    /// <summary>The answer text that marks an AUTHENTICATE response, which asks the client to log in.</summary>
     public const string Authenticate = "authenticate";
 
     private const byte PayloadFlag = 0x04;
@@ -60,7 +60,7 @@ internal static class CqlAnswers
         return new CqlAnswer(outcome, $"{code:X4} {text}", []) { WriteType = code == 0x1100 ? WriteTypeOf(ref cursor) : null };
     }
 
-    /// <summary>It follows the level, and how many replicas answered and had to.</summary>
+    /// <summary>Reads a write timeout's write type, which follows the consistency level and the received and required counts.</summary>
     private static string WriteTypeOf(ref BodyCursor cursor)
     {
         cursor.Short();

@@ -9,8 +9,8 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Client;
 
 /// <summary>
-/// A small client of the native protocol (v4) inside the simulation: one connection, one statement at a time, in bytes that it makes itself,
-/// so that the server's codecs are tested against something other than themselves.
+/// A minimal native protocol (v4) client for the simulation, with one connection and one statement at a time. It does its own encoding, so
+/// that the server's codecs are tested against an independent implementation.
 /// </summary>
 public sealed class CqlClient(SimulatedProcess process, IPEndPoint server)
 {
@@ -29,7 +29,7 @@ public sealed class CqlClient(SimulatedProcess process, IPEndPoint server)
 
     public IPEndPoint Server { get; } = server;
 
-    /// <summary>Connects first if there is no connection. Whatever goes wrong closes the connection and is an answer.</summary>
+    /// <summary>Runs a statement, connecting first if needed. An I/O error or timeout closes the connection and returns Broken.</summary>
     public async Task<CqlAnswer> QueryAsync(CqlRequest request, TimeSpan timeout)
     {
         using var deadline = new CancellationTokenSource(timeout, process.Time);

@@ -1,19 +1,19 @@
 namespace Coterie.Simulator.Client;
 
-/// <summary>A statement, and what the protocol lets a client say beside it.</summary>
-/// <param name="Timestamp">The protocol's default timestamp, in microseconds; null: none is sent.</param>
+/// <summary>A CQL statement with its protocol-level options.</summary>
+/// <param name="Timestamp">The protocol's default timestamp in microseconds, or null to send none.</param>
 public sealed record CqlRequest(string Statement, ushort Consistency, long? Timestamp = null)
 {
-    /// <summary>The payload <c>coterie.required</c>: how many replicas must answer; 0: what the level says.</summary>
+    /// <summary>The <c>coterie.required</c> payload: how many replicas must reply. 0 uses the consistency level.</summary>
     public int Required { get; init; }
 
-    /// <summary>The payload <c>coterie.id</c>: of an increment of counters, which is asked for again with it; null: none.</summary>
+    /// <summary>The <c>coterie.id</c> payload, which makes retries of a counter increment idempotent. Null to send none.</summary>
     public Guid? Id { get; init; }
 
-    /// <summary>Who agrees on a conditional write; null: it is not said.</summary>
+    /// <summary>The serial consistency level of a conditional write, or null to send none.</summary>
     public ushort? SerialConsistency { get; init; }
 
-    /// <summary>Rows of a page; 0: no pages.</summary>
+    /// <summary>The number of rows per page, or 0 for no paging.</summary>
     public int PageSize { get; init; }
 
     public byte[]? PagingState { get; init; }

@@ -7,7 +7,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Client;
 
-/// <summary>Hands requests of DynamoDB's API to a node's process, without HTTP. A node that is killed never answers, and one that is paused may execute a request long after its client has given up.</summary>
+/// <summary>Calls a node's DynamoDB API without HTTP. A killed node never replies; a paused one may act after the timeout.</summary>
 public sealed class DynamoClient(SimulatedProcess client, SeededRandom random)
 {
     private static readonly TimeSpan LatencyMax = TimeSpan.FromMilliseconds(1);
@@ -15,7 +15,7 @@ public sealed class DynamoClient(SimulatedProcess client, SeededRandom random)
 
     public TimeProvider Time => client.Time;
 
-    /// <param name="json">With single quotes in the place of double ones.</param>
+    /// <param name="json">The request body, with single quotes in place of double quotes.</param>
     public async Task<DynamoReply> AskAsync(SimulatedNode node, string operation, string json, TimeSpan timeout)
     {
         await Task.Delay(random.Between(TimeSpan.Zero, LatencyMax), Time);

@@ -3,17 +3,17 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Client;
 
-/// <summary>A client that does not give up: repeats a statement, at one node after another, until it succeeds, is refused, or the limit has passed.</summary>
+/// <summary>Retries a statement on one node after another until it succeeds, is rejected, or the time limit passes.</summary>
 public static class Insistence
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>From outside the simulation.</summary>
+    /// <summary>Retries a statement until it has a definite outcome or time is up. Call it from outside the simulation.</summary>
     public static CqlAnswer Insist(this Simulation simulation, SimulatedProcess client, IReadOnlyList<IPEndPoint> nodes, CqlRequest request, TimeSpan limit) =>
         simulation.Run(client, () => InsistAsync(simulation, client, nodes, request, limit), limit * 2);
 
-    /// <summary>Of code that the client runs.</summary>
+    /// <summary>The asynchronous form of Insist, for code that runs in the client's process.</summary>
     public static async Task<CqlAnswer> InsistAsync(
         Simulation simulation, SimulatedProcess client, IReadOnlyList<IPEndPoint> nodes, CqlRequest request, TimeSpan limit)
     {

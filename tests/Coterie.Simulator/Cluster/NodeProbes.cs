@@ -5,7 +5,7 @@ using Coterie.Server;
 
 namespace Coterie.Simulator.Cluster;
 
-/// <summary>What a node has counted by itself, for production's metrics too, under the names of the simulation's probes.</summary>
+/// <summary>Copies a node's production metric counters into the simulation's probes.</summary>
 internal static class NodeProbes
 {
     public static void Collect(CoterieNode node, Probes probes)

@@ -7,7 +7,7 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Cluster;
 
-/// <summary>Every queue of a node that tells how much is in it, with the limit that it promises.</summary>
+/// <summary>Lists every queue of a node that reports its size, with its limit.</summary>
 internal static class NodeQueues
 {
     private static readonly TransportOptions Transport = new();

@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Cluster;
 
-/// <summary>Counts of rare situations, by name: what a campaign of seeds must have met before it may say that it tested them.</summary>
+/// <summary>Named counts of rare situations. A campaign has tested a situation only if its probe was hit.</summary>
 public sealed class Probes
 {
     private readonly SortedDictionary<string, long> _hits = new(StringComparer.Ordinal);

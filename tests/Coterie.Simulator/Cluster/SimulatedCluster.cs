@@ -51,18 +51,18 @@ public sealed class SimulatedCluster
 
     public SimulatedLog Log { get; } = new();
 
-    /// <summary>Which rare situations were met.</summary>
+    /// <summary>Counts of the rare situations that this run reached.</summary>
     public Probes Probes { get; } = new();
 
     public IReadOnlyList<SimulatedNode> Nodes => _nodes;
 
-    /// <summary>Nodes that are off for good, and whose machines have not come back yet.</summary>
+    /// <summary>Nodes that have been abandoned for removal and whose machines have not come back yet.</summary>
     public IReadOnlyList<SimulatedNode> GivenUp => _givenUp;
 
     /// <summary>The latest metadata that any node has, or had when it went down.</summary>
     public ClusterMetadata Newest => _newest = _nodes.Concat(_givenUp).Select(static node => node.LastMetadata).Prepend(_newest).MaxBy(static metadata => metadata.Epoch.Value)!;
 
-    /// <summary>How many copies there are of what clients have written, which one keyspace keeps.</summary>
+    /// <summary>The total replication factor of the one keyspace that clients write to.</summary>
     public int Copies => _nodes[0].Node!.Metadata.Keyspaces.Values.Single(static keyspace => keyspace.Name != KeyspaceBeside).Replication switch
     {
         SimpleStrategy simple => simple.ReplicationFactor,
@@ -72,7 +72,7 @@ public sealed class SimulatedCluster
 
     public IReadOnlyList<IPEndPoint> CqlAddresses => _nodes.ConvertAll(static node => node.Cql);
 
-    /// <summary>Starts all, and waits until they have formed a cluster and serve clients.</summary>
+    /// <summary>Starts all nodes and waits until they have bootstrapped the cluster and serve clients.</summary>
     public void Start(TimeSpan limit)
     {
         _nodes.ForEach(static node => node.Start());
@@ -85,7 +85,7 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>Starts another node, which joins the cluster.</summary>
-    /// <param name="gone">Whose place it takes; null: it comes in addition.</param>
+    /// <param name="gone">The node to replace, or null to add a node.</param>
     public SimulatedNode Join(SimulatedNode? gone = null)
     {
         var node = new SimulatedNode(Simulation, _options, Log, Probes, ++_last, left => _nodes.Remove(left)) { Replaces = gone?.Peer };
@@ -95,7 +95,7 @@ public sealed class SimulatedCluster
         return node;
     }
 
-    /// <summary>Tells a node to leave the cluster, which it does when others have what it keeps. False: nobody runs who could be told.</summary>
+    /// <summary>Asks a node to leave once it has handed over its data. Returns false if no running node can take the request.</summary>
     public bool Leave(SimulatedNode node)
     {
         var isTold = node.Node?.Id is { } id && id != default && TryChange(_nodes.Find(other => other != node && other.IsServing), new RemoveNode(id, IsGone: false));
@@ -103,9 +103,9 @@ public sealed class SimulatedCluster
         return isTold;
     }
 
-    /// <summary>Removes a member that is down or hangs, or has another take its place, as an operator does who asks again until it is so. Then its machine comes back all the same.</summary>
-    /// <param name="noticedAfter">How long the operator takes to begin.</param>
-    /// <param name="comesBackAfter">Counted from the removal.</param>
+    /// <summary>Removes or replaces a dead or hung member, retrying as an operator would. Later its machine comes back anyway.</summary>
+    /// <param name="noticedAfter">The delay before the operator starts.</param>
+    /// <param name="comesBackAfter">The delay between the removal and the machine's return.</param>
     public void GiveUp(SimulatedNode gone, bool isReplaced, TimeSpan noticedAfter, TimeSpan comesBackAfter)
     {
         _nodes.Remove(gone);
@@ -121,7 +121,7 @@ public sealed class SimulatedCluster
             {
                 if (successor is not null && metadata.MemberAt(successor.Peer) is null && _nodes.Contains(successor))
                 {
-                    // The node has left by itself meanwhile, so the new one comes in addition.
+                    // The old node has left on its own in the meantime, so the new one joins without replacing it.
                     successor.Crash(silent: false);
                     (successor.Replaces, successor.MayBeRefused) = (null, false);
                     successor.Start();
@@ -131,7 +131,7 @@ public sealed class SimulatedCluster
                 return;
             }
 
-            // Without another one there may be too few nodes.
+            // If the removal would be refused, as it is when too few nodes remain, replace the node instead.
             var removal = new RemoveNode(id, IsGone: true);
             if (successor is null && (isReplaced || MetadataTransition.Apply(metadata, removal).Refusal != ChangeRefusal.None))
             {
@@ -144,14 +144,14 @@ public sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Tells a node that was to leave to stay after all. False: nobody runs who could be told.</summary>
+    /// <summary>Cancels a node's departure. Returns false if no running node can take the request.</summary>
     public bool Keep(SimulatedNode node) => node.Node?.Id is { } id && id != default && TryChange(_nodes.Find(static other => other.IsServing), new KeepNode(id));
 
-    /// <summary>Has a node and all others go on without those that are gone for good. False: it does not run.</summary>
+    /// <summary>Asks a node to force the cluster to continue without the lost nodes. Returns false if it is not running.</summary>
     public bool TakeOver(SimulatedNode by, IEnumerable<SimulatedNode> gone) =>
         by.Node?.Metadata is { IsFormed: true } known && TryChange(by, new TakeOver([.. gone.Select(node => known.MemberAt(node.Peer)).OfType<NodeId>()], []));
 
-    /// <summary>Asks for another number of copies of what there is, but for no more than there will be nodes, whatever the one that is told has heard of those that leave. False: nobody runs who could be told.</summary>
+    /// <summary>Sets the replication factor, capped at the nodes that will stay. Returns false if no node can take the request.</summary>
     public bool Alter(int copies) =>
         _nodes.Find(static node => node.IsServing) is { Node.Metadata.Keyspaces: { } keyspaces } node
         && keyspaces.Values.ToList() is { Count: > 0 } altered
@@ -177,11 +177,11 @@ public sealed class SimulatedCluster
         }
         catch (MetadataUnavailableException)
         {
-            // Then everything stays as it is.
+            // The metadata stays unchanged.
         }
     }
 
-    /// <exception cref="SimulationViolationException">Not all of them serve clients in time.</exception>
+    /// <exception cref="SimulationViolationException">Some node is not serving clients within the limit.</exception>
     public void AwaitServing(TimeSpan limit)
     {
         if (!Simulation.RunUntil(() => _givenUp.Count == 0 && _nodes.TrueForAll(IsAtRest), limit))
@@ -192,7 +192,7 @@ public sealed class SimulatedCluster
 
         if (_nodes.Exists(static node => node.Node!.Metadata.Ring.Epoch.Value > 0))
         {
-            // What a node keeps no more it removes soon.
+            // Give the nodes time to remove the ranges that they handed over.
             Simulation.RunFor(TimeSpan.FromSeconds(2));
         }
     }
@@ -206,13 +206,13 @@ public sealed class SimulatedCluster
         _givenUp.Remove(gone);
         if (gone.StoresLost > 0)
         {
-            // It would not know that it was a member.
+            // It lost its store, so it would not know that it was a member.
             return;
         }
 
         if (gone.Replaces is not null)
         {
-            // If it has not heard that it was taken in, it asks again; and the node that it was to replace is gone.
+            // A node that missed its own admission would ask again to replace a node that is already gone.
             (gone.Replaces, gone.MayBeRefused) = (null, false);
             if (!gone.LastMetadata.IsFormed && gone.Machine.Process is not null)
             {
@@ -232,34 +232,37 @@ public sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Waits until nothing is kept for anybody any more: no hint, and no batch under way. All must run.</summary>
+    /// <summary>Waits until no node has pending hints or batches. All nodes must be running.</summary>
     public bool AwaitHandedOff(TimeSpan limit) => Simulation.RunUntil(
         () => _nodes.TrueForAll(static node => node.Node is { HintsStoring: 0, BatchesHeld: 0, HintsWaiting.Count: 0 }), limit);
 
-    /// <summary>Waits until all nodes have the same metadata. All must run.</summary>
+    /// <summary>Waits until all nodes have the same metadata. All nodes must be running.</summary>
     public bool AwaitAgreement(TimeSpan limit) => Simulation.RunUntil(
         () => _nodes.TrueForAll(node => Of(node) is { Epoch.Value: > 0 } mine && mine == Of(_nodes[0])), limit);
 
-    /// <summary>The metadata of each node, in short.</summary>
+    /// <summary>Summarizes each node's metadata epoch and schema version.</summary>
     public string DescribeMetadata() => string.Join(", ", _nodes.Select(node => $"{node.Machine.Name} {Of(node)}"));
 
-    /// <summary>How far each node is with the ranges that move, and with whom it cannot compare.</summary>
+    /// <summary>Describes each node's progress with moving ranges, and the peers with which its repair fails.</summary>
     public string DescribeRing() => string.Join('\n', _nodes.Select(static node => node.Node is not { Deletes: { } deletes } running ? $"{node.Machine.Name} down"
-        : $"{node.Machine.Name} ring {running.Metadata.Ring.Epoch} {running.Metadata.Ring.Change?.Step.ToString() ?? "at rest"}, {deletes.Index.Receiving().Unready} of {deletes.Index.Receiving().All} not ready, "
+        : $"{node.Machine.Name} ring {running.Metadata.Ring.Epoch} {running.Metadata.Ring.Change?.Step.ToString() ?? "at rest"}, "
+            + $"{deletes.Index.Receiving().Unready} of {deletes.Index.Receiving().All} not ready, "
             + string.Join("; ", running.Repair?.Pairs().Where(static pair => pair.Failure is not null).Select(static pair => $"{pair.Peer}: {pair.Failure}") ?? [])
             + string.Concat(running.Groups.Where(static member => !member.Group.Seats.IsAtRest).Select(static member =>
-                $"\n  group {member.Group.Id}: {member.Group.Seats} {string.Join(' ', member.Group.Seats.Roster)}, {member.Role} in term {member.Term}, committed {member.Committed}, applied {member.Applied}{(member.IsPassive ? ", passive" : "")}{(member.IsClosed ? ", closed" : "")}"))));
+                $"\n  group {member.Group.Id}: {member.Group.Seats} {string.Join(' ', member.Group.Seats.Roster)}, "
+                + $"{member.Role} in term {member.Term}, committed {member.Committed}, applied {member.Applied}"
+                + $"{(member.IsPassive ? ", passive" : "")}{(member.IsClosed ? ", closed" : "")}"))));
 
     private static (Epoch Epoch, Guid Schema) Of(SimulatedNode node) =>
         node.Node is { Metadata: var metadata } ? (metadata.Epoch, metadata.SchemaVersion) : default;
 
-    /// <summary>A queue that once held more than it may, or null.</summary>
+    /// <summary>Describes the first queue that exceeded its limit, or null if none did.</summary>
     public string? OverfullQueue => _queues.Wrong;
 
-    /// <summary>A horizon that has fallen, or null.</summary>
+    /// <summary>Describes the first purge horizon that moved backwards, or null if none did.</summary>
     public string? FallenHorizon => _horizons?.Wrong;
 
-    /// <summary>An invariant of Raft that once did not hold, or null.</summary>
+    /// <summary>Describes the first violated Raft invariant, or null if there is none.</summary>
     public string? BrokenGroup => _groups.Wrong;
 
     private void Watch()
@@ -270,7 +273,7 @@ public sealed class SimulatedCluster
         Simulation.Network.After(WatchedEvery, Watch);
     }
 
-    /// <summary>Adds what the running nodes have counted, at the end of a run.</summary>
+    /// <summary>Adds the running nodes' counters to the probes. Call it at the end of a run.</summary>
     public void CollectProbes()
     {
         _nodes.ForEach(static node => node.CollectProbes());
@@ -280,11 +283,11 @@ public sealed class SimulatedCluster
         Probes.Hit("network cut held bytes back", Simulation.Network.HeldBack);
     }
 
-    /// <summary>Reads that met a difference between replicas, as counted by the nodes that run now.</summary>
+    /// <summary>The number of digest mismatches counted by the nodes that are currently running.</summary>
     public long DigestMismatches => _nodes.Sum(static node => node.Node?.Counters.Coordinator.DigestMismatches.Value ?? 0);
 
-    /// <summary>Compares what the replicas hold, byte by byte. All nodes must run.</summary>
-    /// <returns>The first entry that not exactly so many nodes hold, or hold alike; or null.</returns>
+    /// <summary>Compares the replicas' stored data byte by byte. All nodes must be running.</summary>
+    /// <returns>The first entry that has the wrong number of copies or differing copies, or null if there is none.</returns>
     public string? Divergence(int replication)
     {
         var holders = new SortedDictionary<string, List<(string Node, string Value)>>(StringComparer.Ordinal);

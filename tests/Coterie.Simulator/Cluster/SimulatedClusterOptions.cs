@@ -10,57 +10,57 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Cluster;
 
-/// <summary>What a simulated cluster is like, and which mistakes are planted in it.</summary>
+/// <summary>The configuration of a simulated cluster, including any planted mistakes.</summary>
 public sealed record SimulatedClusterOptions
 {
     public int Nodes { get; init; } = 3;
 
-    /// <summary>The format level of the program that nodes begin with.</summary>
+    /// <summary>The format level of the software version that the nodes start with.</summary>
     public FormatLevel Program { get; init; } = FormatLevel.Newest;
 
-    /// <summary>Nodes are dealt to so many data centres in turn.</summary>
+    /// <summary>The number of data centres. Nodes are assigned to them round-robin.</summary>
     public int Datacenters { get; init; } = 1;
 
-    /// <summary>Nodes are dealt to so many racks in turn.</summary>
+    /// <summary>The number of racks. Nodes are assigned to them round-robin.</summary>
     public int Racks { get; init; } = 1;
 
-    /// <summary>How long a sync takes, at most.</summary>
+    /// <summary>The maximum duration of a disk sync.</summary>
     public TimeSpan SyncLatencyMax { get; init; } = TimeSpan.FromMilliseconds(4);
 
-    /// <summary>Parts per million by which a node's clocks are off, at most.</summary>
+    /// <summary>The maximum drift of a node's clocks, in parts per million.</summary>
     public double DriftPpmMax { get; init; } = 500;
 
     public string RackOf(int number) => $"rack{((number - 1) % Racks) + 1}";
 
     public string DatacenterOf(int number) => $"dc{((number - 1) % Datacenters) + 1}";
 
-    /// <summary>How far a node's wall clock is off at the start, at most.</summary>
+    /// <summary>The maximum initial offset of a node's wall clock.</summary>
     public TimeSpan ClockOffsetMax { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The join of the engines. Another one is a planted mistake.</summary>
+    /// <summary>The storage engines' row merge function. Replace it to plant a mistake.</summary>
     public RowMergeFunction Merge { get; init; } = RowMerge.Merge;
 
-    /// <summary>The queues of a node, each with what is in it and what may be.</summary>
+    /// <summary>Returns a node's queues, each with its size and limit.</summary>
     public Func<CoterieNode, IEnumerable<QueueLevel>> QueueLevels { get; init; } = NodeQueues.Levels;
 
-    /// <summary>Whether horizons are watched, which never fall where no disk refuses what is written.</summary>
+    /// <summary>Whether to check that purge horizons never fall. That holds only if no disk refuses writes.</summary>
     public bool WatchesHorizons { get; init; }
 
-    /// <summary>Wraps the engine of a node that starts, to plant a mistake of the storage's.</summary>
+    /// <summary>Wraps each starting node's storage engine, to plant a storage mistake.</summary>
     public Func<IStorageEngine, IStorageEngine> Engine { get; init; } = static engine => engine;
 
-    /// <summary>What changes the bytes of a new connection to this node from another, to plant a mistake of what they say; null: nothing.</summary>
+    /// <summary>Tampers with each new peer connection to the given node, to plant a protocol mistake. Null for no tampering.</summary>
     public Func<SimulatedNode, IStreamTampering>? Tampering { get; init; }
 
     /// <summary>Wraps the coordinators that a node's items use, to plant a mistake of indexes or transactions.</summary>
     public Func<SimulatedNode, Coordinators, Coordinators> ItemCoordinators { get; init; } = static (_, own) => own;
 
-    /// <summary>A node that starts is told that its machine went down while writes were not synced. False is a planted mistake.</summary>
+    /// <summary>Whether a starting node learns that its machine went down with unsynced writes. False is a planted mistake.</summary>
     public bool NoticesLoss { get; init; } = true;
 
-    /// <summary>Clients log in, and what they may do is looked at.</summary>
+    /// <summary>Whether clients must log in and have their permissions checked.</summary>
     public bool NeedsLogin { get; init; }
 
-    /// <summary>Changes the options of every node, to plant a mistake or to hurry things.</summary>
+    /// <summary>Changes every node's options, to plant a mistake or to shorten intervals.</summary>
     public Func<NodeOptions, NodeOptions> Configure { get; init; } = static options => options;
 }

@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Cluster;
 
-/// <summary>Keeps the last lines that all nodes of one simulation have logged, for a failed seed.</summary>
+/// <summary>Keeps the most recent log lines of all nodes in a simulation, to print when a seed fails.</summary>
 public sealed class SimulatedLog
 {
     private const int LinesMax = 5_000;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Simulator.Cluster;
 
-/// <summary>The logging of one process, into the simulation's log.</summary>
+/// <summary>A logger factory that writes one process's messages to the simulation's log.</summary>
 internal sealed class SimulatedLogging(Simulation simulation, SimulatedLog log, Probes probes, string process) : ILoggerFactory
 {
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
@@ -13,7 +13,7 @@ internal sealed class SimulatedLogging(Simulation simulation, SimulatedLog log, 
 
     public void Dispose()
     {
-        // Nothing is held.
+        // There is nothing to release.
     }
 
     private sealed class Logger(SimulatedLogging owner, string category) : ILogger

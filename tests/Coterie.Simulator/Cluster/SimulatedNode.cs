@@ -26,13 +26,13 @@ public sealed class SimulatedNode
     private readonly Action<SimulatedNode> _left;
     private readonly SimulatedIdSource _ids;
 
-    // What is noted beside the disk, and which boot of the machine this is.
+    // The sync marker stored next to the data, and the machine's boot counter.
     private SyncMark? _mark;
     private int _boot;
     private bool _hasForeignDisk;
     private ClusterMetadata _lastMetadata = ClusterMetadata.Empty;
 
-    // Null: all nodes where they were at first.
+    // The configured initial nodes. Null means all nodes at their original addresses.
     private IReadOnlyList<IPEndPoint>? _initialNodes;
 
     internal SimulatedNode(Simulation simulation, SimulatedClusterOptions options, SimulatedLog log, Probes probes, int number, Action<SimulatedNode> left)
@@ -55,7 +55,7 @@ public sealed class SimulatedNode
         Machine = new SimulatedMachine(simulation, $"n{number}", number, AddressOf(number), clock);
     }
 
-    /// <summary>Why the last process did not start on a disk that was not this machine's own, or stopped because its program is too old; null: it did, or has not tried.</summary>
+    /// <summary>Why the last process was refused, for example for a foreign disk or an outdated version. Null if it was not.</summary>
     public string? Refused { get; private set; }
 
     public int Number { get; }
@@ -64,51 +64,51 @@ public sealed class SimulatedNode
 
     public MemoryDisk Disk { get; private set; } = new();
 
-    /// <summary>How often all that it had on its disk has been lost.</summary>
+    /// <summary>The number of times that the node has lost its whole disk.</summary>
     public int StoresLost { get; private set; }
 
     public string Datacenter => _options.DatacenterOf(Number);
 
-    /// <summary>Where the next process is told that it is.</summary>
+    /// <summary>The rack that the next process is configured with.</summary>
     public string Rack { get; set; }
 
-    /// <summary>The peer address of a node that is gone for good, whose place this one takes when it joins; null: it comes in addition.</summary>
+    /// <summary>The peer address of the dead node that this one replaces when it joins, or null if it replaces none.</summary>
     public IPEndPoint? Replaces { get; set; }
 
-    /// <summary>It may stay all the same: it was refused, or taken back.</summary>
+    /// <summary>True if the node was asked to leave. It may still stay, if the request was refused or cancelled.</summary>
     public bool WasToldToLeave { get; set; }
 
-    /// <summary>It is removed for good, or is about to be, even if it runs again.</summary>
+    /// <summary>True if the node has been or is about to be removed permanently, even if it runs again.</summary>
     public bool WasGivenUp { get; set; }
 
-    /// <summary>What it knows of the cluster, or knew when it went down.</summary>
+    /// <summary>The node's cluster metadata, or the last that it had if it is down.</summary>
     public ClusterMetadata LastMetadata => Node?.Metadata is { IsFormed: true } current ? current : _lastMetadata;
 
-    /// <summary>How long a sync takes, at most, while its disk is slow; null: what the options say.</summary>
+    /// <summary>The maximum duration of a sync while the disk is slow. Null uses the cluster's options.</summary>
     public TimeSpan? SyncLatencyMax { get; set; }
 
-    /// <summary>The format level of the program that is started next: an older one, or this.</summary>
+    /// <summary>The format level of the software version that the next process runs.</summary>
     public FormatLevel Program { get; set; }
 
-    /// <summary>Null while it is down.</summary>
+    /// <summary>The running node, or null while the machine is down.</summary>
     public CoterieNode? Node { get; private set; }
 
-    /// <summary>Null while it is down.</summary>
+    /// <summary>The node's storage engine, or null while the machine is down.</summary>
     public IStorageEngine? Engine { get; private set; }
 
     public IPEndPoint Cql => new(Machine.Address, CqlPort);
 
     public IPEndPoint Peer => new(Machine.Address, PeerPort);
 
-    /// <summary>Whoever starts it expects that it is refused, as another is in its place.</summary>
+    /// <summary>True if the test expects that the node may be refused because another node has taken its place.</summary>
     public bool MayBeRefused { get; set; }
 
-    /// <summary>Its process is there, but the node in it has stopped itself or could not start.</summary>
+    /// <summary>True if the process exists but the node in it has stopped itself or failed to start.</summary>
     public bool HasStopped { get; private set; }
 
     public bool IsServing => Node is { IsServing: true };
 
-    /// <summary>It serves, and has had back whatever it had lost.</summary>
+    /// <summary>True if the node is serving and has recovered all data that it lost.</summary>
     public bool IsWhole =>
         Node is { IsServing: true, HasRecalled: true, Deletes.Index.Incomplete: 0 } node && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false });
 
@@ -121,7 +121,7 @@ public sealed class SimulatedNode
         process.Post(() => _ = RunAsync(process));
     }
 
-    /// <summary>Its disk and its clock do what they should.</summary>
+    /// <summary>Clears the machine's disk faults and unfreezes its clock.</summary>
     public void MendMachine()
     {
         SyncLatencyMax = null;
@@ -132,8 +132,8 @@ public sealed class SimulatedNode
     }
 
     /// <summary>
-    /// Kills the process; or, with <paramref name="silent"/>, takes the power from the machine. What it had not synced is then lost, but for as much of it as
-    /// chance keeps; a kill takes only what has not been given to the system.
+    /// Kills the process or, with <paramref name="silent"/>, cuts the machine's power. Power loss drops a random part of the unsynced
+    /// writes. A kill drops only writes that were not yet passed to the operating system.
     /// </summary>
     public void Crash(bool silent)
     {
@@ -146,14 +146,14 @@ public sealed class SimulatedNode
         Engine = null;
     }
 
-    /// <summary>The next process is at this address, and is told that the nodes are at those.</summary>
+    /// <summary>Sets the address and the initial nodes of the next process.</summary>
     public void MoveTo(IPAddress address, IEnumerable<IPAddress> nodes)
     {
         Machine.Address = address;
         _initialNodes = [.. nodes.Select(static node => new IPEndPoint(node, PeerPort))];
     }
 
-    /// <summary>Kills the process, and whoever starts it again gives it an empty disk.</summary>
+    /// <summary>Crashes the machine and replaces its disk with an empty one.</summary>
     public void LoseStore()
     {
         Crash(silent: true);
@@ -161,8 +161,8 @@ public sealed class SimulatedNode
         StoresLost++;
     }
 
-    /// <summary>Kills the process, and whoever starts it again gives it this disk: an operator's mistake, or the end of it.</summary>
-    /// <returns>The disk that it had.</returns>
+    /// <summary>Crashes the machine and swaps in another disk, to simulate an operator's mistake or to undo one.</summary>
+    /// <returns>The previous disk.</returns>
     public MemoryDisk ChangeDisk(MemoryDisk other)
     {
         Crash(silent: true);
@@ -172,7 +172,7 @@ public sealed class SimulatedNode
         return own;
     }
 
-    /// <summary>Adds what the node of this process has counted. Once for each process: when it ends, or at the end of the run.</summary>
+    /// <summary>Adds the node's counters to the probes. Called once per process, when it ends or when the run ends.</summary>
     internal void CollectProbes()
     {
         if (Node is { } node)
@@ -181,7 +181,7 @@ public sealed class SimulatedNode
         }
     }
 
-    // Clients have theirs in 10.0.
+    // The second byte holds the high bits of the number, because clients use the third byte (10.0.x.y).
     private static IPAddress AddressOf(int number) => new([10, (byte)(number >> 8), 0, (byte)number]);
 
     private async Task RunAsync(SimulatedProcess process)
@@ -227,17 +227,17 @@ public sealed class SimulatedNode
         catch (Exception exception) when (exception is LeftClusterException || exception.Message.Contains(new LeftClusterException().Message, StringComparison.Ordinal)
             || Node is { Failed: { IsCompletedSuccessfully: true, Result: LeftClusterException } })
         {
-            // It may have stopped itself for it while it started: then what is thrown is that something was cancelled.
+            // If the node finds out during startup that it has left, it stops itself, and startup throws a cancellation.
             Leave();
         }
         catch (FormationException exception) when (WasToldToLeave && StoresLost > 0 && exception.Message.Contains("formed without this node", StringComparison.Ordinal))
         {
-            // It was let go while its disk was empty, so it does not know that it was a member.
+            // The node was removed while its disk was empty, so it does not know that it was a member.
             Leave();
         }
         catch (Exception exception) when (exception is IOException or StorageFailedException or StorageFullException or OperationCanceledException)
         {
-            // A disk that takes nothing, or the node stopped itself while it started: it is down, and someone starts it again.
+            // The disk refused writes, or the node stopped itself during startup. It stays down until it is restarted.
             _log.Add($"{_simulation.Now} n{Number} did not start: {exception.Message}");
         }
         catch (Exception exception) when ((_hasForeignDisk || MayBeRefused) && exception is FormationException)
@@ -252,7 +252,7 @@ public sealed class SimulatedNode
         HasStopped = true;
     }
 
-    /// <summary>Nobody starts it again.</summary>
+    /// <summary>Stops the node and removes it from the simulated cluster permanently.</summary>
     private void Leave()
     {
         _log.Add($"{_simulation.Now} n{Number} has left");

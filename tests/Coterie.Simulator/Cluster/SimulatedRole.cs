@@ -5,7 +5,7 @@ using Coterie.Server.Access;
 
 namespace Coterie.Simulator.Cluster;
 
-/// <summary>Whom simulated clients log in as where they are asked: a role that may do all with the clients' keyspaces, and is no superuser, so that each statement is looked at.</summary>
+/// <summary>The clients' login role. It may do anything in all keyspaces but is no superuser, so each statement is checked.</summary>
 internal sealed class SimulatedRole : IPasswordHasher
 {
     private const string Name = "client";
@@ -14,7 +14,8 @@ internal sealed class SimulatedRole : IPasswordHasher
 
     public static async Task MakeAsync(IMetadataChanger metadata)
     {
-        await metadata.ChangeAsync(new CreateRole(Name, new Guid(1, 0, 0, new byte[8]), new RoleSettings(CanLogin: true, IsSuperuser: null, HashOf(Name), DateTimeOffset.UnixEpoch), IfNotExists: true), CancellationToken.None);
+        var settings = new RoleSettings(CanLogin: true, IsSuperuser: null, HashOf(Name), DateTimeOffset.UnixEpoch);
+        await metadata.ChangeAsync(new CreateRole(Name, new Guid(1, 0, 0, new byte[8]), settings, IfNotExists: true), CancellationToken.None);
         await metadata.ChangeAsync(new ChangePermissions(Resource.AllKeyspaces.Applicable, Resource.AllKeyspaces, Name, IsRevoked: false), CancellationToken.None);
     }
 

@@ -1,14 +1,14 @@
 namespace Coterie.Simulator.Faults;
 
-/// <summary>Which faults a run may meet. Weights are relative to one another; 0 leaves a fault out.</summary>
+/// <summary>The faults that a run injects. Weights are relative to one another, and 0 disables a fault.</summary>
 public sealed record FaultOptions
 {
     public int Kill { get; init; } = 3;
 
-    /// <summary>Power loss: as kill, but the peers are told nothing.</summary>
+    /// <summary>The weight of a power loss, which is like a kill except that peers see no connection reset.</summary>
     public int Vanish { get; init; } = 2;
 
-    /// <summary>All nodes at the same moment.</summary>
+    /// <summary>The weight of killing all nodes at the same moment.</summary>
     public int KillAll { get; init; } = 1;
 
     public int Pause { get; init; } = 2;
@@ -25,57 +25,58 @@ public sealed record FaultOptions
 
     public int FailSync { get; init; } = 1;
 
-    /// <summary>Syncs take up to <see cref="SlowSyncMax"/>.</summary>
+    /// <summary>The weight of slowing a node's disk, so that syncs take up to <see cref="SlowSyncMax"/>.</summary>
     public int SlowDisk { get; init; } = 1;
 
-    /// <summary>Some keys of a node's data cannot be read.</summary>
+    /// <summary>The weight of making some keys of a node's data unreadable.</summary>
     public int Damage { get; init; } = 1;
 
-    /// <summary>One direction between two nodes takes up to <see cref="SlowLinkMax"/> longer.</summary>
+    /// <summary>The weight of delaying one direction of a link by up to <see cref="SlowLinkMax"/>.</summary>
     public int SlowLink { get; init; } = 1;
 
-    /// <summary>One of two nodes loses their connections, and the other does not know.</summary>
+    /// <summary>The weight of half-opening the connections of two nodes: one loses them and the other does not notice.</summary>
     public int HalfOpen { get; init; } = 1;
 
-    /// <summary>A wall clock stands still.</summary>
+    /// <summary>The weight of freezing a node's wall clock.</summary>
     public int FreezeClock { get; init; } = 1;
 
-    /// <summary>A wall clock is an hour ahead for up to three seconds, and is then corrected.</summary>
+    /// <summary>The weight of setting a wall clock an hour ahead for up to three seconds.</summary>
     public int ClockAhead { get; init; }
 
-    /// <summary>A node is down for <see cref="AwayMin"/> to <see cref="AwayMax"/>, whatever is mended meanwhile.</summary>
+    /// <summary>The weight of an outage of <see cref="AwayMin"/> to <see cref="AwayMax"/>, which repairs do not shorten.</summary>
     public int Away { get; init; }
 
-    /// <summary>A node loses its store, if all others have all of theirs.</summary>
+    /// <summary>The weight of wiping a node's store. This happens only while every node has all its data.</summary>
     public int LoseStore { get; init; }
 
-    /// <summary>All nodes of one data centre are cut from all others.</summary>
+    /// <summary>The weight of partitioning one data centre from all others.</summary>
     public int CutDatacenter { get; init; }
 
-    /// <summary>Another node joins the cluster, as long as it has fewer than <see cref="NodesMax"/>.</summary>
+    /// <summary>The weight of adding a node, while the cluster has fewer than <see cref="NodesMax"/>.</summary>
     public int Join { get; init; }
 
-    /// <summary>A node leaves, as long as <see cref="NodesMin"/> are left.</summary>
+    /// <summary>The weight of asking a node to leave, while more than <see cref="NodesMin"/> remain.</summary>
     public int Leave { get; init; }
 
-    /// <summary>A node that was told to leave is told to stay.</summary>
+    /// <summary>The weight of cancelling a node's departure.</summary>
     public int Keep { get; init; }
 
     /// <summary>
-    /// A node is down or hangs, and is removed for good, or replaced by another one: at any moment at which <see cref="LossRule"/> allows it, since what only it may have is lost. Then its machine comes back all the same.
+    /// The weight of killing or hanging a node and then removing or replacing it. Data that only this node has is lost, so
+    /// <see cref="LossRule"/> must allow it. Later its machine comes back anyway.
     /// </summary>
     public int Remove { get; init; }
 
-    /// <summary>No node is removed on which alone the end of a logged batch depends.</summary>
+    /// <summary>If true, a node is never removed while a logged batch depends on it alone to complete.</summary>
     public bool SparesBatches { get; init; }
 
-    /// <summary>How long a node is dead, at most, before it is removed or replaced.</summary>
+    /// <summary>The maximum time that a node is dead before it is removed or replaced.</summary>
     public TimeSpan UnnoticedMax { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>All keyspaces get another number of copies, of <see cref="CopiesMin"/> to <see cref="CopiesMax"/>.</summary>
+    /// <summary>The weight of setting all replication factors to between <see cref="CopiesMin"/> and <see cref="CopiesMax"/>.</summary>
     public int Alter { get; init; }
 
-    /// <summary>A node is killed, and is in another rack when it starts again, of the first <see cref="Racks"/>.</summary>
+    /// <summary>The weight of killing a node and restarting it in one of the first <see cref="Racks"/> racks.</summary>
     public int ChangeRack { get; init; }
 
     public int Racks { get; init; } = 3;
@@ -88,13 +89,13 @@ public sealed record FaultOptions
 
     public int NodesMin { get; init; } = 3;
 
-    /// <summary>Undoes one of the above, or starts what is down.</summary>
+    /// <summary>The weight of healing one node's faults and restarting it if it is down.</summary>
     public int Repair { get; init; } = 12;
 
-    /// <summary>Between two losses of power, at least.</summary>
+    /// <summary>The minimum time between two power losses.</summary>
     public TimeSpan VanishApart { get; init; }
 
-    /// <summary>How far a clock is stepped at most.</summary>
+    /// <summary>The maximum size of a clock step.</summary>
     public TimeSpan ClockStepMax { get; init; } = TimeSpan.FromSeconds(2);
 
     public TimeSpan SlowSyncMax { get; init; } = TimeSpan.FromMilliseconds(300);
@@ -111,10 +112,10 @@ public sealed record FaultOptions
     /// <summary>Chance that a chunk on the network is lost, and its connection with it.</summary>
     public double LossChance { get; init; } = 0.0003;
 
-    /// <summary>Chance that a read is not answered from a replica's cache.</summary>
+    /// <summary>Chance that a read misses a replica's cache.</summary>
     public double ColdChance { get; init; } = 0.1;
 
-    /// <summary>Between two faults, at most.</summary>
+    /// <summary>The maximum time between two faults.</summary>
     public TimeSpan PauseMax { get; init; } = TimeSpan.FromSeconds(2);
 
     public static FaultOptions None { get; } = new()

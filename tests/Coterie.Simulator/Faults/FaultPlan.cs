@@ -5,7 +5,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Faults;
 
-/// <summary>Breaks a cluster, one draw at a time, and mends it in the end. Remembers what it did.</summary>
+/// <summary>Injects random faults into a cluster one at a time, heals it at the end, and logs what it did.</summary>
 public sealed class FaultPlan
 {
     private readonly SimulatedCluster _cluster;
@@ -60,10 +60,10 @@ public sealed class FaultPlan
         }
     }
 
-    /// <summary>What was done, with the time, in order.</summary>
+    /// <summary>The injected faults and repairs, in order, with their times.</summary>
     public List<string> Done { get; } = [];
 
-    /// <summary>Breaks and mends, at random times, for so long.</summary>
+    /// <summary>Injects and heals faults at random times for the given duration.</summary>
     public void RunFor(TimeSpan span)
     {
         var end = _cluster.Simulation.NowTicks + span.Ticks;
@@ -74,7 +74,7 @@ public sealed class FaultPlan
         }
     }
 
-    /// <summary>Mends everything: nothing is cut, no disk is full, every node runs.</summary>
+    /// <summary>Heals all faults, so that no link is cut, no disk is full, and every node runs.</summary>
     public void HealAll()
     {
         var network = _cluster.Simulation.Network;
@@ -247,7 +247,7 @@ public sealed class FaultPlan
 
     private void LoseStore(SimulatedNode node)
     {
-        // What a quorum has acknowledged may be on two disks alone: none is lost while another has not had everything back.
+        // A quorum write may be on only two disks, so no disk is wiped while another node is still recovering its data.
         if (_cluster.Nodes.All(static one => one.IsWhole) && (_options.Remove == 0 || _losses.CanLose(node)))
         {
             node.LoseStore();
@@ -266,7 +266,7 @@ public sealed class FaultPlan
 
     private void Leave(SimulatedNode node)
     {
-        // Clients know the first ones, and connect to no others.
+        // Clients know only the first nodes, so those must stay.
         if (node.Number > _options.NodesMin && _cluster.Nodes.Count > _options.NodesMin && _losses.CanLeave(node) && _cluster.Leave(node))
         {
             Note($"asked {node.Machine.Name} to leave");
@@ -282,7 +282,7 @@ public sealed class FaultPlan
         }
     }
 
-    /// <summary>One node, and now and then a second one in the same moment.</summary>
+    /// <summary>Removes one node, and sometimes a second at the same moment.</summary>
     private void Remove()
     {
         RemoveOne();
@@ -294,7 +294,7 @@ public sealed class FaultPlan
 
     private void RemoveOne()
     {
-        // Who joins asks the first ones, and finds the first. A node that keeps nothing yet can nearly always be lost, so it is mostly spared.
+        // Joining nodes rely on finding node 1, so spare it. A node without data can nearly always be lost, so mostly spare those.
         var metadata = _cluster.Newest;
         var sparesNew = _random.Chance(0.75);
         var dispensable = _cluster.Nodes
@@ -321,7 +321,7 @@ public sealed class FaultPlan
             Crash(node, silent: _random.Chance(0.5));
         }
 
-        // Of two, both must agree that the other one is removed.
+        // A minimal cluster replaces the node: with two members, both would have to agree to a removal.
         var isReplaced = _cluster.Nodes.Count <= _options.NodesMin || _random.Chance(0.5);
         var noticedAfter = _random.Chance(0.5) ? TimeSpan.Zero : _random.Between(TimeSpan.Zero, _options.UnnoticedMax);
         _cluster.GiveUp(node, isReplaced, noticedAfter, _random.Between(TimeSpan.Zero, _options.AwayMax));
@@ -377,7 +377,7 @@ public sealed class FaultPlan
             process.Resume();
             if (node.HasStopped)
             {
-                // It stopped itself: whoever runs it starts it again.
+                // The node stopped itself, so restart it as a supervisor would.
                 node.Crash(silent: false);
             }
         }

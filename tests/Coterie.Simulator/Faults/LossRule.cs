@@ -8,32 +8,31 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Faults;
 
-/// <summary>Says which node can be lost for good at this moment, so that everything that is promised at QUORUM still holds.</summary>
+/// <summary>Decides which nodes can be lost permanently at this moment without breaking the guarantees of QUORUM.</summary>
 /// <remarks>
-/// <para>
-/// A member is <i>lost</i> from when it is given up until the ring has let it go, and from when its disk is emptied until it has everything back. A member that may have missed that a keyspace got
-/// more copies counts as lost, too, until it is seen whole. A node that is only down, cut off or slow is not lost: it comes back with what it had. With the next one among the lost, all of this must hold:
-/// </para>
+/// <para>A member is <i>lost</i> from when it is given up until the ring drops it, and from when its disk is wiped until it has recovered.
+/// A member that may have missed a replication factor increase also counts as lost until it is seen complete. A node that is only down,
+/// partitioned or slow is not lost, since it returns with its data. Counting the candidate as lost, all of this must hold:</para>
 /// <list type="bullet">
-/// <item>Of the N replicas of a leaderless range, fewer than a majority are lost: one of two or three, two of four or five. An acknowledged write is on a majority, so one that has it is left.</item>
-/// <item>Of the members of a group with a leader, a majority is left: one of three or four may be lost, two of five. Only a majority can give their seats to others.</item>
-/// <item>Both hold of the present replicas and of those to come, since the next entry may make these the present ones.</item>
-/// <item>The voters that are neither lost nor told to leave outnumber the lost that may still vote or become voters. Else no majority could decide the removal.</item>
+/// <item>Fewer than a majority of a leaderless range's replicas are lost: one of two or three, two of four or five. An acknowledged write
+/// is on a majority, so a copy remains.</item>
+/// <item>A majority of each Raft group remains: one of three or four may be lost, two of five. Only a majority can replace members.</item>
+/// <item>Both rules hold for current and future replicas, since the next metadata entry may make the future ones current.</item>
+/// <item>The voters that are neither lost nor leaving outnumber the lost nodes that may still vote or become voters. Otherwise no majority
+/// could decide the removal.</item>
 /// </list>
-/// <para>
-/// A logged batch promises more than a quorum has, and rests on those who keep it or its hints. Where batches are checked, a node is lost only while it keeps no hint for a member that is not lost,
-/// and no batch that not another one keeps, too.
-/// </para>
+/// <para>A logged batch promises more than a quorum stores, and depends on the nodes that hold it or its hints. If batches are checked, a
+/// node may be lost only while it holds no hint for a surviving member and no sole copy of a batch.</para>
 /// </remarks>
 internal sealed class LossRule(SimulatedCluster cluster)
 {
     private readonly HashSet<SimulatedNode> _emptied = [];
 
-    // Who may lack copies that were added, and the epoch by which it would know.
+    // The nodes that may be missing newly added replicas, each with the epoch that added them.
     private readonly Dictionary<SimulatedNode, Epoch> _late = [];
     private int _copies;
 
-    /// <summary>Notes who has everything again, and who may not.</summary>
+    /// <summary>Updates which nodes have recovered all their data and which may be missing some.</summary>
     public void Observe()
     {
         var metadata = cluster.Newest;
@@ -60,7 +59,7 @@ internal sealed class LossRule(SimulatedCluster cluster)
 
     public void NoteEmptied(SimulatedNode node) => _emptied.Add(node);
 
-    /// <summary>Whether it is a member that can be lost now, with its disk or altogether.</summary>
+    /// <summary>Whether the node is a member whose disk, or the whole node, can be lost now.</summary>
     public bool CanLose(SimulatedNode node)
     {
         Observe();
@@ -78,10 +77,10 @@ internal sealed class LossRule(SimulatedCluster cluster)
                 : side.Count(one => lacking.Contains(one.Id)) < ReplicaCounts.Majority(side.Count)));
     }
 
-    /// <summary>Whether enough voters are left without it to remove those that were given up.</summary>
+    /// <summary>Whether enough voters remain without this node to remove the nodes that were given up.</summary>
     public bool CanLeave(SimulatedNode node) => cluster.GivenUp.Count == 0 || (cluster.Newest is var metadata && CanVote(metadata, [.. Lost(metadata)], node));
 
-    /// <summary>Whether every logged batch comes to its end without it. That is known only of a node that runs.</summary>
+    /// <summary>Whether every logged batch can complete without this node. False if the node is not running.</summary>
     public bool CanFinishBatchesWithout(SimulatedNode node)
     {
         var metadata = cluster.Newest;
@@ -92,7 +91,7 @@ internal sealed class LossRule(SimulatedCluster cluster)
             && !BatchesOf(node).Except(others.SelectMany(BatchesOf)).Any();
     }
 
-    /// <summary>The situations that it is if this member is given up now, by the names of their probes.</summary>
+    /// <summary>Returns the probe names of the situations that giving up this member now would cover.</summary>
     public IEnumerable<string> SituationsOf(SimulatedNode node)
     {
         var metadata = cluster.Newest;

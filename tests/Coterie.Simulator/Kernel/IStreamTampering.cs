@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>Changes the bytes of one connection under way. What is given to a method arrives as what it returns, in the same order.</summary>
+/// <summary>Modifies a connection's bytes in transit. Each method's result is delivered in place of its input, in order.</summary>
 public interface IStreamTampering
 {
     byte[] ToServer(byte[] chunk);

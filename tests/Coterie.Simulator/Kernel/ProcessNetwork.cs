@@ -3,7 +3,7 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>One process's way into the network.</summary>
+/// <summary>One process's interface to the simulated network.</summary>
 public sealed class ProcessNetwork(SimulatedNetwork network, SimulatedProcess process) : INetwork
 {
     public ValueTask<INetworkConnection> ConnectAsync(IPEndPoint local, IPEndPoint remote, CancellationToken cancellationToken) =>

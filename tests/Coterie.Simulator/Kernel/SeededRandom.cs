@@ -67,14 +67,14 @@ public sealed class SeededRandom : Random
     /// <summary>True with this probability.</summary>
     public bool Chance(double probability) => NextDouble() < probability;
 
-    /// <summary>A span of time drawn evenly between the two.</summary>
+    /// <summary>Returns a uniformly random duration between the bounds, inclusive.</summary>
     public TimeSpan Between(TimeSpan low, TimeSpan high) => new(NextInt64(low.Ticks, high.Ticks + 1));
 
     protected override double Sample() => (NextUInt64() >> 11) * (1.0 / (1UL << 53));
 
     private ulong NextUInt64() => ((ulong)NextBits() << 32) | NextBits();
 
-    // The name's hash must be the same in every process, which string.GetHashCode is not.
+    // string.GetHashCode differs between processes, and the hash of a stream name must not.
     private static ulong Fnv1A(string text)
     {
         var hash = 14695981039346656037UL;

@@ -4,7 +4,7 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>A connection: two directions, each an ordered stream of bytes under way from one side to the other.</summary>
+/// <summary>A simulated TCP connection: one ordered byte stream in each direction.</summary>
 #pragma warning disable CA1001 // Each side is disposed of by the process that holds it.
 internal sealed class SimulatedConnection
 #pragma warning restore CA1001
@@ -37,7 +37,7 @@ internal sealed class SimulatedConnection
 
     public bool Belongs(SimulatedProcess process) => ReferenceEquals(_client.Process, process) || ReferenceEquals(_server.Process, process);
 
-    /// <summary>Both sides see a reset at once; bytes under way are lost.</summary>
+    /// <summary>Resets both sides at once. Bytes in flight are lost.</summary>
     public void Reset()
     {
         _client.Break("The connection was reset.");
@@ -45,14 +45,14 @@ internal sealed class SimulatedConnection
         _network.Forget(this);
     }
 
-    /// <summary>The side at this address sees a reset; the other is told nothing.</summary>
+    /// <summary>Resets the side at this address without notifying the other side.</summary>
     public void ForgottenBy(IPAddress address)
     {
         (_client.LocalEndPoint.Address.Equals(address) ? _client : _server).Break("The connection was reset.");
         _network.Forget(this);
     }
 
-    /// <summary>One side's process is gone: its peer sees a reset a moment later, or, if it went silently, nothing.</summary>
+    /// <summary>Handles the death of one side's process. The peer sees a reset a moment later, unless the death was silent.</summary>
     public void Died(SimulatedProcess process, bool silent)
     {
         if (!silent)
@@ -78,7 +78,7 @@ internal sealed class SimulatedConnection
         _network.Forget(this);
     }
 
-    /// <summary>What one process sees of the connection.</summary>
+    /// <summary>One process's end of the connection.</summary>
     private sealed class Side : INetworkConnection
     {
         private readonly SimulatedConnection _connection;
@@ -151,9 +151,7 @@ internal sealed class SimulatedConnection
         }
     }
 
-    /// <summary>
-    /// Carries bytes from one side to the other: at most one chunk under way, so that order is kept; held while the way is cut.
-    /// </summary>
+    /// <summary>Carries bytes one way. At most one chunk is in flight, which preserves order. Bytes wait while the link is cut.</summary>
     private sealed class Direction
     {
         private readonly SimulatedConnection _connection;
@@ -171,7 +169,7 @@ internal sealed class SimulatedConnection
             _from.Outbound.Flushed = Pump;
         }
 
-        /// <summary>Takes what is there, if nothing is under way and the way is open, and sends it off.</summary>
+        /// <summary>Sends the next chunk, unless one is in flight or the link is cut.</summary>
         public void Pump()
         {
             var network = _connection._network;

@@ -2,7 +2,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>Random identities (UUID version 4) from a stream of the seed.</summary>
+/// <summary>Generates version 4 UUIDs from a seeded random stream.</summary>
 public sealed class SimulatedIdSource(SeededRandom random) : IdSource
 {
     public override Guid NextGuid()

@@ -2,17 +2,17 @@ using System.Net;
 
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>What outlives a process: a name, an address, a clock. The disk is its owner's, who opens it again at each start.</summary>
+/// <summary>A machine's name, address and clock, which outlive its processes. The caller owns and reopens the disk.</summary>
 public sealed class SimulatedMachine(Simulation simulation, string name, int number, IPAddress address, SimulatedClock clock)
 {
     public string Name { get; } = name;
 
-    /// <summary>Another one is that of the next process.</summary>
+    /// <summary>The machine's address. A change takes effect with the next process.</summary>
     public IPAddress Address { get; set; } = address;
 
     public SimulatedClock Clock { get; } = clock;
 
-    /// <summary>The process that runs there now; null while it is down.</summary>
+    /// <summary>The running process, or null while the machine is down.</summary>
     public SimulatedProcess? Process { get; private set; }
 
     public SimulatedProcess Start()
@@ -27,8 +27,8 @@ public sealed class SimulatedMachine(Simulation simulation, string name, int num
     }
 
     /// <summary>
-    /// Kills the process. With <paramref name="silent"/> its peers are told nothing, as when power is lost: their connections stay
-    /// half open. Otherwise they see a reset, as after <c>kill -9</c>.
+    /// Kills the process. With <paramref name="silent"/>, peers are not notified and their connections stay half open, as after a power
+    /// loss. Otherwise they see a reset, as after <c>kill -9</c>.
     /// </summary>
     public void Crash(bool silent)
     {

@@ -4,8 +4,8 @@ using Coterie.Cluster.Transport;
 namespace Coterie.Simulator.Kernel;
 
 /// <summary>
-/// Every connection of the cluster, and what is wrong with them. Connections carry ordered bytes in random chunks with random delays; a
-/// cut holds bytes back as TCP's retransmission would, until it is healed or the connection is reset.
+/// All connections of the simulation and their faults. Connections deliver ordered bytes in random chunks with random delays. A cut holds
+/// bytes back, as TCP retransmission would, until it is healed or the connection is reset.
 /// </summary>
 public sealed class SimulatedNetwork
 {
@@ -18,7 +18,7 @@ public sealed class SimulatedNetwork
     private readonly Dictionary<(IPAddress From, IPAddress To), TimeSpan> _slow = [];
     private readonly List<SimulatedConnection> _connections = [];
 
-    // Told of a reset that could not get through a cut: what to do once the way is open.
+    // Resets that a cut has blocked, with the action that delivers each once the link is healed.
     private readonly List<(IPAddress From, IPAddress To, Action Arrive)> _heldBack = [];
     private int _portNext = FirstPort;
 
@@ -28,33 +28,33 @@ public sealed class SimulatedNetwork
         _random = simulation.RandomStream("network");
     }
 
-    /// <summary>How long bytes are under way.</summary>
+    /// <summary>The minimum transit time of a chunk.</summary>
     public TimeSpan DelayMin { get; set; } = TimeSpan.FromMicroseconds(100);
 
     public TimeSpan DelayMax { get; set; } = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>Chance that a chunk is held up by <see cref="StallMax"/> at most.</summary>
+    /// <summary>Chance that a chunk is delayed by up to <see cref="StallMax"/>.</summary>
     public double StallChance { get; set; }
 
     public TimeSpan StallMax { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Chance that a chunk is lost for good, and its connection with it.</summary>
+    /// <summary>Chance that a chunk is lost, which resets its connection.</summary>
     public double ResetChance { get; set; }
 
-    /// <summary>Asked for each new connection, with the server's address: what changes its bytes under way, to plant a mistake; null: nothing.</summary>
+    /// <summary>Given a new connection's server address, returns the tampering that plants a mistake in it, or null.</summary>
     public Func<IPEndPoint, IStreamTampering?> Tampering { get; set; } = static _ => null;
 
-    /// <summary>Chunks that were held up, connections lost with a chunk, and times that a cut held bytes back: faults that were really met.</summary>
+    /// <summary>The number of chunks that were stalled. Like the next two counters, it shows that the fault really occurred.</summary>
     public long Stalls { get; private set; }
 
     public long Losses { get; private set; }
 
     public long HeldBack { get; internal set; }
 
-    /// <summary>How long a connection attempt into a cut takes to fail.</summary>
+    /// <summary>How long a connection attempt across a cut link takes to fail.</summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Cuts one direction: what the first sends does not reach the second.</summary>
+    /// <summary>Cuts the link in one direction only.</summary>
     public void Cut(IPAddress from, IPAddress to) => _cuts.Add((from, to));
 
     public void CutBothWays(IPAddress one, IPAddress other)
@@ -63,7 +63,7 @@ public sealed class SimulatedNetwork
         Cut(other, one);
     }
 
-    /// <summary>What the first sends to the second takes up to so much longer.</summary>
+    /// <summary>Delays one direction of the link by up to the given time.</summary>
     public void Slow(IPAddress from, IPAddress to, TimeSpan delayMax) => _slow[(from, to)] = delayMax;
 
     public void Heal(IPAddress from, IPAddress to)
@@ -80,7 +80,7 @@ public sealed class SimulatedNetwork
         Retransmit();
     }
 
-    /// <summary>Breaks every connection between the two, as a middlebox that forgot them.</summary>
+    /// <summary>Resets every connection between the two addresses, like a middlebox that lost its state.</summary>
     public void ResetConnections(IPAddress one, IPAddress other)
     {
         foreach (var connection in _connections.Where(c => c.Joins(one, other)).ToArray())
@@ -89,10 +89,7 @@ public sealed class SimulatedNetwork
         }
     }
 
-    /// <summary>
-    /// Every connection between the two is gone for <paramref name="forgetful"/>, which sees a reset, and stays open for the other, which is told nothing:
-    /// half open.
-    /// </summary>
+    /// <summary>Half-opens every connection between the two: <paramref name="forgetful"/> sees a reset, the other side nothing.</summary>
     public void HalfOpen(IPAddress forgetful, IPAddress other)
     {
         foreach (var connection in _connections.Where(c => c.Joins(forgetful, other)).ToArray())
@@ -128,7 +125,7 @@ public sealed class SimulatedNetwork
         return lost;
     }
 
-    /// <summary>How many of the bytes that wait travel together.</summary>
+    /// <summary>Picks how many of the waiting bytes to send as one chunk.</summary>
     internal int DrawChunk(long available) => (int)Math.Min(available, _random.Chance(0.25) ? _random.Next(1, 64) : 64 * 1024);
 
     internal void After(TimeSpan delay, Action action) =>
@@ -172,7 +169,7 @@ public sealed class SimulatedNetwork
         return connection.ClientSide;
     }
 
-    /// <summary>Tells the other side something without bytes (a reset). While the way is cut it waits, as retransmission would make it.</summary>
+    /// <summary>Delivers a signal without payload, such as a reset. It waits while the link is cut, as retransmission would.</summary>
     internal void Tell(IPAddress from, IPAddress to, Action arrive)
     {
         if (IsCut(from, to))

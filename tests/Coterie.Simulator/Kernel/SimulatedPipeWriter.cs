@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>What a process writes to a connection. Bytes wait here until the network takes them; a flush waits while too many do.</summary>
+/// <summary>A connection's send buffer. Bytes wait here for the network, and a flush blocks while too many are waiting.</summary>
 internal sealed class SimulatedPipeWriter : PipeWriter
 {
     private const int PauseBytes = 1024 * 1024;
@@ -14,7 +14,7 @@ internal sealed class SimulatedPipeWriter : PipeWriter
     private int _firstOffset;
     private string? _broken;
 
-    /// <summary>Told after each flush.</summary>
+    /// <summary>Called after each flush.</summary>
     public Action Flushed { get; set; } = () => { };
 
     public int Available { get; private set; }
@@ -61,7 +61,7 @@ internal sealed class SimulatedPipeWriter : PipeWriter
         return new ValueTask<FlushResult>(_paused.Task);
     }
 
-    /// <summary>Takes up to so many of the flushed bytes, in order.</summary>
+    /// <summary>Removes and returns the given number of flushed bytes, in order.</summary>
     public byte[] Take(int count)
     {
         var taken = new byte[count];

@@ -43,7 +43,7 @@ public sealed class SimulatedProcess
     /// <summary>Queues work as if it came from inside the process.</summary>
     public void Post(Action work) => new Task(() => Guard(work)).Start(_scheduler);
 
-    /// <summary>Ends it at once. Its connections break as the network's fault plan says.</summary>
+    /// <summary>Ends the process at once and drops its pending work. The network handles its connections separately.</summary>
     public void Kill()
     {
         IsAlive = false;
@@ -93,7 +93,7 @@ public sealed class SimulatedProcess
         }
     }
 
-    // What nobody awaits would vanish with its task: it fails the run instead.
+    // An exception in a task that is never awaited would be lost, so fail the run instead.
     private void Guard(Action work)
     {
         try

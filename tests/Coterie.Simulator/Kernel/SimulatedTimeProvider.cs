@@ -1,9 +1,9 @@
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>What one process takes for time. Timers fire as work of that process, and die with it.</summary>
+/// <summary>One process's virtual time source. Timers fire as work of that process and die with it.</summary>
 public sealed class SimulatedTimeProvider : TimeProvider
 {
-    /// <summary>What a wall clock that is right shows at the start of a simulation.</summary>
+    /// <summary>The true wall-clock time at the start of a simulation.</summary>
     public static readonly DateTimeOffset Origin = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly Simulation _simulation;

@@ -1,13 +1,13 @@
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>Something that happens at a time: an entry of the simulation's heap.</summary>
+/// <summary>A scheduled event in the simulation's timer heap.</summary>
 internal interface ITimed
 {
-    /// <summary>False if it no longer has anything to do at this time.</summary>
+    /// <summary>Runs the event. Returns false if it was cancelled or rescheduled.</summary>
     bool Fire(long due);
 }
 
-/// <summary>Something that happens outside every process: bytes arrive, a peer learns that another is gone.</summary>
+/// <summary>An event outside all processes, such as the arrival of bytes or of a connection reset.</summary>
 internal sealed class NetworkEvent(Action action) : ITimed
 {
     public bool Fire(long due)
@@ -17,7 +17,7 @@ internal sealed class NetworkEvent(Action action) : ITimed
     }
 }
 
-/// <summary>A timer in the simulation's heap. A change leaves the old entry there, to be passed over.</summary>
+/// <summary>A timer in the simulation's heap. Changing it leaves the old heap entry in place, to be skipped later.</summary>
 internal sealed class SimulatedTimer(Simulation simulation, SimulatedProcess process, SimulatedClock clock, TimerCallback callback, object? state)
     : ITimer, ITimed
 {
@@ -45,7 +45,7 @@ internal sealed class SimulatedTimer(Simulation simulation, SimulatedProcess pro
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>False if this entry was changed or disposed meanwhile.</summary>
+    /// <summary>Returns false if the timer was changed or disposed, or its process died, since this entry was scheduled.</summary>
     public bool Fire(long due)
     {
         if (_disposed || due != _due || !process.IsAlive)

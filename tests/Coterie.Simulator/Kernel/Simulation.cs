@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Coterie.Simulator.Kernel;
 
 /// <summary>
-/// A whole cluster on one thread, under one seed, faster than real time: a list of ready work from which the next is drawn at random,
-/// and a heap of timers. Virtual time moves only when nothing is ready.
+/// A deterministic simulation that runs a whole cluster on one thread from one seed, faster than real time. It picks ready work at random
+/// and keeps a heap of timers. Virtual time advances only when no work is ready.
 /// </summary>
 /// <remarks>
 /// Invariant: every piece of simulated code runs on the thread that calls <see cref="RunUntil"/>, inside a task of its process's
@@ -40,7 +40,7 @@ public sealed class Simulation
 
     public TimeSpan Now => new(NowTicks);
 
-    /// <summary>Pieces of work run so far.</summary>
+    /// <summary>The number of work items run so far.</summary>
     public long Steps { get; private set; }
 
     public SimulatedNetwork Network { get; }
@@ -48,13 +48,13 @@ public sealed class Simulation
     /// <summary>A hash of everything that ran and everything that was delivered, in order. Two runs of one seed must agree.</summary>
     public ulong TraceHash => _trace.GetCurrentHashAsUInt64();
 
-    /// <summary>Marks of the trace, to find where two runs part.</summary>
+    /// <summary>Checkpoints of the trace, used to find where two runs diverge.</summary>
     public TraceLog Log { get; } = new();
 
     public SeededRandom RandomStream(string name) => new(Seed, name);
 
     /// <summary>Runs until the condition holds. False when <paramref name="limit"/> of virtual time has passed first.</summary>
-    /// <exception cref="SimulationViolationException">Code escaped, or nothing can ever happen again.</exception>
+    /// <exception cref="SimulationViolationException">Work escaped to another thread, or the run reported a failure.</exception>
     public bool RunUntil(Func<bool> condition, TimeSpan limit)
     {
         CheckThread("RunUntil");
@@ -81,8 +81,8 @@ public sealed class Simulation
         RunUntil(() => _ready.Count == 0 && NowTicks >= end, span);
     }
 
-    /// <summary>Runs a process's async method to its end and gives its result; for test code that drives the simulation from outside.</summary>
-    /// <exception cref="TimeoutException">It had not ended when the limit of virtual time had passed.</exception>
+    /// <summary>Runs an async method in a process and returns its result. For test code outside the simulation.</summary>
+    /// <exception cref="TimeoutException">The method did not finish within the limit of virtual time.</exception>
     public T Run<T>(SimulatedProcess process, Func<Task<T>> work, TimeSpan limit)
     {
         Task<T>? task = null;
@@ -106,10 +106,10 @@ public sealed class Simulation
             limit);
 
     /// <summary>
-    /// Runs a simulation and throws if work left its thread. The thread pool is that of the whole process, and whatever runs the tests uses it
-    /// now and then; but what escapes from a simulation does so every time it runs. So only what a second run finds again is a finding.
+    /// Runs a simulation and throws if work escaped its thread. The test runner also uses the process-wide thread pool at times, whereas a
+    /// real escape happens in every run. So pool activity counts only if a second run shows it too.
     /// </summary>
-    /// <param name="run">Makes a simulation and runs it to its end, the same each time.</param>
+    /// <param name="run">Creates a simulation and runs it to its end, identically each time.</param>
     /// <exception cref="SimulationViolationException">Work escaped.</exception>
     public static Simulation Watched(Func<Simulation> run)
     {
@@ -126,7 +126,7 @@ public sealed class Simulation
     }
 
     /// <summary>Throws if any work left the simulation's thread since it began.</summary>
-    /// <exception cref="SimulationViolationException">It did.</exception>
+    /// <exception cref="SimulationViolationException">Work escaped.</exception>
     public void CheckNothingEscaped()
     {
         ThrowIfViolated();
@@ -143,7 +143,7 @@ public sealed class Simulation
     {
         if (Environment.CurrentManagedThreadId != _thread)
         {
-            // Thrown where it would be swallowed: remembered, and thrown by the loop.
+            // An exception thrown here would be swallowed, so record it for the loop to throw.
             _violation ??= $"Work was posted to {work.Process.Name} from another thread:\n{Environment.StackTrace}";
             return;
         }
@@ -159,7 +159,7 @@ public sealed class Simulation
 
     internal void Fail(string what) => _violation ??= what;
 
-    /// <summary>Adds what was delivered to the trace.</summary>
+    /// <summary>Adds delivered bytes to the trace.</summary>
     internal void Trace(ReadOnlySpan<byte> payload) => _trace.Append(payload);
 
     internal void Trace(long value) => _trace.Append(MemoryMarshal.AsBytes(new ReadOnlySpan<long>(ref value)));

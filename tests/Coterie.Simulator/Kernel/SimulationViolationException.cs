@@ -1,4 +1,4 @@
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>The simulation itself was broken: code escaped its thread, or nothing was left to run while something was still awaited.</summary>
+/// <summary>A simulation failed: work escaped its thread, an invariant was violated, or an awaited event never happened.</summary>
 public sealed class SimulationViolationException(string message) : Exception(message);

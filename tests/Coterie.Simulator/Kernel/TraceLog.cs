@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Kernel;
 
-/// <summary>Marks along a run's trace, by which two runs of a seed are compared to find where they part.</summary>
+/// <summary>Checkpoints along a run's trace, used to find where two runs of one seed diverge.</summary>
 public sealed class TraceLog
 {
     private const int StepsPerMark = 256;
@@ -15,7 +15,7 @@ public sealed class TraceLog
         }
     }
 
-    /// <summary>Where the two first differ, to within the steps between two marks.</summary>
+    /// <summary>Describes where two traces first differ, to the nearest checkpoint.</summary>
     public static string FirstDifference(TraceLog first, TraceLog second)
     {
         var shorter = Math.Min(first._marks.Count, second._marks.Count);

@@ -6,25 +6,25 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes of nodes that agree on conditional writes, as they show in what they say to one another.</summary>
+/// <summary>Planted Paxos mistakes, simulated by tampering with messages between nodes.</summary>
 public static class AgreementMistakes
 {
-    /// <summary>A replica that did not accept a decree is counted as if it had.</summary>
+    /// <summary>A replica that rejected a proposal is counted as having accepted it.</summary>
     public static FrameTampering RefusedDecreesCount() => Replies(Verb.PartitionAccept, static reply => reply with { IsGranted = true });
 
-    /// <summary>Proposers do not finish what they find, but go on as if nothing had been accepted.</summary>
+    /// <summary>Proposers ignore previously accepted proposals instead of completing them.</summary>
     public static FrameTampering WhatWasAcceptedIsOverlooked() =>
         Replies(Verb.PartitionPrepare, static reply => reply with { State = reply.State with { Next = new AcceptorState(reply.State.Next.Promised, Ballot.None, default) } });
 
-    /// <summary>Nobody sees to it that a majority has what is decided before the next is decided.</summary>
+    /// <summary>Proposers do not ensure that a majority has the last decision before they start the next.</summary>
     public static FrameTampering NobodyIsBehind() =>
         Replies(Verb.PartitionPrepare, static reply => reply with { State = PartitionState.Initial with { Next = new AcceptorState(reply.State.Next.Promised, Ballot.None, default) } });
 
-    /// <summary>Who was overtaken takes what others have finished for him for somebody else's.</summary>
+    /// <summary>A preempted proposer does not recognize its own proposal after another proposer has completed it.</summary>
     public static FrameTampering DecreesLoseTheirNames() =>
         Replies(Verb.PartitionPrepare, static reply => reply with { State = reply.State with { Earlier = [.. reply.State.Earlier.Select(static name => name with { Id = Guid.Empty })] } });
 
-    /// <summary>Replicas accept what was decided on rows that they do not have.</summary>
+    /// <summary>Replicas accept a proposal without checking that they have the rows on which it was decided.</summary>
     public static FrameTampering NobodyComparesRows() => new(static (verb, header, body) =>
         verb == Verb.PartitionAccept && header.Kind == PeerFrameKind.Request ? (header, (PartitionAccept.Decode(body) with { Expected = null }).ToBytes()) : (header, body));
 
@@ -32,14 +32,14 @@ public static class AgreementMistakes
         verb == changed && header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Ok ? (header, change(PartitionReply.Read(body)).ToBytes()) : (header, body));
 }
 
-/// <summary>Does not find what was in doubt when the node starts again.</summary>
+/// <summary>Planted mistake: a restarted node does not find its pending (accepted, uncommitted) proposals.</summary>
 public sealed class OverlookedDoubts(IStorageEngine inner) : WrappedEngine(inner)
 {
     public override IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
         Inner.Scan(area, lower, area == StorageArea.Agreements ? lower : upper, reverse);
 }
 
-/// <summary>Never keeps what was accepted for conditional writes, as if it were not synced: see docs/formats.md.</summary>
+/// <summary>Planted mistake: accepted Paxos proposals are not persisted, as if never synced. See docs/formats.md.</summary>
 public sealed class ForgottenDecrees(IStorageEngine inner) : WrappedEngine(inner)
 {
     public override ValueTask CommitAsync(StorageBatch batch)

@@ -10,17 +10,17 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes about horizons as they show in what replicas tell each other of them.</summary>
+/// <summary>Planted mistakes about purge horizons, simulated by tampering with anti-entropy messages.</summary>
 public static class HorizonMistakes
 {
-    /// <summary>The horizon follows from the pair that is furthest, as if the others had exchanged as well: a replica that is away is not waited for.</summary>
+    /// <summary>The horizon follows the most advanced replica pair instead of the slowest, so it ignores a replica that is down.</summary>
     public static FrameTampering SlowPairsAreIgnored() => new(static (verb, header, body) =>
         verb != Verb.TreeBegin ? (header, body)
         : header.Kind == PeerFrameKind.Request ? (header, Raised(ExchangeRequest.Read(body)).ToBytes())
         : header.Code == (byte)ReplyStatus.Ok ? (header, Raised(ReplyOf(body)).ToBytes())
         : (header, body));
 
-    /// <summary>What two replicas know of the deletes of one range holds for all ranges that they share, however long they have shared them.</summary>
+    /// <summary>Two replicas apply one range's horizon to all ranges that they share, however recently they began to share them.</summary>
     public static FrameTampering HorizonsAreOfNodes()
     {
         var furthest = new Dictionary<StorageId, FormationTime>();
@@ -56,13 +56,13 @@ public static class HorizonMistakes
 
     private static ExchangeReply Raised(ExchangeReply reply) => reply with { Horizon = Furthest(reply.Cuts, reply.Horizon) };
 
-    // Flags, then the number of replicas, which fits a byte.
+    // The body starts with flags, then the replica count in one byte.
     private static ExchangeReply ReplyOf(byte[] body) => ExchangeReply.Read(body, body[1]);
 
     private static FormationTime Furthest(PairCuts cuts, FormationTime horizon) => new(Math.Max(horizon.Milliseconds, cuts.ToArray().Max()));
 }
 
-/// <summary>Takes a replica that has lost writes for complete as soon as it has exchanged with one other: so it is kept, and known after a restart.</summary>
+/// <summary>Planted mistake: a replica that lost writes is persisted as complete after an exchange with just one peer.</summary>
 public sealed class OneExchangeForAll(IStorageEngine inner) : WrappedEngine(inner)
 {
     private static readonly byte[] Prefix = Encoding.UTF8.GetBytes("deletes/");

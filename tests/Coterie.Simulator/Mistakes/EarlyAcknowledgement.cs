@@ -3,8 +3,8 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Mistakes;
 
 /// <summary>
-/// Says that a batch is durable before the sync has ended: a disk with a write cache that it keeps quiet about. Reads see what is in the
-/// cache; a crash loses it. Batches of the node's own state are let alone, since a node that forgets itself fails in other ways first.
+/// Planted mistake: reports a batch as durable before its sync ends, like a disk with a hidden write cache that a crash loses. Batches with
+/// the node's own state still wait, since losing that state would cause other failures first.
 /// </summary>
 public sealed class EarlyAcknowledgement(IStorageEngine inner) : WrappedEngine(inner)
 {
@@ -37,7 +37,7 @@ public sealed class EarlyAcknowledgement(IStorageEngine inner) : WrappedEngine(i
         }
         catch (Exception e) when (e is StorageFullException or StorageFailedException)
         {
-            // Nobody hears of it: that is the mistake.
+            // Swallowing the error is part of the planted mistake.
         }
     }
 }

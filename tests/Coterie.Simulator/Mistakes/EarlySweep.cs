@@ -5,8 +5,8 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Mistakes;
 
 /// <summary>
-/// Sweeps the deletion of a row some seconds after it, whether other replicas have it or not: reads no longer meet it. Seconds are counted by the
-/// timestamps of what is written.
+/// Planted mistake: hides a row tombstone from reads a few seconds after it is written, whether or not the other replicas have it. Time is
+/// measured by the timestamps of writes.
 /// </summary>
 public sealed class EarlySweep(IStorageEngine inner) : WrappedEngine(inner)
 {
@@ -46,7 +46,7 @@ public sealed class EarlySweep(IStorageEngine inner) : WrappedEngine(inner)
         return area == StorageArea.Data ? new SweptCursor(this, cursor) : cursor;
     }
 
-    /// <summary>A row of which nothing is left but its deletion, long ago.</summary>
+    /// <summary>True if the row contains only a tombstone older than the grace period.</summary>
     private bool IsSwept(ReadOnlySpan<byte> row)
     {
         var reader = new RowReader(row);

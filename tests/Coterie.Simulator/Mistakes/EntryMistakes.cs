@@ -9,13 +9,13 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes about the entries of the indexes of items.</summary>
+/// <summary>Planted mistakes about the index entries of DynamoDB items.</summary>
 public static class EntryMistakes
 {
-    /// <summary>An entry is written a moment after its item.</summary>
+    /// <summary>An index entry is written shortly after its item.</summary>
     public static Coordinators WrittenLate(SimulatedNode node, Coordinators own) => new LateEntries(node, own).All;
 
-    /// <summary>A reader removes every entry that its item does not name, whether its write may still come or not.</summary>
+    /// <summary>A reader removes every index entry that its item does not match, even if the item's write is still in flight.</summary>
     public static Coordinators RemovedEarly(SimulatedNode node, Coordinators own) => new HastyReader(node, own).All;
 
     private sealed class LateEntries(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)

@@ -9,13 +9,13 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes about the removal of expired items, in tables without indexes whose clients delete nothing.</summary>
+/// <summary>Planted mistakes about removing expired items. For tables without indexes whose clients never delete.</summary>
 public static class ExpiryMistakes
 {
-    /// <summary>An item is removed because a search has found it, whatever it says by now.</summary>
+    /// <summary>An item that the expiry scan found is removed without checking that it is still expired.</summary>
     public static Coordinators NoCondition(SimulatedNode node, Coordinators own) => new TrustedSearch(node, own).All;
 
-    /// <summary>In an eventual table a removal has the time at which it is made, and not that of the version that was found.</summary>
+    /// <summary>In an eventual table, a removal uses the current time instead of the timestamp of the expired version.</summary>
     public static Coordinators StampedByClock(SimulatedNode node, Coordinators own) => new FreshRemovals(node, own).All;
 
     private sealed class TrustedSearch(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)

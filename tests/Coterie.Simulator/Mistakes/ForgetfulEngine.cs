@@ -3,7 +3,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Never keeps what the node stores of itself under names that begin so: the ceiling of its clock, the promises of its acceptor.</summary>
+/// <summary>Planted mistake: never persists node-local keys with this prefix, such as the clock ceiling or Paxos promises.</summary>
 public sealed class ForgetfulEngine(IStorageEngine inner, string prefix) : WrappedEngine(inner)
 {
     private readonly byte[] _prefix = Encoding.UTF8.GetBytes(prefix);

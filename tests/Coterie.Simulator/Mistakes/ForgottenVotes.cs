@@ -2,7 +2,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Never keeps the terms and votes of a group's member, as if they were not synced: see docs/formats.md.</summary>
+/// <summary>Planted mistake: a Raft member's term and vote are not persisted, as if never synced. See docs/formats.md.</summary>
 public sealed class ForgottenVotes(IStorageEngine inner) : WrappedEngine(inner)
 {
     private const int GroupBytes = sizeof(ulong);

@@ -7,21 +7,21 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes of nodes as they show in what they say to one another.</summary>
+/// <summary>Planted mistakes that are simulated by tampering with frames between nodes.</summary>
 public static class FrameMistakes
 {
-    // A format, a hash and a timestamp. A response with a partition is longer, one without is shorter.
+    // The size of a digest reply: a format, a hash and a timestamp. A data reply is longer with a partition and shorter without.
     private const int ReadDigestBytes = 25;
 
-    /// <summary>A replica that did not take a mutation is counted as if it had.</summary>
+    /// <summary>A replica that refused a mutation is counted as having acknowledged it.</summary>
     public static FrameTampering RefusalsCountAsAcknowledgements() => new(static (verb, header, body) =>
         verb is Verb.Mutate or Verb.MutateStamped && header.Kind == PeerFrameKind.Reply ? (header with { Code = (byte)ReplyStatus.Ok }, body) : (header, body));
 
-    /// <summary>A replica that had a greater stamp of a node's clock than that of a write does not say so.</summary>
+    /// <summary>A replica does not report that it already has a server timestamp greater than the write's.</summary>
     public static FrameTampering NewerStampsAreNotSaid() => new(static (verb, header, body) =>
         verb == Verb.MutateStamped && header.Kind == PeerFrameKind.Reply ? (header, []) : (header, body));
 
-    /// <summary>A write that another leader may have done is asked for as if it were another one.</summary>
+    /// <summary>A retry of a write that an earlier leader may have applied is sent as a new write.</summary>
     public static FrameTampering AskedAgainIsAskedAnew() => new(static (verb, header, body) =>
     {
         if (verb is not (Verb.LeaderWriteOnce or Verb.LeaderCompareAndSetOnce) || header.Kind != PeerFrameKind.Request)
@@ -41,22 +41,22 @@ public static class FrameMistakes
         return (header, body);
     });
 
-    /// <summary>Now and then a replica that has counted says that it has taken nothing, so that another one counts as well.</summary>
+    /// <summary>A replica that applied an increment sometimes reports overload, so another replica applies it too.</summary>
     public static FrameTampering CountsAreDenied() => new(static (verb, header, body) =>
         verb == Verb.Count && header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Ok && header.RequestId % 8 == 0
             ? (header with { Code = (byte)ReplyStatus.Overloaded }, [])
             : (header, body));
 
-    /// <summary>Messages do not tell the epoch of their sender, so nobody learns from them that it is behind.</summary>
+    /// <summary>Messages omit their sender's epoch, so a receiver never learns that its metadata is stale.</summary>
     public static FrameTampering EpochsAreNotTold() => new(static (_, header, body) => (header with { Epoch = new Epoch(0) }, body));
 
-    /// <summary>A replica that stopped at its limit claims that there was nothing more: what lies behind its end is believed to be absent.</summary>
+    /// <summary>A replica that stopped at its row limit claims to have no more rows, so the remaining rows appear absent.</summary>
     public static FrameTampering StopsAreNotTold() => new(static (verb, header, body) =>
         verb == Verb.Read && header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Ok && body.Length != ReadDigestBytes
             ? (header, Rewritten(body, stoppedAfter: null))
             : (header, body));
 
-    /// <summary>Rows that replicas leave out of brief answers are believed to be unknown to them, when answers are merged.</summary>
+    /// <summary>Brief replies are merged like full ones, so a replica appears not to have the rows that it left out.</summary>
     public static FrameTampering BriefAnswersAreMerged() => new(static (verb, header, body) =>
     {
         if (verb == Verb.Read && header.Kind == PeerFrameKind.Request && body[0] == (byte)ReadRequestHead.Data)
@@ -69,7 +69,7 @@ public static class FrameMistakes
             : (header, body);
     });
 
-    /// <summary>A request is executed however late it is.</summary>
+    /// <summary>Requests are executed no matter how late they arrive.</summary>
     public static FrameTampering RequestsNeverExpire() => new(static (_, header, body) =>
         (header.Kind == PeerFrameKind.Request ? header with { TimeoutMilliseconds = int.MaxValue } : header, body));
 

@@ -5,10 +5,10 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>What a mistake makes of a frame between nodes. <paramref name="verb"/> is what the request asked for, also for a reply.</summary>
+/// <summary>Rewrites a frame between nodes. For a reply, <paramref name="verb"/> is the verb of its request.</summary>
 public delegate (PeerFrameHeader Header, byte[] Body) FrameChange(Verb verb, PeerFrameHeader header, byte[] body);
 
-/// <summary>Cuts what two nodes send each other into frames, and lets a mistake change them. Handshakes pass as they are.</summary>
+/// <summary>Splits the byte stream between two nodes into frames and lets a mistake rewrite them. Handshakes pass unchanged.</summary>
 public sealed class FrameTampering(FrameChange change) : IStreamTampering
 {
     private readonly Dictionary<ulong, Verb> _asked = [];

@@ -8,8 +8,8 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>A store of hints and batches that loses some: says that they are durable, and never has them.</summary>
-/// <param name="losesHints">Hints, every third of them; else batches, all.</param>
+/// <summary>Planted mistake: reports hints or batch log records as durable but never stores them.</summary>
+/// <param name="losesHints">True to lose every third hint; false to lose all batch log records.</param>
 public sealed class ForgottenHints(IStorageEngine inner, bool losesHints) : WrappedEngine(inner)
 {
     private int _hints;
@@ -31,7 +31,7 @@ public sealed class ForgottenHints(IStorageEngine inner, bool losesHints) : Wrap
     }
 }
 
-/// <summary>Says that hints are durable before the sync has ended. Everything else waits.</summary>
+/// <summary>Planted mistake: reports hints as durable before their sync ends. All other writes wait for the sync.</summary>
 public sealed class EarlyHints(IStorageEngine inner) : WrappedEngine(inner)
 {
     private Task _earlier = Task.CompletedTask;
@@ -44,7 +44,7 @@ public sealed class EarlyHints(IStorageEngine inner) : WrappedEngine(inner)
             Append(item.Area == StorageArea.Hints ? hints : others, item);
         }
 
-        // Others first: of a batch that holds both, they are what is waited for.
+        // Commit the other items first, since the caller waits only for them.
         var waitedFor = others.Count == 0 ? Task.CompletedTask : _earlier = CommitInOrderAsync(_earlier, others, swallows: false);
         if (hints.Count > 0)
         {
@@ -63,21 +63,21 @@ public sealed class EarlyHints(IStorageEngine inner) : WrappedEngine(inner)
         }
         catch (Exception e) when (swallows && e is StorageFullException or StorageFailedException)
         {
-            // Nobody hears of it: that is the mistake.
+            // Swallowing the error is part of the planted mistake.
         }
     }
 }
 
-/// <summary>Mistakes of the replay as they show in what it sends.</summary>
+/// <summary>Planted mistakes in hint replay, simulated by tampering with the replayed mutations.</summary>
 public static class ReplayMistakes
 {
     private const long HourMilliseconds = 3_600_000;
 
-    /// <summary>What is replayed counts as formed, and is stamped, an hour after it was: so it beats what was written since.</summary>
+    /// <summary>A replayed mutation's creation time and timestamps move an hour ahead, so it overwrites newer writes.</summary>
     public static FrameTampering ReplaysAreNew() => new(static (verb, header, body) =>
         verb == Verb.Replay && header.Kind == PeerFrameKind.Request ? (header, Newer(body)) : (header, body));
 
-    /// <summary>What is replayed counts as formed now, whatever its stamps say: no floor and no age refuses it.</summary>
+    /// <summary>A replayed mutation keeps its timestamps but appears newly created, so no floor or age limit refuses it.</summary>
     public static FrameTampering ReplaysAreFormedAnew() => new(static (verb, header, body) =>
         verb == Verb.Replay && header.Kind == PeerFrameKind.Request ? (header, FormedLater(body, HourMilliseconds, static (row, _) => row.ToArray())) : (header, body));
 
@@ -99,7 +99,7 @@ public static class ReplayMistakes
         return changed.WrittenSpan.ToArray();
     }
 
-    /// <summary>Rows of simple columns are stamped anew; others pass as they are.</summary>
+    /// <summary>Advances the timestamps in a row of simple columns. Other rows pass unchanged.</summary>
     private static byte[] Stamped(ReadOnlySpan<byte> row, long more)
     {
         var changed = new ArrayBufferWriter<byte>();

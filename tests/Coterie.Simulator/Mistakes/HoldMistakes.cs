@@ -3,10 +3,10 @@ using Coterie.Model.Messages;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes about the holds of logged batches.</summary>
+/// <summary>Planted mistakes about the write intents of logged batches.</summary>
 public static class HoldMistakes
 {
-    /// <summary>The group, and what says that the write is done once.</summary>
+    /// <summary>The size of the request prefix: the Raft group id and the write's deduplication header.</summary>
     private const int HeadBytes = sizeof(ulong) + AskedWrite.Bytes;
 
     /// <summary>A compare-and-set reaches its leader as a plain write.</summary>

@@ -3,7 +3,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>A node counts under the same identity for ever, whatever it has lost: that of the member that it is.</summary>
+/// <summary>Planted mistake: a node always uses its node id as its counting identity, even after a data loss.</summary>
 public sealed class KeptCountingSeed(IStorageEngine inner) : WrappedEngine(inner)
 {
     public override GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly) =>

@@ -3,8 +3,8 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Mistakes;
 
 /// <summary>
-/// A member that is behind the log of its group fetches all rows and leaves those that it has: what has been deleted and swept where they come from stays. See
-/// docs/formats.md for the record that says that rows are missing.
+/// Planted mistake: a Raft member that fetches a snapshot keeps its old rows, so rows that the source has deleted and swept survive. See
+/// docs/formats.md for the record that marks a fetch.
 /// </summary>
 public sealed class KeptRows(IStorageEngine inner) : WrappedEngine(inner)
 {

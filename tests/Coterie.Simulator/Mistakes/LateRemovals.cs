@@ -2,7 +2,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Entries of indexes that were found to be stale are removed without a look at what was written since: those that have come back go with them.</summary>
+/// <summary>Planted mistake: stale index entries are deleted late, without a recheck, so rewritten entries are lost too.</summary>
 public sealed class LateRemovals(IStorageEngine inner) : WrappedEngine(inner)
 {
     private const int BatchesLate = 8;

@@ -6,16 +6,16 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes about where what is appended to a list stands.</summary>
+/// <summary>Planted mistakes about the position of elements appended to a list.</summary>
 public static class ListMistakes
 {
-    /// <summary>The group, and what says that the write is done once.</summary>
+    /// <summary>The size of the request prefix: the Raft group id and the write's deduplication header.</summary>
     private const int HeadBytes = sizeof(ulong) + AskedWrite.Bytes;
 
-    /// <summary>Keys that say that a leader has placed the element.</summary>
+    /// <summary>The first byte of an element key whose position a leader has assigned.</summary>
     private const byte AppendedByLeader = 0x81;
 
-    /// <summary>The leader leaves new elements where the clock of the node that was asked had them.</summary>
+    /// <summary>The leader keeps the positions that the coordinator's clock gave new elements.</summary>
     public static FrameTampering CoordinatorsPlaces() => new(static (verb, header, body) =>
         verb == Verb.LeaderWriteOnce && header.Kind == PeerFrameKind.Request ? (header, [.. body.AsSpan(0, HeadBytes), .. Placed(body.AsSpan(HeadBytes))]) : (header, body));
 

@@ -2,12 +2,10 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>
-/// Writes rows without saying on the disk that their leaf is dirty: after a restart the leaf is taken for clean, with the hash that it had before.
-/// </summary>
+/// <summary>Planted mistake: does not persist a Merkle leaf's dirty mark, so after a restart it seems clean with a stale hash.</summary>
 public sealed class LostMarks(IStorageEngine inner) : WrappedEngine(inner)
 {
-    // A leaf that is clean has its hash and its count in its record; one that is dirty says only that.
+    // A dirty leaf's record is a single byte. A clean leaf's record has its hash and count.
     private const int DirtyRecordBytes = 1;
 
     public override ValueTask CommitAsync(StorageBatch batch)

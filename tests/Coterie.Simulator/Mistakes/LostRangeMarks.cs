@@ -4,8 +4,8 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Mistakes;
 
 /// <summary>
-/// A replica that is sent a range tombstone by anti-entropy stores it, and does not note in the partition's header that there is one: reads look for none, and what was
-/// deleted is there again.
+/// Planted mistake: stores a range tombstone from anti-entropy without flagging it in the partition header. Reads then do not look for it,
+/// and the deleted rows reappear.
 /// </summary>
 public sealed class LostRangeMarks(IStorageEngine inner) : WrappedEngine(inner)
 {

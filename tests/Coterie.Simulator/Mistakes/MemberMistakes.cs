@@ -12,14 +12,14 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes of nodes between which ranges move, as they show in what they say to one another.</summary>
+/// <summary>Planted mistakes in range movement, simulated by tampering with messages between nodes.</summary>
 public static class MemberMistakes
 {
-    /// <summary>A replica that does not keep a partition, or not any more, is counted as if it had taken a write of it.</summary>
+    /// <summary>A node that does not own a partition, or has handed it over, is counted as having acknowledged a write to it.</summary>
     public static FrameTampering AnyoneAcknowledges() => new(static (verb, header, body) =>
         verb is Verb.Mutate or Verb.MutateStamped && header is { Kind: PeerFrameKind.Reply, Code: (byte)ReplyStatus.Moved } ? (header with { Code = (byte)ReplyStatus.Ok }, []) : (header, body));
 
-    /// <summary>The same of a read: it answers that there is nothing.</summary>
+    /// <summary>A node that does not own a partition replies to a read of it with an empty result.</summary>
     public static FrameTampering AnyoneAnswers()
     {
         var forData = new HashSet<ulong>();
@@ -36,10 +36,10 @@ public static class MemberMistakes
         });
     }
 
-    /// <summary>Who is to keep a range says that it has everything as soon as it is asked: the old replicas go too early.</summary>
+    /// <summary>A new replica always reports that it has all data, so the old replicas leave too early.</summary>
     public static FrameTampering EveryoneIsReady() => Progress(static progress => progress with { Unready = 0 });
 
-    /// <summary>Who was ready for one step is taken to be ready for the next: it does not compare once more with those that leave.</summary>
+    /// <summary>A replica that was ready for one step counts as ready for the next, and skips its final comparison.</summary>
     public static FrameTampering OnceReadyIsReady()
     {
         var last = Epoch.Zero;
@@ -57,7 +57,7 @@ public static class MemberMistakes
         });
     }
 
-    /// <summary>In the joint step a write counts on the replicas of before alone: a node that joins is counted with them, whatever it has taken.</summary>
+    /// <summary>In the joint step, a write reaches only the old replicas, but the joining node counts as having acknowledged it.</summary>
     public static FrameTampering OneSideCounts(SimulatedNode server)
     {
         var counted = new HashSet<ulong>();
@@ -73,25 +73,27 @@ public static class MemberMistakes
         });
     }
 
-    /// <summary>Replicas answer whoever asks them by an earlier ring: a node that was removed and comes back counts with them.</summary>
+    /// <summary>Replicas accept requests routed by an outdated ring, so a removed node that returns counts towards quorums.</summary>
     public static FrameTampering EarlierRingsCount(SimulatedNode server) => new((verb, header, body) =>
         verb is Verb.Mutate or Verb.MutateStamped or Verb.Read && header.Kind == PeerFrameKind.Request && server.Node?.Metadata.Ring.LeastPlaced is { } least && header.Epoch < least
             ? (header with { Epoch = least }, body)
             : (header, body));
 
-    /// <summary>A replica that is to be filled says that it lacks nothing.</summary>
+    /// <summary>A replica that is being filled reports that it is missing no rows.</summary>
     public static FrameTampering NobodyLacksAnything() => Replies(Verb.RowDifference, static _ => new RowDifference([], new RowSummaries(null, [], 0)).ToBytes());
 
-    /// <summary>A hint is forgotten although the replica has not taken it: others keep the row, or it has no room.</summary>
+    /// <summary>A hint is dropped although the replica refused it, because the range moved or the replica has no room.</summary>
     public static FrameTampering RefusedHintsAreForgotten() => new(static (verb, header, body) =>
         verb == Verb.Replay && header is { Kind: PeerFrameKind.Reply, Code: not (byte)ReplyStatus.Ok } ? (header with { Code = (byte)ReplyStatus.Ok }, []) : (header, body));
 
-    /// <summary>An increment is acknowledged that nobody has counted, since others keep the counter.</summary>
+    /// <summary>A node that does not own a counter acknowledges an increment that it did not apply.</summary>
     public static FrameTampering AnyoneCounts() => Moved(Verb.Count, [0, 0, 1, 0, 1, 0, 0]);
 
-    /// <summary>A leader is counted as if it had taken a write of a partition that another group has got from its own.</summary>
+    /// <summary>A leader acknowledges a write to a partition that has moved to another Raft group.</summary>
     public static FrameTampering FormerGroupsAcknowledge() => new(static (verb, header, body) =>
-        verb == Verb.LeaderWriteOnce && header is { Kind: PeerFrameKind.Reply, Code: (byte)ReplyStatus.Ok } && body[0] == (byte)LeaderVerdict.Moved ? (header, [(byte)LeaderVerdict.Done]) : (header, body));
+        verb == Verb.LeaderWriteOnce && header is { Kind: PeerFrameKind.Reply, Code: (byte)ReplyStatus.Ok } && body[0] == (byte)LeaderVerdict.Moved
+            ? (header, [(byte)LeaderVerdict.Done])
+            : (header, body));
 
     private static bool IsNewInJointStep(SimulatedNode node) =>
         node.Node is { Metadata: { Ring.Change.Step: RingStep.Joint } metadata, Id: var id } && metadata.Nodes.TryGetValue(id, out var member) && member.Tokens.IsEmpty;
@@ -113,7 +115,7 @@ public static class MemberMistakes
     }
 }
 
-/// <summary>A node keeps the rows of ranges that it has given away, and has them still when it keeps them again.</summary>
+/// <summary>Planted mistake: a node keeps the rows of ranges that it handed over, and serves them if the ranges return.</summary>
 public sealed class RowsOfEarlier(IStorageEngine inner) : WrappedEngine(inner)
 {
     public override ValueTask CommitAsync(StorageBatch batch)

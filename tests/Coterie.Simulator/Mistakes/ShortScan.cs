@@ -2,7 +2,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>A scan of data that ends after so many entries as if there were no more.</summary>
+/// <summary>Planted mistake: a data scan ends after a fixed number of entries, as if there were no more.</summary>
 public sealed class ShortScan(IStorageEngine inner, int entriesMax) : WrappedEngine(inner)
 {
     public override IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse)

@@ -3,7 +3,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>A row cache that a merge does not invalidate: a cached read of a row may answer with what the row once was.</summary>
+/// <summary>Planted mistake: a row cache that merges do not invalidate, so a cached read may return a stale row.</summary>
 public sealed class StaleCache(IStorageEngine inner) : WrappedEngine(inner)
 {
     private readonly SortedDictionary<string, byte[]> _rows = new(StringComparer.Ordinal);
@@ -18,7 +18,7 @@ public sealed class StaleCache(IStorageEngine inner) : WrappedEngine(inner)
 
         var name = Convert.ToHexString(key);
 
-        // Evicted now and then, as a cache of some size would.
+        // Evict occasionally, as a bounded cache would.
         if (++_reads % 7 != 0 && _rows.TryGetValue(name, out var row))
         {
             destination.Write(row);

@@ -2,7 +2,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>What a sweep removes stays on the disk.</summary>
+/// <summary>Planted mistake: swept rows stay on disk.</summary>
 public sealed class SweptRowsStay(IStorageEngine inner) : WrappedEngine(inner)
 {
     public override ValueTask CommitAsync(StorageBatch batch)

@@ -2,7 +2,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Commits a batch in two parts, each durable and visible by itself: up to its first row, and the rest.</summary>
+/// <summary>Planted mistake: commits a batch in two separately visible parts, split after its first row.</summary>
 public sealed class TornCommit(IStorageEngine inner) : WrappedEngine(inner)
 {
     public override async ValueTask CommitAsync(StorageBatch batch)

@@ -9,23 +9,23 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Mistakes about the holds and the records of transactions, in leader-based tables without indexes.</summary>
+/// <summary>Planted mistakes about transactions' write intents and records. For leader-based tables without indexes.</summary>
 public static class TransactionMistakes
 {
-    /// <summary>A transaction takes its items for still held, without reading them again.</summary>
+    /// <summary>A transaction assumes that its write intents are still in place, without rereading the items.</summary>
     public static Coordinators NoSecondLook(SimulatedNode node, Coordinators own) => new RememberedHolds(node, own).All;
 
-    /// <summary>A consistent read returns the old item at once.</summary>
+    /// <summary>A consistent read ignores a write intent and returns the old item at once.</summary>
     public static Coordinators IgnoredHolds(SimulatedNode node, Coordinators own) => new HiddenHolds(node, own).All;
 
-    /// <summary>A record without a token is removed when it commits, before its items are written.</summary>
+    /// <summary>A transaction record without a token is removed at commit, before its items are written.</summary>
     public static Coordinators RecordRemovedEarly(SimulatedNode node, Coordinators own) =>
         new RemovedRecords(node, own, static record => record is { State: TransactionState.Committed, Request.IsEmpty: true }).All;
 
-    /// <summary>A record is removed when its items are written, although it has a token.</summary>
+    /// <summary>A transaction record is removed once its items are written, even if it has a token.</summary>
     public static Coordinators ForgottenTokens(SimulatedNode node, Coordinators own) => new RemovedRecords(node, own, static record => record.State == TransactionState.Finished).All;
 
-    /// <summary>The next request for rows that this node has just held is given them as they were written, and ends there if it writes nothing.</summary>
+    /// <summary>Serves the next request for rows with a fresh write intent from a local copy, if that request writes nothing.</summary>
     private sealed class RememberedHolds(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private readonly Dictionary<string, PartitionRows> _held = [];

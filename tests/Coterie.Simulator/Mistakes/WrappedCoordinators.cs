@@ -11,7 +11,7 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Passes all that items ask for on to a node's coordinators. A mistake overrides what it gets wrong.</summary>
+/// <summary>Forwards item reads and writes to a node's coordinators. A planted mistake overrides the methods it breaks.</summary>
 public abstract class WrappedCoordinators(SimulatedNode node, Coordinators inner) : IReadCoordinator, IWriteCoordinator, IConditionalWriteCoordinator
 {
     private DynamoCatalog? _catalog;
@@ -30,7 +30,7 @@ public abstract class WrappedCoordinators(SimulatedNode node, Coordinators inner
 
     public virtual ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) => inner.ConditionalWrites.WriteAsync(request);
 
-    /// <summary>What a mutation writes, as a read would find it.</summary>
+    /// <summary>Returns the rows of a mutation in the form that a read would return them.</summary>
     protected static PartitionRows RowsOf(ReadOnlyMemory<byte> mutation)
     {
         var reader = new MutationReader(mutation.Span);
@@ -46,8 +46,8 @@ public abstract class WrappedCoordinators(SimulatedNode node, Coordinators inner
     protected static List<ItemRow> ItemsOf(DynamoTable table, PartitionRows rows) =>
         [.. rows.Rows.Select(row => ItemRow.Of(table, new RowKey(table.Schema, rows.PartitionKey, row.EntryKey), row.Row))];
 
-    /// <summary>Of a table without indexes.</summary>
-    /// <param name="timestamp">A leader puts its own in its place.</param>
+    /// <summary>Builds a mutation that writes one item. Supports only tables without indexes.</summary>
+    /// <param name="timestamp">The write timestamp. A leader replaces it with its own.</param>
     protected ReadOnlyMemory<byte> MutationOf(DynamoTable table, ItemRow row, StoredItem next, long timestamp = 0)
     {
         var mutation = new ItemMutation(table, new WriteTimestamp(timestamp), Now);

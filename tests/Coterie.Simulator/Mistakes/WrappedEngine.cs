@@ -4,7 +4,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>An engine that does what another does, but for what a mistake overrides.</summary>
+/// <summary>Forwards all calls to another storage engine. A planted mistake overrides the methods it breaks.</summary>
 public abstract class WrappedEngine(IStorageEngine inner) : IStorageEngine
 {
     public FormatLevel Format => inner.Format;

@@ -3,28 +3,26 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>
-/// Merges of rows of simple columns that decide between two cells of one column as they please; all else is as it should be.
-/// </summary>
+/// <summary>Planted mistakes in row merging. Most pick the wrong one of two cells in a row of simple columns.</summary>
 public static class WrongMerge
 {
     private delegate bool RightWins(in Cell left, in Cell right);
 
-    /// <summary>Equal timestamps: whichever came later stays.</summary>
+    /// <summary>On equal timestamps, the cell that arrived later wins.</summary>
     public static void LaterArrivalWinsTies(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, IBufferWriter<byte> destination) =>
         Merge(left, right, destination, static (in l, in r) => r.Timestamp.CompareTo(l.Timestamp) >= 0);
 
-    /// <summary>Equal timestamps: the smaller value stays.</summary>
+    /// <summary>On equal timestamps, the smaller value wins.</summary>
     public static void LowerValueWinsTies(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, IBufferWriter<byte> destination) =>
         Merge(left, right, destination, static (in l, in r) => r.Timestamp == l.Timestamp
             ? r.Value.SequenceCompareTo(l.Value) < 0
             : r.Timestamp.CompareTo(l.Timestamp) > 0);
 
-    /// <summary>Whatever comes overwrites what is there, whatever the timestamps say.</summary>
+    /// <summary>The cell that arrived later always wins, regardless of timestamps.</summary>
     public static void LaterArrivalWins(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, IBufferWriter<byte> destination) =>
         Merge(left, right, destination, static (in _, in _) => true);
 
-    /// <summary>The deletion of a row or of one of its cells is forgotten when something is written there again, even earlier.</summary>
+    /// <summary>A row tombstone is not merged with a write to the same row: the write wins, even if it is older.</summary>
     public static void DeletionsAreForgotten(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, IBufferWriter<byte> destination)
     {
         var leftReader = new RowReader(left);
@@ -43,7 +41,7 @@ public static class WrongMerge
         }
     }
 
-    /// <summary>The deletion of a whole collection does its work once, and is not kept for what comes later.</summary>
+    /// <summary>A collection tombstone is applied once and then dropped, so it does not shadow elements that arrive later.</summary>
     public static void ClearsAreForgotten(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, IBufferWriter<byte> destination)
     {
         var merged = new ArrayBufferWriter<byte>();

@@ -9,8 +9,9 @@ using Coterie.Storage.Writer;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed of registers in a leaderless keyspace that are written only if they are what was seen last, and read at SERIAL, with clocks up to an hour apart, under faults. Each is linearizable, each write came
-/// right after the one that it was to replace, and once all is healed writes succeed soon and nothing acknowledged is gone.
+/// Tests Paxos: compare-and-set writes and SERIAL reads of registers under faults, with clocks up to an hour apart. Each register must be
+/// linearizable, and each write must directly follow the value that it expected. After healing, writes must succeed soon and no
+/// acknowledged write may be lost.
 /// </summary>
 public sealed record AgreementRun : ClusterRun
 {
@@ -21,19 +22,19 @@ public sealed record AgreementRun : ClusterRun
         Faults = new() { ClockStepMax = apart };
     }
 
-    /// <summary>Three of five nodes keep each partition, so most coordinators are no replicas.</summary>
+    /// <summary>Five nodes with three replicas per partition, so coordinators often are not replicas.</summary>
     public static AgreementRun FiveNodes { get; } = Of(nodes: 5);
 
-    /// <summary>Four replicas, of which three must accept what is proposed without promises; one register that many race for, and messages that are often late.</summary>
+    /// <summary>Four replicas, three of which must accept a proposal that skips the prepare phase. One hot register, many delays.</summary>
     public static AgreementRun FourReplicas { get; } = Crowded();
 
-    /// <summary>The replicas of one data centre agree; those of the other only keep what was decided, and are often cut off.</summary>
+    /// <summary>Paxos runs in one data centre. The other only stores the decided writes and is often partitioned away.</summary>
     public static AgreementRun OneDatacenter { get; } = Local();
 
-    /// <summary>Now and then a node comes back with an empty disk, and has forgotten what it promised.</summary>
+    /// <summary>Nodes occasionally restart with an empty disk, having forgotten their Paxos promises.</summary>
     public static AgreementRun LostDisks { get; } = Losing();
 
-    /// <summary>A read at QUORUM that begins after a write was acknowledged at QUORUM finds it.</summary>
+    /// <summary>Reads at QUORUM instead of SERIAL, which must see every write that was acknowledged at QUORUM before.</summary>
     public static AgreementRun PlainReads { get; } = ReadingAt(RegisterWorkloadOptions.Quorum);
 
     /// <summary>Rows are acknowledged before they are synced, and machines lose power.</summary>
@@ -43,12 +44,12 @@ public sealed record AgreementRun : ClusterRun
 
     public Replication Replication { get; init; } = Replication.Three;
 
-    /// <summary>How long a healed cluster may take until a write succeeds.</summary>
+    /// <summary>How long a healed cluster may take to accept a write.</summary>
     public TimeSpan WriteLimit { get; init; } = TimeSpan.FromSeconds(10);
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
-        // Where several data centres keep a partition, all clients are in the first.
+        // If there are several data centres, all clients use the first.
         var nodes = cluster.CqlAddresses.Where((_, index) => index % Cluster.Datacenters == 0).ToList();
         var workload = new RegisterWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, "BLOCKING", TimeSpan.FromSeconds(30));
@@ -63,7 +64,7 @@ public sealed record AgreementRun : ClusterRun
         report.Wrong = workload.Check(RegisterRule.Full);
     }
 
-    /// <summary>The same with rivals that do not wait in line, as below format level 8: ballots then cross all the time.</summary>
+    /// <summary>Returns this run without the wait queue for contending writes, as below format level 8, so ballots often collide.</summary>
     public AgreementRun Racing() => With(WithoutLines);
 
     public static NodeOptions WithoutLines(NodeOptions options) => options with { Coordinator = options.Coordinator with { RivalsWaitInLine = false } };
@@ -100,7 +101,7 @@ public sealed record AgreementRun : ClusterRun
 
     private static AgreementRun Losing()
     {
-        // A replica that has lost its store answers when it has had everything back from all others.
+        // A replica that lost its store replies only after it has been repaired from all others, so repair often.
         var run = new AgreementRun().With(static options => options with { Repair = options.Repair with { Interval = TimeSpan.FromSeconds(1) } });
         return run with { Span = TimeSpan.FromSeconds(60), Faults = run.Faults with { LoseStore = 20, Repair = 24 }, HealLimit = TimeSpan.FromSeconds(60) };
     }

@@ -4,7 +4,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: clients write logged batches while faults are done; all is healed; and every batch is there whole or not at all.</summary>
+/// <summary>Clients write logged batches under faults. After healing, each batch must be fully applied or absent.</summary>
 public sealed record BatchRun : ClusterRun
 {
     private static readonly TimeSpan HandOffLimit = TimeSpan.FromSeconds(90);

@@ -4,7 +4,7 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>What many seeds came to, all together. Seeds are added from several threads.</summary>
+/// <summary>Aggregates the results of many seeds. Seeds may be added from several threads.</summary>
 public sealed class Campaign
 {
     private readonly TrackedLock _gate = new();
@@ -19,10 +19,10 @@ public sealed class Campaign
 
     public TimeSpan Real => Clock.GetElapsedTime(_begun);
 
-    /// <summary>Requests of clients, each of which was checked.</summary>
+    /// <summary>The total number of client requests, all of which were checked.</summary>
     public long Requests { get; private set; }
 
-    /// <summary>Of the seeds, half met at least so many faults, besides what the network lost and delayed.</summary>
+    /// <summary>The median number of faults per seed, not counting random network losses and delays.</summary>
     public int FaultsMedian
     {
         get
@@ -66,6 +66,8 @@ public sealed class Campaign
         var real = Real;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{Seeds} seeds, {Requests} requests, {Faults} faults, {Virtual.TotalSeconds:F0} s of virtual time in {real.TotalSeconds:F1} s: {Virtual / real:F0} times real time, {Requests / real.TotalSeconds:F0} requests/s\n{string.Join('\n', Probes.Hits.Select(static hit => $"  {hit.Value,8} {hit.Key}"))}");
+            $"{Seeds} seeds, {Requests} requests, {Faults} faults, {Virtual.TotalSeconds:F0} s of virtual time in {real.TotalSeconds:F1} s: "
+            + $"{Virtual / real:F0} times real time, {Requests / real.TotalSeconds:F0} requests/s\n"
+            + $"{string.Join('\n', Probes.Hits.Select(static hit => $"  {hit.Value,8} {hit.Key}"))}");
     }
 }

@@ -7,7 +7,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed of a whole cluster: what it is made of, what is done to it, and what came of it.</summary>
+/// <summary>A simulation of a whole cluster that can be run with any seed: its configuration, faults and checks.</summary>
 public abstract record ClusterRun
 {
     private const int LogLines = 40;
@@ -16,16 +16,16 @@ public abstract record ClusterRun
 
     public FaultOptions Faults { get; init; } = new();
 
-    /// <summary>Without them what a node missed waits for a read, or for anti-entropy.</summary>
+    /// <summary>Whether hints are on. Without them, only read repair and anti-entropy deliver missed writes.</summary>
     public bool HasHints { get; init; } = true;
 
-    /// <summary>A leader-based keyspace that nobody writes to. Its groups are divided and change their members, and each time replicas refuse what was sent before.</summary>
+    /// <summary>Whether to add an idle leader-based keyspace, whose splits and moves make replicas refuse older requests.</summary>
     public bool HasLeadersBeside { get; init; }
 
-    /// <summary>How long faults are done.</summary>
+    /// <summary>How long faults are injected.</summary>
     public TimeSpan Span { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a healed cluster may take until every node serves, and then until every request is answered.</summary>
+    /// <summary>How long a healed cluster may take until every node serves, and again until every request is answered.</summary>
     public TimeSpan HealLimit { get; init; } = TimeSpan.FromSeconds(20);
 
     public RunReport Run(ulong seed)
@@ -73,6 +73,6 @@ public abstract record ClusterRun
         return HasHints ? configured : configured with { Hints = configured.Hints with { Window = TimeSpan.Zero } };
     }
 
-    /// <summary>What a seed does after the cluster has formed. Tells what is wrong in the report, or throws it.</summary>
+    /// <summary>Runs the workload after the cluster has bootstrapped. Records a violation in the report, or throws it.</summary>
     protected abstract void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report);
 }

@@ -4,14 +4,14 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: clients change and read collections while faults are done to the cluster; all is healed, read at ALL, and read once more.</summary>
+/// <summary>Clients modify and read collections under faults. After healing, everything is read twice at ALL.</summary>
 public sealed record CollectionRun : ClusterRun
 {
     public CollectionWorkloadOptions Workload { get; init; } = new();
 
     public Replication Replication { get; init; } = Replication.Three;
 
-    /// <summary>How long nothing is done between the last reads.</summary>
+    /// <summary>How long the cluster idles between the two final reads.</summary>
     public TimeSpan Settling { get; init; }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -29,7 +29,7 @@ public sealed record CollectionRun : ClusterRun
         report.Wrong = workload.Check();
         if (report.Wrong is null)
         {
-            // What is shadowed by a later deletion may differ for ever, and nobody sees it: so it is what replicas answer that must be alike.
+            // Data shadowed by a later deletion may differ for ever without being visible, so compare replies instead of stored bytes.
             var before = cluster.DigestMismatches;
             workload.ReadBack(HealLimit);
             report.Wrong = workload.Check()

@@ -7,10 +7,10 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: clients add to counters and read them while faults are done to the cluster; all is healed, and read at ALL: acknowledged ≤ value ≤ acknowledged + unknown.</summary>
+/// <summary>Clients update and read counters under faults. Checks acknowledged ≤ value ≤ acknowledged + unknown, finally at ALL.</summary>
 public sealed record CounterRun : ClusterRun
 {
-    /// <summary>Now and then one of three loses its store, and counts under another identity from then on.</summary>
+    /// <summary>One of three nodes occasionally loses its store, and then counts under a new counting identity.</summary>
     public static CounterRun LostStores { get; } = new()
     {
         Cluster = new() { Configure = Hurried.Repair },
@@ -20,7 +20,7 @@ public sealed record CounterRun : ClusterRun
         HealLimit = TimeSpan.FromSeconds(60),
     };
 
-    /// <summary>Nobody waits for a sync, and machines lose their power, but no two of them within the interval of syncs.</summary>
+    /// <summary>Writes do not wait for syncs, and machines lose power, but never two within one sync interval.</summary>
     public static CounterRun Unsynced { get; } = new()
     {
         Cluster = new()
@@ -35,7 +35,7 @@ public sealed record CounterRun : ClusterRun
         HealLimit = TimeSpan.FromSeconds(60),
     };
 
-    /// <summary>Clients ask again for what was not answered. What they have counted by ids goes over into sums within the run.</summary>
+    /// <summary>Clients retry unanswered increments with the same id. The ids are folded into sums during the run.</summary>
     public static CounterRun Insisting { get; } = new()
     {
         Cluster = new() { Nodes = 5, Configure = static options => Kept(options, TimeSpan.FromSeconds(15)) },
@@ -44,7 +44,7 @@ public sealed record CounterRun : ClusterRun
         Span = TimeSpan.FromSeconds(60),
     };
 
-    /// <summary>The same while clocks jump an hour ahead, for a moment each.</summary>
+    /// <summary>Like <see cref="Insisting"/>, but clocks briefly jump an hour ahead.</summary>
     public static CounterRun CorrectedClocks { get; } = Insisting with { Faults = Insisting.Faults with { ClockAhead = 3 } };
 
     public CounterWorkloadOptions Workload { get; init; } = new();

@@ -2,7 +2,7 @@ using Coterie.Simulator.Faults;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Deletes with a short grace, over several times that grace, with nodes that are away for longer than it.</summary>
+/// <summary>Runs with deletes that last several times the short grace period, with node outages longer than that period.</summary>
 public static class DeleteRuns
 {
     private const int GraceSeconds = 60;
@@ -29,14 +29,14 @@ public static class DeleteRuns
     };
 
     /// <summary>
-    /// Deletions that are swept while clients go on: clocks agree to within seconds, so that a deletion is old after a minute and a half instead of half an
-    /// hour. No clock is stepped by more than that, and a client does not wait for as long: nothing is promised then.
+    /// Tombstones are swept under client load. Clocks agree within seconds, so a tombstone can be purged after 90 seconds instead of half
+    /// an hour. No clock step or client wait exceeds that bound, since the guarantees would not apply.
     /// </summary>
     public static RowRun SweptRows { get; } = Rows with
     {
         Cluster = new() { Configure = Hurried.Repair, WatchesHorizons = true },
 
-        // So many rows that most are let alone for longer than a deletion stays: what comes back is not hidden by what was written since.
+        // Use enough rows that most stay untouched for longer than a tombstone lives, so newer writes do not hide a resurrected value.
         Workload = new() { GraceSeconds = GraceSeconds, Clients = 3, Partitions = 60, Rows = 8, PageSizeMax = 60, ThinkTime = TimeSpan.FromMilliseconds(250) },
         Faults = Absences with
         {
@@ -46,7 +46,7 @@ public static class DeleteRuns
         Span = TimeSpan.FromSeconds(6 * GraceSeconds),
     };
 
-    /// <summary>The same where a coordinator that is no replica may be away with its hints while the replicas sweep.</summary>
+    /// <summary>Like SweptRows, but a non-replica coordinator may be down with its hints while the replicas sweep.</summary>
     public static RowRun SweptRowsFiveNodes { get; } = SweptRows with { Cluster = SweptRows.Cluster with { Nodes = 5 } };
 
     public static CollectionRun Elements { get; } = new()

@@ -8,8 +8,8 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: a column is written to, dropped and added again, over and over, while nodes come and go. Through no node is a value seen that was there before the column was dropped, nor a row of which there was
-/// nothing else.
+/// A column is repeatedly written, dropped and re-added while nodes crash and restart. No node may return a value from before the drop, or
+/// a row that had no other column.
 /// </summary>
 public sealed record DroppedColumnRun : ClusterRun
 {
@@ -53,7 +53,8 @@ public sealed record DroppedColumnRun : ClusterRun
                 var rows = Ask("SELECT k, c FROM s.t", node).Rows;
                 if (rows.Count != 1 || rows[0][1] is not null)
                 {
-                    report.Wrong = $"{node.Machine.Name} answers {string.Join(", ", rows.Select(static row => $"{Convert.ToHexString(row[0]!)}: {(row[1] is { } value ? Convert.ToHexString(value) : "null")}"))} after c was dropped and added";
+                    var values = rows.Select(static row => $"{Convert.ToHexString(row[0]!)}: {(row[1] is { } value ? Convert.ToHexString(value) : "null")}");
+                    report.Wrong = $"{node.Machine.Name} answers {string.Join(", ", values)} after c was dropped and added";
                     return;
                 }
             }

@@ -5,7 +5,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed of items that expire under faults. A minute after all is healed, exactly those are left whose time was moved on.</summary>
+/// <summary>Items expire under faults. A minute after healing, exactly those whose TTL was extended must remain.</summary>
 public sealed record ExpiryRun : ClusterRun
 {
     public ExpiryRun() => Cluster = new() { Configure = Hurried.Members };

@@ -9,9 +9,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>
-/// One seed: jobs change their states while nodes come and go, and nothing brings back what those have missed. Who asks for the jobs in a state gets those that are in it, whatever some replica still has.
-/// </summary>
+/// <summary>Queries by a changing job state must be exact although nodes crash and nothing repairs their stale replicas.</summary>
 public sealed record FilterRun : ClusterRun
 {
     private const int Jobs = 20;
@@ -23,14 +21,20 @@ public sealed record FilterRun : ClusterRun
 
     public FilterRun() => HasHints = false;
 
-    /// <summary>The same with an index that is swept all the time: what it names is what there is.</summary>
+    /// <summary>Queries through an index whose stale entries are swept constantly. The results must still be exact.</summary>
     public static FilterRun Indexed { get; } = new()
     {
         HasIndex = true,
-        Cluster = new() { Configure = static options => options with { Indexes = new IndexOptions { SweptEntriesMin = 1, RestInterval = TimeSpan.FromMilliseconds(20), Interval = TimeSpan.FromMilliseconds(20) } } },
+        Cluster = new()
+        {
+            Configure = static options => options with
+            {
+                Indexes = new IndexOptions { SweptEntriesMin = 1, RestInterval = TimeSpan.FromMilliseconds(20), Interval = TimeSpan.FromMilliseconds(20) },
+            },
+        },
     };
 
-    /// <summary>Jobs are found by an index of their states.</summary>
+    /// <summary>Whether queries use an index on the state instead of ALLOW FILTERING.</summary>
     public bool HasIndex { get; init; }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -60,7 +64,7 @@ public sealed record FilterRun : ClusterRun
 
             var (job, state) = (random.Next(Jobs), States[random.Next(States.Length)]);
 
-            // In the order of its own clock: those of the nodes are apart.
+            // The client sets increasing timestamps, because the nodes' clocks differ.
             Ask($"INSERT INTO s.jobs (queue, id, state) VALUES ({job % 4}, {job}, '{state}') USING TIMESTAMP {time + 1}");
             states[job] = state;
             var sought = States[random.Next(States.Length)];

@@ -6,14 +6,14 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: one node goes down and comes back, again and again, while clients write through the others; the others lose their power after all hints are
-/// durable; everything is up again; and without a single read the replicas must become equal, byte for byte.
+/// One node repeatedly goes down and returns while clients write through the others, which lose power once all hints are durable. After all
+/// nodes restart, the replicas must become byte-for-byte equal without any read.
 /// </summary>
 public sealed record HintRun : ClusterRun
 {
     private static readonly TimeSpan HandOffLimit = TimeSpan.FromSeconds(90);
 
-    /// <summary>One replica for each partition, which is often the node that is down: then a hint is all that there is.</summary>
+    /// <summary>Writes at ANY with one replica, which is often the node that is down, so a hint is the only copy.</summary>
     public static HintRun Any { get; } = new()
     {
         Replication = new(1),
@@ -28,7 +28,7 @@ public sealed record HintRun : ClusterRun
 
     public Replication Replication { get; init; } = Replication.Three;
 
-    /// <summary>Whether the holders lose their power in the middle of the writes, too: then only what was acknowledged must be there.</summary>
+    /// <summary>Whether hint holders also lose power during the writes. If so, only acknowledged writes must survive.</summary>
     public bool HoldersFailEarly { get; init; }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -72,7 +72,7 @@ public sealed record HintRun : ClusterRun
         report.Wrong ??= workload.Check(HealLimit);
     }
 
-    /// <summary>The victim goes or comes back; its connections break; with <see cref="HoldersFailEarly"/> a holder loses its power and is started again.</summary>
+    /// <summary>Stops, starts or disconnects the victim. With <see cref="HoldersFailEarly"/>, may power-cycle a hint holder.</summary>
     private void Trouble(SimulatedCluster cluster, SeededRandom random, SimulatedNode victim, List<SimulatedNode> others)
     {
         var other = others[random.Next(others.Count)];

@@ -6,7 +6,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed of 64 clients that add to one item through all nodes, without faults. No request fails, and every count is answered once.</summary>
+/// <summary>64 clients increment one item through all nodes, without faults. None may fail, and each count is returned once.</summary>
 public sealed record HotItemRun : ClusterRun
 {
     private const string Key = $"{ItemRequests.Named},'Key':{{'p':{{'N':'0'}},'s':{{'N':'0'}}}}";
@@ -16,7 +16,7 @@ public sealed record HotItemRun : ClusterRun
 
     public TableMode Mode { get; init; }
 
-    /// <summary>Of a message, and of a sync.</summary>
+    /// <summary>The maximum latency of a message and of a disk sync.</summary>
     public TimeSpan DelayMax { get; init; } = TimeSpan.FromMilliseconds(2);
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)

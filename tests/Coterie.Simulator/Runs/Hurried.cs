@@ -3,10 +3,10 @@ using Coterie.Server;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Options of nodes under which what takes an hour takes minutes.</summary>
+/// <summary>Node options with short intervals, so that processes that take an hour take minutes.</summary>
 public static class Hurried
 {
-    /// <summary>Replicas compare every few seconds, and clocks are trusted to agree to within seconds: deletions can be swept soon.</summary>
+    /// <summary>Runs anti-entropy every few seconds and assumes clocks agree within seconds, so tombstones are swept soon.</summary>
     public static NodeOptions Repair(NodeOptions options) => options with
     {
         Transport = options.Transport with { ClockSkewMax = TimeSpan.FromSeconds(5) },
@@ -18,7 +18,7 @@ public static class Hurried
         },
     };
 
-    /// <summary>Replicas that lack something are filled within seconds, and neither nodes that join or leave are waited for nor who does not answer.</summary>
+    /// <summary>Fills new replicas within seconds, and barely waits for further membership changes or for absent nodes.</summary>
     public static NodeOptions Members(NodeOptions options) => options with
     {
         Repair = options.Repair with { Interval = TimeSpan.FromSeconds(5), RetryPause = TimeSpan.FromSeconds(1), PauseAfterReturn = TimeSpan.FromSeconds(2) },

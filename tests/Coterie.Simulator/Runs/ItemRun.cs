@@ -7,15 +7,15 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed of a table of DynamoDB's API under faults. All requests together are strictly serializable, and a token counts once. Once all is healed, transactions come to their end, each index
-/// equals its table, and its dead entries are swept.
+/// Runs a DynamoDB table under faults. The requests must be strictly serializable, and each transaction token must apply once. After
+/// healing, all transactions must finish, each index must match its table, and dead index entries must be swept.
 /// </summary>
 public sealed record ItemRun : ClusterRun
 {
-    /// <summary>Until a transaction is given up and ended, an index is filled, or replicas have caught up.</summary>
+    /// <summary>The time allowed for abandoned transactions to end, an index to be built, or replicas to catch up.</summary>
     private static readonly TimeSpan SettleLimit = TimeSpan.FromMinutes(1);
 
-    /// <summary>An entry whose write may be on its way is left alone for a minute.</summary>
+    /// <summary>Longer than the minute for which a sweep spares an index entry whose write may be in flight.</summary>
     private static readonly TimeSpan SweepLimit = TimeSpan.FromMinutes(2);
 
     public ItemWorkloadOptions Workload { get; init; } = new();

@@ -3,17 +3,17 @@ using Coterie.Simulator.Faults;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>The runs of DynamoDB's items, transactions and indexes.</summary>
+/// <summary>Simulation runs for DynamoDB items, transactions and indexes.</summary>
 public static class ItemRuns
 {
     public static ItemRun Items { get; } = ClocksApart(new ItemRun(), TimeSpan.FromHours(1));
 
     public static ItemRun AgreedItems { get; } = In(TableMode.Agreed, Items);
 
-    /// <summary>Clocks differ by more than a transaction is given, so that nodes give up each other's while they are under way.</summary>
+    /// <summary>Clock skew exceeds the transaction timeout, so nodes abort each other's transactions in flight.</summary>
     public static ItemRun Transactions { get; } = ClocksApart(new ItemRun { Workload = new() { TransactionShare = 0.5 } }, TimeSpan.FromSeconds(4));
 
-    /// <summary>A transaction's record and its items are in different groups.</summary>
+    /// <summary>Five nodes, so that a transaction's record and its items are in different Raft groups.</summary>
     public static ItemRun FiveNodeTransactions { get; } = Transactions with { Cluster = Transactions.Cluster with { Nodes = 5 } };
 
     public static ItemRun AgreedTransactions { get; } = In(TableMode.Agreed, Transactions);
@@ -26,10 +26,10 @@ public static class ItemRuns
 
     public static ItemRun AgreedIndexes { get; } = In(TableMode.Agreed, Indexes);
 
-    /// <summary>Nodes whose clocks are behind stamp their puts just above what they have read, and so alike.</summary>
+    /// <summary>Nodes with slow clocks timestamp their puts just above the value that they read, which produces ties.</summary>
     public static ItemRun EventualIndexes { get; } = ClocksApart(In(TableMode.Eventual, Indexes with { Workload = Indexes.Workload with { TransactionShare = 0 } }), TimeSpan.FromSeconds(4));
 
-    /// <summary>Clients that hardly pause, for a few seconds, and some slow links: they meet each other between any two steps.</summary>
+    /// <summary>A short run with almost no think time and some slow links, so that requests interleave at every step.</summary>
     public static ItemRun Crowded { get; } = new()
     {
         Span = TimeSpan.FromSeconds(6),

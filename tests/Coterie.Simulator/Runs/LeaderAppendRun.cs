@@ -5,8 +5,8 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed of lists in a leader-based keyspace, with clocks up to an hour apart: they are appended to through whichever node, under faults. What was acknowledged is there once,
-/// in one order that every read has seen a part of from its beginning on, and that agrees with real time.
+/// Clients append to lists in a leader-based keyspace under faults, with clocks up to an hour apart. Each acknowledged append must appear
+/// once, in an order that respects real time, and every read must be a prefix of that order.
 /// </summary>
 public sealed record LeaderAppendRun : ClusterRun
 {

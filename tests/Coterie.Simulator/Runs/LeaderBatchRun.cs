@@ -6,14 +6,14 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed of logged batches over several partitions of a leader-based keyspace, under faults. Once all is healed, the nodes end every batch by themselves. Each is then in all its partitions or
-/// in none, once, and in one order everywhere.
+/// Runs multi-partition logged batches in a leader-based keyspace under faults. After healing, the nodes must finish every batch unaided.
+/// Each must then be in all its partitions exactly once or in none, in the same order everywhere.
 /// </summary>
 public sealed record LeaderBatchRun : ClusterRun
 {
     private static readonly TimeSpan LookedEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a healed cluster may take to end the batches that their nodes gave up.</summary>
+    /// <summary>How long a healed cluster may take to finish the batches that their coordinators abandoned.</summary>
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(40);
 
     /// <summary>Partitions have different leaders, and a coordinator need not be a replica.</summary>

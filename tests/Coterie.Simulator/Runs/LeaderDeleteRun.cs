@@ -10,14 +10,15 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed of a leader-based keyspace whose rows come once and go once, with logs so short that members fetch the state, and disks that are lost. Clocks are up to an
-/// hour apart: so a node that is ahead sweeps deletions as soon as they are applied, and one that is behind keeps them. In the end every deletion is swept.
+/// Inserts and deletes each row once in a leader-based keyspace, with lost disks and Raft logs so short that members fetch snapshots.
+/// Clocks are up to an hour apart, so a fast node sweeps tombstones at once and a slow one keeps them. In the end, every tombstone must be
+/// swept.
 /// </summary>
 public sealed record LeaderDeleteRun : ClusterRun
 {
     private static readonly TimeSpan ComparedEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>The least grace that there is.</summary>
+    /// <summary>The shortest possible grace period.</summary>
     private const int GraceSeconds = 60;
 
     public LeaderDeleteRun()
@@ -42,7 +43,7 @@ public sealed record LeaderDeleteRun : ClusterRun
         workload.InsertAll(HealLimit);
         foreach (var node in cluster.Nodes)
         {
-            // All that was deleted is old now, by every clock.
+            // Advance every clock so that all tombstones are past their grace period.
             node.Machine.Clock.Offset = TimeSpan.FromHours(3);
         }
 
@@ -59,7 +60,7 @@ public sealed record LeaderDeleteRun : ClusterRun
         Groups = options.Groups with { LogBytesMax = 4096, SweepInterval = TimeSpan.FromMilliseconds(500) },
     };
 
-    /// <summary>Until nothing is left that could be swept, and replicas are equal.</summary>
+    /// <summary>Waits until no purgeable data remains and the replicas are equal. Returns the violation, or null.</summary>
     private string? AwaitSwept(SimulatedCluster cluster)
     {
         string? wrong = null;
@@ -103,7 +104,7 @@ public sealed record LeaderDeleteRun : ClusterRun
         return odd.Key is null ? null : $"replicas differ at {odd.Key}: it is on {string.Join(", ", odd.Value)}";
     }
 
-    /// <summary>A header that says that there may be range tombstones outlives them where others wrote to the partition while it was swept. It is no data.</summary>
+    /// <summary>True for a header with only the range-tombstone flag, which can outlive a sweep that raced with writes.</summary>
     private static bool SaysOfRangesOnly(ReadOnlySpan<byte> row)
     {
         var reader = new RowReader(row);

@@ -6,14 +6,15 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed of a leader-based keyspace: registers are written through leaders, some only if they are what was seen last, and read linearizably, and at ONE, while faults are done; Raft's invariants are
-/// looked at all the while. Once all is healed, writes succeed soon, nothing acknowledged is gone, and the replicas become equal byte by byte.
+/// Runs registers in a leader-based keyspace under faults, with plain and conditional writes, and linearizable and ONE reads. Raft's
+/// invariants are checked throughout. After healing, writes must succeed soon, no acknowledged write may be lost, and the replicas must
+/// become byte-for-byte equal.
 /// </summary>
 public sealed record LeaderRun : ClusterRun
 {
     private static readonly TimeSpan ComparedEvery = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The keyspace has been made by then, and its groups have elected their first leaders.</summary>
+    /// <summary>By this time the keyspace exists and its Raft groups have elected their first leaders.</summary>
     private static readonly TimeSpan FirstElection = TimeSpan.FromSeconds(2);
 
     public LeaderRun()
@@ -23,13 +24,13 @@ public sealed record LeaderRun : ClusterRun
         Faults = new() { ClockStepMax = apart };
     }
 
-    /// <summary>Up to ten groups, three of five nodes each.</summary>
+    /// <summary>Five nodes, with up to ten Raft groups of three members each.</summary>
     public static LeaderRun FiveNodes { get; } = Of(nodes: 5);
 
-    /// <summary>Logs are so short that whoever was away for a moment finds nothing in them: it fetches the state.</summary>
+    /// <summary>Raft logs are so short that a member that was briefly down must fetch a snapshot.</summary>
     public static LeaderRun ShortLogs { get; } = new LeaderRun().WithLogs(4096);
 
-    /// <summary>Now and then a node comes back with an empty disk, and logs that are short or that have everything.</summary>
+    /// <summary>Nodes occasionally restart with an empty disk. LostDisksShortLogs adds short Raft logs.</summary>
     public static LeaderRun LostDisks { get; } = new LeaderRun().WithLostDisks();
 
     public static LeaderRun LostDisksShortLogs { get; } = new LeaderRun().WithLogs(4096).WithLostDisks();
@@ -38,10 +39,10 @@ public sealed record LeaderRun : ClusterRun
 
     public Replication Replication { get; init; } = Replication.Three;
 
-    /// <summary>How long a healed cluster may take until a write succeeds.</summary>
+    /// <summary>How long a healed cluster may take to accept a write.</summary>
     public TimeSpan WriteLimit { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long any write may take, where nothing is done that gives it a reason to wait; null: as long as it takes.</summary>
+    /// <summary>The maximum latency of any write, for runs with no fault that could delay one. Null for no limit.</summary>
     public TimeSpan? WaitMax { get; init; }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -79,7 +80,7 @@ public sealed record LeaderRun : ClusterRun
         where write.Invoked > FirstElection.Ticks && write.Acknowledged - write.Invoked > WaitMax?.Ticks
         select $"a write through {write.Coordinator} at {new TimeSpan(write.Invoked)} took {new TimeSpan(write.Acknowledged!.Value - write.Invoked)}").FirstOrDefault();
 
-    /// <summary>Followers learn with the next heartbeats what is committed.</summary>
+    /// <summary>Waits until the replicas are equal. Followers learn the commit index only with the next heartbeats.</summary>
     private string? AwaitEqual(SimulatedCluster cluster)
     {
         for (var waited = TimeSpan.Zero; waited < HealLimit; waited += ComparedEvery)

@@ -7,12 +7,12 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: writes and a change of the schema are decided by two of three, and then one of the two loses its store while the other is away: it and the one
-/// that was never told are a majority by number, and must not speak as one, neither for the rows nor for the schema. Then the witness comes back.
+/// Two of three nodes commit writes and a schema change. Then one of them loses its store while the other, the witness, is down. The wiped
+/// node and the stale third node are a majority but must not act as a quorum for rows or schema. Then the witness returns.
 /// </summary>
 public sealed record LostStoreRun : ClusterRun
 {
-    /// <summary>Hints would bring what it missed to the node that was absent, and nothing would depend on the witness.</summary>
+    /// <summary>Turns hints off. They would update the absent node, and then nothing would depend on the witness.</summary>
     public LostStoreRun()
     {
         HasHints = false;
@@ -55,7 +55,7 @@ public sealed record LostStoreRun : ClusterRun
     {
         for (var round = 0; round < 2; round++)
         {
-            // Long enough for the two to exchange, again and again.
+            // Wait long enough for several anti-entropy exchanges between the two.
             cluster.Simulation.RunFor(random.Between(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(25)));
             rows.Ask(random.Chance(0.5) ? lost : absent, new CqlRequest($"CREATE TABLE s.undecided{round} (k int PRIMARY KEY)", RegisterWorkloadOptions.One));
             if (rows.FirstOld(random.Chance(0.5) ? lost : absent, mustAnswer: false) is { } wrong)
@@ -63,7 +63,7 @@ public sealed record LostStoreRun : ClusterRun
                 return wrong;
             }
 
-            // It knows what it has lost from its disk alone now.
+            // After this restart, the node knows of its data loss only from what it persisted.
             lost.Crash(silent: random.Chance(0.5));
             lost.Start();
             if (!cluster.Simulation.RunUntil(() => lost.IsServing, HealLimit))

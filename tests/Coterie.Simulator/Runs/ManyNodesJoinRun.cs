@@ -7,18 +7,18 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed of a large cluster that ten nodes join at once. All nodes must have even shares in the end, soon, and at little cost.</summary>
+/// <summary>Ten nodes join a large cluster at once. All nodes must soon own even shares, with little network traffic.</summary>
 public sealed record ManyNodesJoinRun : ClusterRun
 {
     private const int Joining = 10;
 
-    /// <summary>How far the share of a node may be from the mean.</summary>
+    /// <summary>The maximum relative deviation of a node's share from the mean.</summary>
     private const double OffMax = 0.05;
 
-    /// <summary>Sent and received, by half of the nodes that were there before.</summary>
+    /// <summary>The limit for the bytes sent and received by the median existing node.</summary>
     private const long UsualBytesMax = 1_500_000;
 
-    /// <summary>The same of the one that tells all others which tokens everybody will have.</summary>
+    /// <summary>The byte limit for the busiest node, which sends the new token assignment to all others.</summary>
     private const long MostBytesMax = 400_000_000;
 
     private static readonly TimeSpan JoinMax = TimeSpan.FromSeconds(20);
@@ -55,7 +55,8 @@ public sealed record ManyNodesJoinRun : ClusterRun
         report.Succeeded = joined.Count;
         report.Measured = string.Create(
             CultureInfo.InvariantCulture,
-            $"{Joining} nodes have joined {before.Count} after {took.TotalSeconds:F1} s, for which half of the nodes sent and received {usual:N0} bytes at most, and one {most:N0}; no share is further than {off:P1} from the mean");
+            $"{Joining} nodes have joined {before.Count} after {took.TotalSeconds:F1} s, for which half of the nodes sent and received "
+            + $"{usual:N0} bytes at most, and one {most:N0}; no share is further than {off:P1} from the mean");
         report.Wrong = shares.Count != cluster.Nodes.Count ? $"{shares.Count} of {cluster.Nodes.Count} nodes have a share"
             : off > OffMax ? $"a share is {off:P1} off the mean"
             : usual > UsualBytesMax ? $"half of the nodes sent and received {usual} bytes and more"

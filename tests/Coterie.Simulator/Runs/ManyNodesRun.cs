@@ -7,20 +7,20 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed of a large cluster in which nobody asks for anything: it forms, rests, loses ten nodes and has them back. What membership costs a node is measured; every live node
-/// must know of every change in time, and take nobody for dead who is there.
+/// A large cluster without client load bootstraps, idles, loses ten nodes and gets them back. Measures the cost of membership per node.
+/// Every live node must learn of each change in time and never mark a live node dead.
 /// </summary>
 public sealed record ManyNodesRun : ClusterRun
 {
     private const int Lost = 10;
 
-    /// <summary>Sent and received, of the node that has most of them.</summary>
+    /// <summary>The limit for the bytes sent and received per second by the busiest node.</summary>
     private const long BytesPerSecondMax = 50_000;
 
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Until every live node knows that a node has been killed, has vanished, or is back.</summary>
+    /// <summary>The time within which every live node must detect a kill. The next two limits are for power loss and return.</summary>
     private static readonly TimeSpan KilledMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan VanishedMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BackMax = TimeSpan.FromSeconds(10);
@@ -29,11 +29,11 @@ public sealed record ManyNodesRun : ClusterRun
     {
         Cluster = Of(1_000);
 
-        // A node whose connections break twice in a row looks like one that was killed, and among a thousand chance does that within minutes.
+        // No random losses: a node whose connections break twice in a row looks killed, which among 1,000 nodes happens within minutes.
         Faults = new() { LossChance = 0 };
     }
 
-    /// <summary>So many nodes in three data centres, at a format level at which they do not all watch each other.</summary>
+    /// <summary>Options for a cluster in three data centres, at a format level at which each node monitors only some peers.</summary>
     public static SimulatedClusterOptions Of(int nodes) => new() { Nodes = nodes, Datacenters = 3, Program = new FormatLevel(7) };
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -75,14 +75,16 @@ public sealed record ManyNodesRun : ClusterRun
         report.Succeeded = cluster.Nodes.Count;
         report.Measured = string.Create(
             CultureInfo.InvariantCulture,
-            $"{cluster.Nodes.Count} nodes, formed in {formed.TotalSeconds:F1} s: membership costs a node {most:N0} bytes a second, sent and received, and {processor / Rest / cluster.Nodes.Count:P2} of a core, simulator included; all know {Lost} killed after {killed.TotalSeconds:F1} s, back after {back.TotalSeconds:F1} s, vanished after {vanished.TotalSeconds:F1} s");
+            $"{cluster.Nodes.Count} nodes, formed in {formed.TotalSeconds:F1} s: membership costs a node {most:N0} bytes a second, "
+            + $"sent and received, and {processor / Rest / cluster.Nodes.Count:P2} of a core, simulator included; all know {Lost} killed "
+            + $"after {killed.TotalSeconds:F1} s, back after {back.TotalSeconds:F1} s, vanished after {vanished.TotalSeconds:F1} s");
         report.Wrong = most > BytesPerSecondMax ? $"a node sent and received {most} bytes a second" : wrongly.FirstOrDefault();
     }
 
-    /// <summary>Sent and received since it started.</summary>
+    /// <summary>Returns the bytes that the node has sent and received since it started.</summary>
     internal static long Bytes(SimulatedNode node) => node.Node!.Messenger!.Counters is var counters ? counters.BytesSent.Value + counters.BytesReceived.Value : 0;
 
-    /// <summary>Waits until every node that runs takes these for dead, and all others for alive.</summary>
+    /// <summary>Waits until every running node sees the given nodes as dead and all others as alive.</summary>
     private static TimeSpan Await(SimulatedCluster cluster, List<SimulatedNode> dead, TimeSpan limit, string what)
     {
         var addresses = dead.Select(static node => node.Peer).ToHashSet();

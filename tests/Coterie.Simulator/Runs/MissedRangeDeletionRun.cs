@@ -9,8 +9,8 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: a range of rows is deleted while one of three nodes is away, and only anti-entropy brings it the deletion. Then it is asked alone: what was deleted must
-/// not be there.
+/// A range of rows is deleted while one of three nodes is down, and only anti-entropy delivers the tombstone. That node is then read alone
+/// and must not return the deleted rows.
 /// </summary>
 public sealed record MissedRangeDeletionRun : ClusterRun
 {

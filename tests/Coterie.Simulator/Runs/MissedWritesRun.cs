@@ -8,26 +8,26 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: a table is filled, one of three nodes misses some writes, and comes back. Nobody reads.</summary>
+/// <summary>One of three nodes misses some writes to a filled table. Anti-entropy must repair it without any reads.</summary>
 public sealed record MissedWritesRun : ClusterRun
 {
     private static readonly TimeSpan WriteLimit = TimeSpan.FromSeconds(10);
 
-    /// <summary>Hints would bring it all back before anti-entropy has looked.</summary>
+    /// <summary>Turns hints off, since they would deliver the missed writes before anti-entropy runs.</summary>
     public MissedWritesRun() => HasHints = false;
 
-    /// <summary>All rows in one partition, instead of one each.</summary>
+    /// <summary>Whether all rows are in one partition instead of one partition each.</summary>
     public bool OnePartition { get; init; }
 
     public int Rows { get; init; } = 1_500;
 
-    /// <summary>Rows that the absent node misses: half of them new, half changed.</summary>
+    /// <summary>The number of rows that the absent node misses. Half are new and half are updated.</summary>
     public int Missed { get; init; } = 10;
 
-    /// <summary>Those that were there lose their power at once after the writes: what they know of them is what is on their disks.</summary>
+    /// <summary>Whether the other nodes lose power right after the writes, so that they keep only what they persisted.</summary>
     public bool LosesPower { get; init; }
 
-    /// <summary>Within which all three are to be equal.</summary>
+    /// <summary>The time within which all three replicas must become equal.</summary>
     public TimeSpan EqualWithin { get; init; } = TimeSpan.FromMinutes(3);
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -67,7 +67,7 @@ public sealed record MissedWritesRun : ClusterRun
         report.Succeeded++;
         cluster.Simulation.RunFor(TimeSpan.FromMinutes(2));
         cluster.Probes.Hit("rows sent by anti-entropy", Sent(cluster));
-        // Both others may compare with it at the same time, and each send what it misses.
+        // Both other replicas may compare with it at the same time, and each may send the missed rows.
         if (Sent(cluster) < Missed || Sent(cluster) > 2 * Missed)
         {
             report.Wrong = $"{Sent(cluster)} rows were sent where {Missed} were missed";
@@ -85,7 +85,7 @@ public sealed record MissedWritesRun : ClusterRun
         }
     }
 
-    // Looking at all that three replicas hold takes longer than simulating them for a second.
+    // Poll once a second, because comparing three replicas takes longer than simulating them for that time.
     private bool BecomesEqual(SimulatedCluster cluster)
     {
         var until = cluster.Simulation.Now + EqualWithin;

@@ -4,7 +4,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: plain and conditional writes of the same rows in turns, under faults. Every condition is decided on what was acknowledged before, though one replica alone may have told of it.</summary>
+/// <summary>Mixes plain and conditional writes under faults. A condition must see acknowledged writes, even from one replica.</summary>
 public sealed record MixedWriteRun : ClusterRun
 {
     public Replication Replication { get; init; } = Replication.Three;

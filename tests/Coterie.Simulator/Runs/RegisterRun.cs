@@ -5,7 +5,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: a cluster forms, clients write and read registers while faults are done to it, all is healed, and everything is checked.</summary>
+/// <summary>Clients write and read registers under faults. After healing, the history and the replicas are checked.</summary>
 public sealed record RegisterRun : ClusterRun
 {
     public RegisterWorkloadOptions Workload { get; init; } = new();
@@ -35,7 +35,7 @@ public sealed record RegisterRun : ClusterRun
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
         report.Wrong = workload.Check(Rule);
 
-        // Only a blocking repair has ended when the read that caused it is answered.
+        // Only blocking read repair is complete by the time that the read returns.
         if (report.Wrong is null && ReadRepair == "BLOCKING")
         {
             report.Wrong = cluster.Divergence(cluster.Copies);

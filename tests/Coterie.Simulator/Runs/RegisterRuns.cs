@@ -5,13 +5,13 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>The configurations that are promised something, each with the rule that it is held to; see docs/consistency.md.</summary>
+/// <summary>The register configurations that have a guarantee, each with its rule; see docs/consistency.md.</summary>
 public static class RegisterRuns
 {
-    /// <summary>The usual: QUORUM and QUORUM of three, and client clocks that agree.</summary>
+    /// <summary>The common case: QUORUM reads and writes on three replicas, with synchronized client clocks.</summary>
     public static RegisterRun InOrder { get; } = new() { Rule = RegisterRule.Full };
 
-    /// <summary>The same with clients that log in, and are asked again at each new connection.</summary>
+    /// <summary>Like InOrder, but clients must log in on every new connection.</summary>
     public static RegisterRun LoggedIn { get; } = InOrder with { Cluster = new() { NeedsLogin = true } };
 
     public static RegisterRun ClocksApart { get; } = new() { Workload = new() { ClientSkew = TimeSpan.FromMilliseconds(500) } };
@@ -24,11 +24,11 @@ public static class RegisterRuns
     public static RegisterRun ServerTimestamps { get; } = new()
     {
         Workload = new() { Timestamps = TimestampSource.Server, WriteShare = 0.7 },
-        // Steps that are longer than a node is down: else the wall clock alone is ahead again before it stamps anything.
+        // Clock steps must exceed a node's downtime, or the wall clock would catch up before the node assigns a timestamp.
         Faults = new() { ClockStep = 8, KillAll = 2, ClockStepMax = TimeSpan.FromSeconds(30) },
     };
 
-    /// <summary>The same at the format level before, where no replica knows of stamps.</summary>
+    /// <summary>Server timestamps at format level 1, where replicas do not report newer timestamps.</summary>
     public static RegisterRun ServerTimestampsAlone { get; } = ServerTimestamps with
     {
         Cluster = new() { Tampering = static _ => FrameMistakes.NewerStampsAreNotSaid() },
@@ -63,15 +63,15 @@ public static class RegisterRuns
 
     public static RegisterRun FiveReplicasReadTwo { get; } = Five(read: 2, write: 4, RegisterRule.Recency);
 
-    /// <summary>Two data centres of three, each held to the rule for what was acknowledged there; now and then one is cut from the other.</summary>
+    /// <summary>Two data centres of three nodes, sometimes partitioned. Each is checked against its own acknowledged writes.</summary>
     public static RegisterRun LocalQuorums { get; } = TwoDatacenters(RegisterWorkloadOptions.LocalQuorum, RegisterRule.Full);
 
-    /// <summary>A majority in each data centre takes every write: a read of a majority in any sees it.</summary>
+    /// <summary>Every write reaches a majority in each data centre, so a LOCAL_QUORUM read in any of them sees it.</summary>
     public static RegisterRun EachQuorumWrites { get; } = TwoDatacenters(RegisterWorkloadOptions.EachQuorum, RegisterRule.Recency);
 
     /// <summary>
-    /// Nobody waits for a sync, and machines lose their power, but no two of them within the interval of syncs: longer than one takes at worst. A process that
-    /// is paused syncs nothing, whatever the interval.
+    /// Writes do not wait for syncs, and machines lose power, but further apart than the sync interval plus the slowest sync. Pauses are
+    /// off, because a paused process never syncs.
     /// </summary>
     public static RegisterRun Unsynced { get; } = new()
     {
@@ -88,7 +88,7 @@ public static class RegisterRuns
         HealLimit = TimeSpan.FromSeconds(60),
     };
 
-    /// <summary>Now and then one of three loses its store, and has it back from the others while clients go on.</summary>
+    /// <summary>One of three nodes occasionally loses its store and recovers it from the others under client load.</summary>
     public static RegisterRun LostStores { get; } = new()
     {
         Cluster = new() { Configure = Hurried.Repair },

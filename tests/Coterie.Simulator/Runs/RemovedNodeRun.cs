@@ -6,12 +6,12 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: of three nodes one hangs and is replaced, and then another one hangs while the rest writes and changes the schema. When these two come back alone they were a majority once,
-/// and must not speak as one. Then the others come back, too.
+/// One of three nodes hangs and is replaced. A second hangs while the rest write rows and change the schema. The two then resume alone:
+/// they were once a majority, but must not act as a quorum. Finally the others return.
 /// </summary>
 public sealed record RemovedNodeRun : ClusterRun
 {
-    /// <summary>Hints would bring what it missed to the node that was absent.</summary>
+    /// <summary>Turns hints off, since they would update the absent node.</summary>
     public RemovedNodeRun()
     {
         HasHints = false;
@@ -41,7 +41,7 @@ public sealed record RemovedNodeRun : ClusterRun
         Resume(absent);
         cluster.Simulation.RunFor(random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10)));
 
-        // It is asked before it can learn anything.
+        // Query the removed node before it can learn of its removal.
         cluster.Simulation.Network.After(TimeSpan.FromSeconds(1), () => Resume(removed));
         report.Wrong = rows.FirstOld(removed, mustAnswer: false);
         rows.Ask(random.Chance(0.5) ? removed : absent, new CqlRequest("CREATE TABLE s.undecided (k int PRIMARY KEY)", RegisterWorkloadOptions.One));

@@ -4,14 +4,14 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: clients write, delete and scan rows while faults are done to the cluster; all is healed, read at ALL, and read once more.</summary>
+/// <summary>Clients write, delete and scan rows under faults. After healing, everything is read twice at ALL.</summary>
 public sealed record RowRun : ClusterRun
 {
     public RowWorkloadOptions Workload { get; init; } = new();
 
     public Replication Replication { get; init; } = Replication.Three;
 
-    /// <summary>How long nothing is done between the last reads: long enough to sweep tombstones, and for what they shadowed to come back.</summary>
+    /// <summary>The idle time between the two final reads: enough to sweep tombstones and for shadowed data to resurface.</summary>
     public TimeSpan Settling { get; init; }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -30,7 +30,7 @@ public sealed record RowRun : ClusterRun
         report.Wrong = workload.Check();
         if (report.Wrong is null && Workload.ReadRepair == "BLOCKING")
         {
-            // What is shadowed by a later deletion may differ for ever, and nobody sees it: so it is what replicas answer that must be alike.
+            // Data shadowed by a later deletion may differ for ever without being visible, so compare replies instead of stored bytes.
             var before = cluster.DigestMismatches;
             workload.ReadBack(HealLimit);
             report.Wrong = workload.Check()

@@ -3,19 +3,19 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>The runs that a campaign can ask for by name.</summary>
+/// <summary>The runs that a campaign can select by name.</summary>
 public static class RunCatalog
 {
-    /// <summary>A run that must fail: acknowledgements before the sync. It shows that a campaign can find something, and is part of none but its own.</summary>
+    /// <summary>A run that acknowledges before syncing and must fail, to prove that a campaign can find bugs. Not in All.</summary>
     public const string Canary = "canary";
 
-    /// <summary>Takes minutes for each seed, and so is part of none but its own.</summary>
+    /// <summary>Simulates a whole day. It takes minutes per seed, so it is not in All.</summary>
     public const string Day = "day";
 
-    /// <summary>A thousand nodes: the same.</summary>
+    /// <summary>Simulates a thousand nodes. It takes minutes per seed, so it is not in All.</summary>
     public const string ManyNodes = "many-nodes";
 
-    /// <summary>Ten more that join them: the same.</summary>
+    /// <summary>Ten nodes join a thousand. It takes minutes per seed, so it is not in All.</summary>
     public const string ManyNodesJoin = "many-nodes-join";
 
     private static readonly SortedDictionary<string, ClusterRun> Runs = new(StringComparer.Ordinal)
@@ -154,7 +154,7 @@ public static class RunCatalog
 
     public static IReadOnlyCollection<string> Names => Runs.Keys;
 
-    /// <summary>Those that must hold.</summary>
+    /// <summary>The runs of a default campaign, all of which must pass.</summary>
     public static IEnumerable<string> All => Runs.Keys.Where(static name => name is not (Canary or Day or ManyNodes or ManyNodesJoin));
 
     public static ClusterRun Find(string name) => Runs[name];

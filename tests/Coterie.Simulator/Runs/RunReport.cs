@@ -3,23 +3,23 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>What came of one seed.</summary>
+/// <summary>The result of running one seed.</summary>
 public sealed class RunReport(Simulation simulation, Probes probes)
 {
     public Simulation Simulation { get; } = simulation;
 
     public Probes Probes { get; } = probes;
 
-    /// <summary>What is wrong, or null.</summary>
+    /// <summary>A description of the violation, or null if there is none.</summary>
     public string? Wrong { get; set; }
 
-    /// <summary>What the run was to find out, in words; null: only whether something is wrong.</summary>
+    /// <summary>The run's measurements as text, or null if it only checks correctness.</summary>
     public string? Measured { get; set; }
 
-    /// <summary>Faults that were done, and their repairs.</summary>
+    /// <summary>The number of faults injected and healed.</summary>
     public int Faults { get; set; }
 
-    /// <summary>Requests of clients.</summary>
+    /// <summary>The number of client requests that succeeded.</summary>
     public int Succeeded { get; set; }
 
     public int Failed { get; set; }

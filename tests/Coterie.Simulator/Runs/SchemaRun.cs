@@ -4,10 +4,10 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: clients change the schema through all nodes while faults are done to them; in the end all nodes agree, and nothing acknowledged is lost.</summary>
+/// <summary>Clients change the schema through all nodes under faults. Nodes must converge and lose no acknowledged change.</summary>
 public sealed record SchemaRun : ClusterRun
 {
-    /// <summary>Voters lose their stores now and then, one after another.</summary>
+    /// <summary>Voters occasionally lose their stores, one at a time.</summary>
     public static SchemaRun LostStores { get; } = new()
     {
         Cluster = new() { Configure = Hurried.Repair },
@@ -16,7 +16,7 @@ public sealed record SchemaRun : ClusterRun
         HealLimit = TimeSpan.FromSeconds(60),
     };
 
-    /// <summary>Of the metadata log so few entries are kept that who was away for a moment is given a snapshot, proposers too.</summary>
+    /// <summary>The metadata log is so short that any node that was briefly down, even a proposer, needs a snapshot.</summary>
     public static SchemaRun ShortLogs { get; } = new()
     {
         Cluster = new() { Configure = static options => options with { MetadataLog = options.MetadataLog with { EntriesKept = 2 } } },
@@ -24,7 +24,7 @@ public sealed record SchemaRun : ClusterRun
 
     public SchemaWorkloadOptions Workload { get; init; } = new();
 
-    /// <summary>Whether a write through another node must work at once after CREATE TABLE: while nothing is wrong, always.</summary>
+    /// <summary>Whether a write through another node must succeed right after CREATE TABLE, as it must without faults.</summary>
     public bool WritesAtOnce { get; init; }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)

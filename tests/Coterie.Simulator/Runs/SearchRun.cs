@@ -7,8 +7,8 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: clients change the states of their own jobs and search the whole ring for those in a state, by an index and by a filter, in pages, while faults are done. Each finds those of
-/// its jobs that are in the state, and no others.
+/// Under faults, clients change the states of their own jobs and run paged searches of the whole ring by index and by filter. Each search
+/// must return exactly those of the client's jobs that are in the requested state.
 /// </summary>
 public sealed record SearchRun : ClusterRun
 {
@@ -32,7 +32,7 @@ public sealed record SearchRun : ClusterRun
             Limit);
         clients.Insist("SELECT id FROM sim.jobs WHERE indexed = 0", RegisterWorkloadOptions.All, Limit);
 
-        // -1: there is no such job yet. Null: its last write was not acknowledged.
+        // Each job's state: -1 if it does not exist yet, null if its last write was not acknowledged.
         var states = Enumerable.Repeat<int?>(-1, Clients * JobsOfEach).ToArray();
         clients.Start((connection, number) => random.Chance(0.3) ? ChangeAsync(connection, number) : SearchAsync(connection, number), TimeSpan.FromMilliseconds(100));
         faults.RunFor(Span);

@@ -10,9 +10,9 @@ public static class SeedRuns
     /// <summary>Whether this is one of the seeds, one in twenty, that run twice to check determinism.</summary>
     public static bool IsDoubled(ulong seed) => seed % DoubleRunEvery == 1;
 
-    /// <param name="twice">Runs it again, which must leave the same trace.</param>
-    /// <param name="run">Makes the simulation of a seed and runs it to its end; throws if something is wrong.</param>
-    /// <returns>What is wrong, or null.</returns>
+    /// <param name="twice">Whether to run the seed again and require the same trace.</param>
+    /// <param name="run">Creates and runs the simulation for a seed, and throws on a violation.</param>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public static string? Check(ulong seed, bool twice, Func<ulong, Simulation> run)
     {
         try

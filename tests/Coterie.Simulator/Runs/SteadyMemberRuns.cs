@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Runs;
 
-/// <summary>The other leaderless workloads under the conditions of <see cref="MemberRuns.Steady"/>, with a leader-based keyspace beside them: no request may fail.</summary>
+/// <summary>Like <see cref="MemberRuns.Steady"/> for the other leaderless workloads, beside an idle leader-based keyspace.</summary>
 public static class SteadyMemberRuns
 {
     public static CounterRun Counters { get; } = Of(MemberRuns.Counters);

@@ -9,8 +9,8 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: carts that are filled and given up, events that expire after a minute, a queue whose jobs are taken from its head, at a steady rate and without faults. In the end the stores hold no more than they
-/// did: what was deleted and what has expired leaves as fast as it comes.
+/// A steady, fault-free load of carts that are filled and deleted, events that expire after a minute, and a job queue. The stores must stop
+/// growing: deleted and expired data must be swept as fast as it is created.
 /// </summary>
 public sealed record SteadyRun : ClusterRun
 {
@@ -18,13 +18,13 @@ public sealed record SteadyRun : ClusterRun
     private const int ItemsInCart = 10;
     private const int Devices = 10;
 
-    /// <summary>Every job is the head of the queue after so many others.</summary>
+    /// <summary>The length of the queue: a job reaches the head after this many others.</summary>
     private const int JobsWaiting = 20;
 
     private const int Samples = 16;
     private const int AttemptsMax = 10;
 
-    /// <summary>How much more there may be in the last quarter than in the one before: what may go is looked for now and then.</summary>
+    /// <summary>The allowed growth from the third to the last quarter of the run. It exceeds 1 because sweeps are periodic.</summary>
     private const double GrowthMax = 1.15;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
@@ -35,10 +35,10 @@ public sealed record SteadyRun : ClusterRun
         Span = TimeSpan.FromMinutes(20);
     }
 
-    /// <summary>A day, in which nodes are as patient as they are: a deletion is old after half an hour.</summary>
+    /// <summary>A whole day with default node options, under which a tombstone can be purged after half an hour.</summary>
     public static SteadyRun Day { get; } = new() { Cluster = new(), Span = TimeSpan.FromDays(1), Pace = TimeSpan.FromSeconds(5) };
 
-    /// <summary>Between one customer and the next.</summary>
+    /// <summary>The time between two customers.</summary>
     public TimeSpan Pace { get; init; } = TimeSpan.FromMilliseconds(250);
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -99,7 +99,7 @@ public sealed record SteadyRun : ClusterRun
                     return answer;
                 }
 
-                // Connections are lost now and then; what was asked for may be done twice.
+                // Connections are occasionally lost, so retry. The statement may then be applied twice.
                 if (answer.Outcome == CqlOutcome.Refused || attempt == AttemptsMax)
                 {
                     throw new SimulationViolationException($"{statement}: {answer.Text}");

@@ -6,15 +6,16 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: three of the five voters vanish while clients change the schema. Operators have the members that remain take over, by whichever of them they like, at once and again, while these die and come
-/// back. In the end there is one cluster, with everything that was acknowledged; and who had vanished finds out that it was left behind.
+/// Three of five voters vanish while clients change the schema. Operators force takeovers through random survivors, concurrently and
+/// repeatedly, while those crash and restart. One cluster must remain, with every acknowledged change, and the vanished nodes must learn
+/// that they were removed.
 /// </summary>
 public sealed record TakeOverRun : ClusterRun
 {
     private const int Vanish = 3;
     private static readonly TimeSpan OperatorsPatience = TimeSpan.FromMinutes(3);
 
-    /// <summary>The operators are wrong: those that vanished come back while others take over, and vanish again. Whoever is the cluster then, there is one.</summary>
+    /// <summary>If true, the vanished voters return during the takeover and vanish again. Exactly one cluster must result.</summary>
     public bool TheyReturn { get; init; }
 
     public TakeOverRun()
@@ -75,7 +76,7 @@ public sealed record TakeOverRun : ClusterRun
             }
             else if (random.Chance(0.4))
             {
-                // It must not take over alone, nor the others without it.
+                // Isolate one survivor. It must not take over alone, and the others must not take over without it.
                 var alone = remaining[random.Next(remaining.Length)];
                 Array.ForEach(remaining, node => cluster.Simulation.Network.CutBothWays(alone.Machine.Address, node.Machine.Address));
                 cluster.TakeOver(alone, gone);
@@ -112,7 +113,7 @@ public sealed record TakeOverRun : ClusterRun
             }
         }
 
-        // Those that are back find out now, or the others that these are.
+        // Give the returned voters time to learn of the takeover, or the others time to learn that they are back.
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
         return null;
     }

@@ -16,8 +16,8 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: a table is written to, then it is dropped, truncated or goes with its keyspace, and while it is away nodes join and leave and faults are done. When it is back it has each row that was acknowledged and none that was
-/// deleted; and when it is gone for good no node has a row of it.
+/// A table is written, then dropped, truncated or dropped with its keyspace, and restored after membership changes and faults. It must have
+/// every acknowledged row and no deleted one. Once it is dropped permanently, no node may have its rows.
 /// </summary>
 public sealed record UndropRun : ClusterRun
 {
@@ -25,7 +25,7 @@ public sealed record UndropRun : ClusterRun
     private const string Keyspace = "CREATE KEYSPACE s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}";
     private const string Table = "CREATE TABLE s.t (k int PRIMARY KEY, v int)";
 
-    /// <summary>Each of them once.</summary>
+    /// <summary>The ways to lose a table. The run uses each once.</summary>
     private static readonly string[] Ways = ["DROP TABLE s.t", "TRUNCATE s.t", "DROP KEYSPACE s"];
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -68,7 +68,7 @@ public sealed record UndropRun : ClusterRun
                 report.Wrong ??= $"rows of a table that is gone for good are still there after {HealLimit}";
             }
 
-            // One keyspace at a time: so many copies there are.
+            // Keep only one keyspace, because SimulatedCluster.Copies requires that.
             if (keyspace != "s")
             {
                 Ask($"DROP KEYSPACE {keyspace}");
@@ -84,9 +84,11 @@ public sealed record UndropRun : ClusterRun
             return answer.Outcome == CqlOutcome.Ok || isRepeated ? answer : throw new SimulationViolationException($"{statement}: {answer.Text}");
         }
 
-        ClusterMetadata Agreed() => cluster.AwaitAgreement(HealLimit) ? cluster.Nodes[0].Node!.Metadata : throw new SimulationViolationException($"no agreement on the schema: {cluster.DescribeMetadata()}");
+        ClusterMetadata Agreed() => cluster.AwaitAgreement(HealLimit)
+            ? cluster.Nodes[0].Node!.Metadata
+            : throw new SimulationViolationException($"no agreement on the schema: {cluster.DescribeMetadata()}");
 
-        // Until nothing is left to change: the first attempt may have succeeded unheard.
+        // Repeats until no change is left to make, because an attempt may have succeeded without a reply.
         string Change(Func<ClusterMetadata, (MetadataChange? Change, string Says)> next)
         {
             while (true)
@@ -110,7 +112,10 @@ public sealed record UndropRun : ClusterRun
                 var found = answer.Rows.Select(static row => BinaryPrimitives.ReadInt32BigEndian(row[0])).Order().ToList();
                 if (!found.SequenceEqual(expected))
                 {
-                    return string.Create(CultureInfo.InvariantCulture, $"{node.Machine.Name} has {found.Count} rows of a table that came back, and not {expected.Count}. Lost: {string.Join(' ', expected.Except(found))}. Not deleted: {string.Join(' ', found.Except(expected))}. {answer.Text}");
+                    return string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{node.Machine.Name} has {found.Count} rows of a table that came back, and not {expected.Count}. "
+                        + $"Lost: {string.Join(' ', expected.Except(found))}. Not deleted: {string.Join(' ', found.Except(expected))}. {answer.Text}");
                 }
             }
 
@@ -118,7 +123,7 @@ public sealed record UndropRun : ClusterRun
         }
     }
 
-    /// <returns>Null: it is back, and in which keyspace.</returns>
+    /// <returns>The change that restores the table, or a null change and the table's keyspace if it is already restored.</returns>
     private static (MetadataChange? Change, string Keyspace) Undrop(ClusterMetadata metadata, StorageId table, string name)
     {
         if (metadata.Keyspaces.Values.FirstOrDefault(keyspace => keyspace.Tables.Values.Any(one => one.StorageId == table)) is { } back)
@@ -144,7 +149,7 @@ public sealed record UndropRun : ClusterRun
         }
         catch (MetadataUnavailableException)
         {
-            // It is tried again.
+            // The caller retries.
         }
     }
 

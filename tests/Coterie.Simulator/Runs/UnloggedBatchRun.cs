@@ -4,7 +4,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One seed: clients write unlogged batches over several partitions while faults are done to the cluster; all is healed, and every batch is looked at.</summary>
+/// <summary>Clients write multi-partition unlogged batches under faults. After healing, every batch is checked.</summary>
 public sealed record UnloggedBatchRun : ClusterRun
 {
     public UnloggedBatchWorkloadOptions Workload { get; init; } = new();

@@ -8,8 +8,8 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One seed: nodes of the program before are replaced by those of today, one by one, and some go back for a while; the cluster's format level rises by itself when all
-/// can read the next one. Clients go on all the time, and faults are done.
+/// A rolling upgrade from the previous version under client load and faults, with some temporary rollbacks. The cluster's format level must
+/// rise automatically once all nodes support the next level.
 /// </summary>
 public sealed record UpgradeRun : ClusterRun
 {
@@ -41,7 +41,7 @@ public sealed record UpgradeRun : ClusterRun
             faults.RunFor(Span);
             if (node != order[^1] && random.Chance(0.3))
             {
-                // As long as one is older the level stands, and there is a way back.
+                // While any node runs the old version the level cannot rise, so a rollback is possible.
                 Restart(node, FormatLevel.Newest.LeastWritten);
                 faults.RunFor(Span);
                 Restart(node, FormatLevel.Newest);

@@ -8,7 +8,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Rows that every replica has, and then some of them as only a quorum knows them: nobody else may give them as they were before.</summary>
+/// <summary>Writes rows to every replica, then updates some on only a quorum. No quorum read may return the old values.</summary>
 internal sealed class WitnessedRows
 {
     private const int Rows = 20;
@@ -18,7 +18,7 @@ internal sealed class WitnessedRows
     private readonly SimulatedCluster _cluster;
     private readonly SimulatedProcess _client;
 
-    /// <param name="by">Who is asked to make them.</param>
+    /// <param name="by">The node through which the rows are written.</param>
     public WitnessedRows(SimulatedCluster cluster, SimulatedNode by)
     {
         _cluster = cluster;
@@ -28,14 +28,14 @@ internal sealed class WitnessedRows
         Write(by, Rows, "old", RegisterWorkloadOptions.All);
     }
 
-    /// <summary>A quorum is told of other values, and decides on a table s.decided.</summary>
+    /// <summary>Updates some rows at QUORUM and creates the table s.decided.</summary>
     public void Change(SimulatedNode by)
     {
         Write(by, Changed, "new", RegisterWorkloadOptions.Quorum);
         Must(by, "CREATE TABLE s.decided (k int PRIMARY KEY, v text)");
     }
 
-    /// <summary>A changed row that a quorum gives as it was before, or null. Whoever cannot answer may say so, unless all are there.</summary>
+    /// <summary>Describes a stale QUORUM read of an updated row, or returns null. Reads may fail unless mustAnswer is set.</summary>
     public string? FirstOld(SimulatedNode by, bool mustAnswer)
     {
         for (var key = 0; key < Changed; key++)
@@ -71,7 +71,7 @@ internal sealed class WitnessedRows
         return answer;
     }
 
-    /// <summary>Once all are back: they serve, agree on the metadata, have everything, and give it.</summary>
+    /// <summary>Checks that all nodes serve, agree on the metadata, and have and return all data. Call it once all are back.</summary>
     public string? WrongInTheEnd(TimeSpan limit)
     {
         _cluster.AwaitServing(limit);
@@ -113,7 +113,7 @@ internal sealed class WitnessedRows
     {
         var answer = _cluster.Simulation.Insist(_client, [node.Cql], new CqlRequest(statement, level), Limit);
 
-        // A change of the schema that was not answered the first time, and is there the second.
+        // Accept "already exists" (2400): an earlier attempt at a schema change may have succeeded without a reply.
         if (answer.Outcome != CqlOutcome.Ok && !answer.Text.StartsWith("2400", StringComparison.Ordinal))
         {
             throw new SimulationViolationException($"{statement} at {node.Machine.Name}: {answer.Text}");

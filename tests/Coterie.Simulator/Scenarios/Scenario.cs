@@ -4,19 +4,17 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Scenarios;
 
 /// <summary>
-/// A named situation as text: commands at the start of a line, each followed by what came of it, indented; empty lines and comments (<c>#</c>) stay as
-/// they are. <see cref="Replay"/> runs the commands and writes the text anew, so a recorded file must come out as it went in.
+/// A data-driven test: unindented commands, each followed by its indented output. Empty lines and comments (<c>#</c>) are kept.
+/// <see cref="Replay"/> runs the commands and regenerates the text, which must equal the recorded file.
 /// </summary>
-/// <remarks>
-/// An <c>expect</c> that does not hold fails the replay, whatever is recorded: what a scenario is about cannot be recorded away.
-/// </remarks>
+/// <remarks>A failed <c>expect</c> always fails the replay, so re-recording cannot hide the property that a scenario tests.</remarks>
 public static class Scenario
 {
     private const string Indent = "  ";
     private const ulong Seed = 1;
 
-    /// <returns>The text, with what came of each command.</returns>
-    /// <exception cref="ScenarioException">A command is wrong, or an expectation does not hold. Names the line.</exception>
+    /// <returns>The text with the actual output of each command.</returns>
+    /// <exception cref="ScenarioException">A command is invalid or an expectation fails. The message names the line.</exception>
     public static string Replay(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -57,5 +55,5 @@ public static class Scenario
     }
 }
 
-/// <summary>A scenario that cannot be run, or that did not come out as it says.</summary>
+/// <summary>Thrown if a scenario has an invalid command or a failed expectation.</summary>
 public sealed class ScenarioException(string message) : Exception(message);

@@ -11,8 +11,8 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Scenarios;
 
-/// <summary>The commands of <see cref="Scenario"/>, one at a time, over one cluster.</summary>
-/// <remarks>To add a command, add a case to <see cref="Run"/>; to add something that can be shown and expected of a node, see <see cref="ScenarioViews"/>.</remarks>
+/// <summary>Executes the commands of a <see cref="Scenario"/> one at a time on one cluster.</summary>
+/// <remarks>To add a command, add a case to <see cref="Run"/>. To add a view of a node, see <see cref="ScenarioViews"/>.</remarks>
 internal sealed class ScenarioRunner(ulong seed)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -86,8 +86,8 @@ internal sealed class ScenarioRunner(ulong seed)
         return [];
     }
 
-    /// <param name="replication">How many replicas in each data centre.</param>
-    /// <param name="options">As in WITH: <c>read_repair='NONE'</c>.</param>
+    /// <param name="replication">The number of replicas in each data centre.</param>
+    /// <param name="options">Table options for the WITH clause, such as <c>read_repair='NONE'</c>.</param>
     private List<string> CreateTable(int replication, string[] options)
     {
         var copies = new Workloads.Replication(replication, Cluster.Nodes.Select(static node => node.Datacenter).Distinct().Count());
@@ -129,7 +129,7 @@ internal sealed class ScenarioRunner(ulong seed)
         return node.Machine.Name == name ? [] : throw new ScenarioException($"the next node is {node.Machine.Name}");
     }
 
-    /// <summary>The answer is that of the metadata; what the command asks others before, as whether a node is alive, is not asked.</summary>
+    /// <summary>Submits a membership change directly, skipping the admin command's checks, such as whether the node is alive.</summary>
     private List<string> Order(SimulatedNode node, SimulatedNode by, Func<NodeId, MembershipChange> order) => Order(by, known => order(IdOf(node, known)));
 
     private List<string> Order(SimulatedNode by, Func<ClusterMetadata, MembershipChange> order)
@@ -148,7 +148,8 @@ internal sealed class ScenarioRunner(ulong seed)
     private static NodeId IdOf(SimulatedNode node, ClusterMetadata known) => known.MemberAt(node.Peer) ?? throw new ScenarioException($"{node.Machine.Name} is no member");
 
     private List<string> AwaitGone(string name, TimeSpan limit) =>
-        Cluster.Simulation.RunUntil(() => Cluster.Nodes.All(node => node.Machine.Name != name), limit) ? [] : throw new ScenarioException($"{name} is still there\n{Cluster.DescribeRing()}\n{Cluster.Log.Tail(40)}");
+        Cluster.Simulation.RunUntil(() => Cluster.Nodes.All(node => node.Machine.Name != name), limit)
+            ? [] : throw new ScenarioException($"{name} is still there\n{Cluster.DescribeRing()}\n{Cluster.Log.Tail(40)}");
 
     private List<string> Restart(List<SimulatedNode> nodes)
     {
@@ -156,7 +157,7 @@ internal sealed class ScenarioRunner(ulong seed)
         {
             if (node.HasStopped && node.Machine.Process is not null)
             {
-                // It stopped itself: whoever runs it starts it again.
+                // The node stopped itself, so restart it as a supervisor would.
                 node.Crash(silent: false);
             }
 
@@ -217,7 +218,7 @@ internal sealed class ScenarioRunner(ulong seed)
         _ => throw new ScenarioException("only 'at TIMESTAMP' may follow"),
     };
 
-    /// <summary>Seconds, minutes or milliseconds: <c>10s</c>, <c>-2m</c>, <c>500ms</c>.</summary>
+    /// <summary>Parses a duration in seconds, minutes or milliseconds: <c>10s</c>, <c>-2m</c>, <c>500ms</c>.</summary>
     private static TimeSpan Span(string text)
     {
         var digits = text.TrimEnd('m', 's');

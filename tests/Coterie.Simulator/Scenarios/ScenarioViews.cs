@@ -9,7 +9,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Scenarios;
 
-/// <summary>What a scenario can show and expect of one node, each as one line of text.</summary>
+/// <summary>One-line views of a node's state, for a scenario's <c>show</c> and <c>expect</c> commands.</summary>
 internal static class ScenarioViews
 {
     public static string Show(SimulatedCluster cluster, string view, SimulatedNode node) => view switch
@@ -29,7 +29,7 @@ internal static class ScenarioViews
         _ => throw new ScenarioException($"there is no view {view}"),
     };
 
-    /// <summary>What the node itself holds, whatever a read at some level would say: <c>1=a 2=deleted</c>.</summary>
+    /// <summary>Lists the rows in the node's own store, without asking other replicas: <c>1=a 2=deleted</c>.</summary>
     public static string Rows(SimulatedNode node)
     {
         if (node.Engine is not { } engine)
@@ -55,7 +55,7 @@ internal static class ScenarioViews
         return rows.Count == 0 ? "none" : string.Join(' ', rows.Select(static row => $"{row.Key}={row.Value.Value}"));
     }
 
-    /// <summary>What counts of a partition of one row: of its value and the deletions of it the newer; of equally old ones, a deletion.</summary>
+    /// <summary>Merges an entry into a one-row partition's newest state. On equal timestamps, a row deletion wins.</summary>
     private static Newest Newer(Newest newest, ReadOnlySpan<byte> entry)
     {
         var reader = new RowReader(entry);
@@ -78,7 +78,7 @@ internal static class ScenarioViews
 
     private readonly record struct Newest(long Timestamp, string Value);
 
-    /// <summary>What this node keeps for others that missed it: <c>n2=1 n3=4</c>; <c>gone=2</c> for one that is no member any more.</summary>
+    /// <summary>Counts the node's hints per target: <c>n2=1 n3=4</c>, or <c>gone=2</c> for a former member.</summary>
     private static string Hints(SimulatedCluster cluster, SimulatedNode node)
     {
         if (node.Node is not { } running)
@@ -93,12 +93,12 @@ internal static class ScenarioViews
         return string.Join(' ', waiting) is { Length: > 0 } text ? text : "none";
     }
 
-    /// <summary>Those that the node's metadata has, in order: <c>n1 n2 n3-leaving n4-joining</c>. The last part of the address is the number.</summary>
+    /// <summary>Lists the members in the node's metadata, numbered by address: <c>n1 n2 n3-leaving n4-joining</c>.</summary>
     private static string Members(SimulatedNode node) => node.Node is not { Metadata: { } metadata } ? "down" : string.Join(' ', metadata.Nodes.Values
         .Select(member => (Number: member.PeerAddress.Address.GetAddressBytes()[3], State: metadata.Ring.Leaving.Contains(member.Id) ? "-leaving" : member.Tokens.IsEmpty ? "-joining" : ""))
         .Order().Select(static member => string.Create(CultureInfo.InvariantCulture, $"n{member.Number}{member.State}")));
 
-    /// <summary>The nodes that this one takes to be alive, itself among them.</summary>
+    /// <summary>Lists the nodes that this node considers alive, including itself.</summary>
     private static string Alive(SimulatedCluster cluster, SimulatedNode node)
     {
         if (node.Node is not { Liveness: { } liveness } running)

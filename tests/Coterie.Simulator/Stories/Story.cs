@@ -2,30 +2,30 @@ using System.Globalization;
 
 namespace Coterie.Simulator.Stories;
 
-/// <summary>What can happen in a story. The letters are those that the console's <c>story.js</c> reads.</summary>
+/// <summary>The kinds of event in a recorded story. The console's <c>story.js</c> reads these letters.</summary>
 public enum Happening
 {
     None = 0,
 
-    /// <summary>A copy's node is killed, before the write.</summary>
+    /// <summary>A replica's node is killed before the write.</summary>
     Killed = 'k',
 
-    /// <summary>The write turns a copy into coffee.</summary>
+    /// <summary>The write changes a replica's value to "coffee".</summary>
     Written = 'w',
 
-    /// <summary>The write reaches a copy that a read has repaired already.</summary>
+    /// <summary>The write reaches a replica that read repair has already updated.</summary>
     WrittenAgain = 'l',
 
-    /// <summary>A copy's acknowledgement reaches the write's coordinator.</summary>
+    /// <summary>A replica's acknowledgement reaches the write's coordinator.</summary>
     Acknowledged = 'a',
     Saved = 'S',
     WriteRefused = 'X',
 
-    /// <summary>The read asks a copy that holds tea.</summary>
+    /// <summary>The read queries a replica that still has "tea".</summary>
     AskedTea = 't',
     AskedCoffee = 'c',
 
-    /// <summary>Read repair turns a copy into coffee.</summary>
+    /// <summary>Read repair changes a replica's value to "coffee".</summary>
     Repaired = 'p',
     ReturnedTea = 'T',
     ReturnedCoffee = 'C',
@@ -34,15 +34,15 @@ public enum Happening
     /// <summary>The killed node is started again.</summary>
     Back = 'b',
 
-    /// <summary>A hint turns a copy into coffee.</summary>
+    /// <summary>A hint changes a replica's value to "coffee".</summary>
     Hinted = 'h',
 }
 
-/// <param name="Copy">From 1; 0: it happens to a client.</param>
-/// <param name="Milliseconds">Since the write was sent.</param>
+/// <param name="Copy">The replica's number, starting at 1, or 0 for a client event.</param>
+/// <param name="Milliseconds">The time since the write was sent.</param>
 public readonly record struct StoryEvent(Happening What, int Copy, long Milliseconds);
 
-/// <summary>One recorded run: a write turns "tea" into "coffee", and a read follows. As text: <c>w2@3 a2@6 S@7 t1@9 T@12 w1@80</c>.</summary>
+/// <summary>A recorded write of "coffee" over "tea", followed by a read. As text: <c>w2@3 a2@6 S@7 t1@9 T@12 w1@80</c>.</summary>
 public sealed record Story(IReadOnlyList<StoryEvent> Events)
 {
     public static Story Parse(string text) => new([.. text.Split(' ').Select(static word => new StoryEvent(

@@ -11,8 +11,9 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Stories;
 
 /// <summary>
-/// Records the runs that the console's Quorum page plays, for one setting. N real nodes keep a row; two more coordinate the write and the read, so that
-/// neither has a copy of its own. The recorder only holds links back and kills nodes: all else is read from the nodes' frames, stores and answers.
+/// Records the runs that the console's Quorum page plays for one N, W, R setting. N real nodes store a row, and two non-replicas coordinate
+/// the write and the read. The recorder only cuts links and kills nodes; it observes everything else in the nodes' frames, stores and
+/// replies.
 /// </summary>
 public sealed class StoryRecorder
 {
@@ -34,7 +35,7 @@ public sealed class StoryRecorder
     private readonly CqlClient _reader;
     private readonly List<StoryEvent> _events = [];
 
-    // What has reached a copy and is not in its store yet.
+    // For each replica, the update that has arrived but is not in its store yet.
     private readonly SortedDictionary<int, Happening> _arrived = [];
     private long _began;
     private long _timestamp;
@@ -51,7 +52,7 @@ public sealed class StoryRecorder
                 return (header, body);
             }),
 
-            // Replicas that compare by themselves would be a fourth way for coffee to arrive.
+            // Turn anti-entropy off, since it would be a fourth way for the new value to arrive.
             Configure = static options => options with { Repair = options.Repair with { Enabled = false } },
         });
         _random = Simulation.RandomStream("story");
@@ -68,7 +69,7 @@ public sealed class StoryRecorder
 
     private Simulation Simulation => _cluster.Simulation;
 
-    /// <summary>The most telling run comes first. The last N runs have one copy killed each.</summary>
+    /// <summary>Records the runs for one setting, the most instructive first. Each of the last N runs kills one replica.</summary>
     public static IReadOnlyList<Story> Record(int n, int w, int r) => [.. new StoryRecorder(n, w, r).RecordAll()];
 
     private static bool Holds(SimulatedNode node, string value) => ScenarioViews.Rows(node) == $"1={value}";
@@ -97,7 +98,7 @@ public sealed class StoryRecorder
         }
     }
 
-    /// <summary>The player shows the write, then the read, then what was late. A run in which they mingle cannot be shown like that, and is left out.</summary>
+    /// <summary>Retries until a run is wanted and playable: the player shows write, read and late events without interleaving.</summary>
     private Story Find(Func<Story> run, Func<Story, bool> isWanted)
     {
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
@@ -115,7 +116,7 @@ public sealed class StoryRecorder
         throw new SimulationViolationException($"N = {_n}, W = {_w}, R = {_r}: no run of {AttemptsMax} was of the wanted kind.");
     }
 
-    /// <param name="lateCount">So many copies get the write only after the read.</param>
+    /// <param name="lateCount">The number of replicas that get the write only after the read.</param>
     private Story Run(int lateCount, SimulatedNode? victim = null)
     {
         Require(Ask(_writer, Write("tea", _n)).Outcome == CqlOutcome.Ok && Ask(_reader, Read(_n)).Outcome == CqlOutcome.Ok, "tea is not everywhere");
@@ -190,7 +191,7 @@ public sealed class StoryRecorder
         Require(Simulation.RunUntil(() => _cluster.Nodes.All(Knows), Patience), $"not all nodes see {count} alive");
     }
 
-    /// <summary>Called when a frame arrives: a request at <paramref name="node"/>, or its reply at whoever asked.</summary>
+    /// <summary>Called when a request arrives at <paramref name="node"/>, or its reply arrives at the sender.</summary>
     private void Observe(SimulatedNode node, Verb verb, PeerFrameKind kind)
     {
         var copy = Array.IndexOf(_copies, node) + 1;
@@ -209,14 +210,14 @@ public sealed class StoryRecorder
                 Note(Happening.Acknowledged, node);
                 break;
 
-            // A copy whose digest differs is asked again, for its rows.
+            // A replica whose digest differs is asked again for its rows. Record only the first request.
             case (Verb.Read, PeerFrameKind.Request) when !_events.Exists(one => one.Copy == copy && one.What is Happening.AskedTea or Happening.AskedCoffee):
                 Note(Holds(node, "tea") ? Happening.AskedTea : Happening.AskedCoffee, node);
                 break;
         }
     }
 
-    /// <summary>Runs the cluster, and notes each copy at the moment when its store has coffee.</summary>
+    /// <summary>Runs the cluster and records the moment at which each replica's store has the new value.</summary>
     private bool Watch(Func<bool> until, TimeSpan limit) => Simulation.RunUntil(
         () =>
         {

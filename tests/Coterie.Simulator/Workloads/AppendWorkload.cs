@@ -5,14 +5,14 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Clients that append to a few lists of a leader-based keyspace, one value or two in a statement, and read them whole.</summary>
+/// <summary>Clients append one or two values at a time to a few lists in a leader-based keyspace, and read whole lists.</summary>
 public sealed class AppendWorkload
 {
     private const string Table = "sim.lists";
     private const int Keys = 3;
     private const int Clients = 5;
 
-    /// <summary>Longer ones only cost.</summary>
+    /// <summary>The maximum length of a list. Longer lists would only slow the run down.</summary>
     private const int AppendsMax = 120;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
@@ -46,7 +46,7 @@ public sealed class AppendWorkload
 
     public void Start() => Pool.Start(ActAsync, ThinkTime);
 
-    /// <summary>Once everything is healed: reads every list, within the limit.</summary>
+    /// <summary>Reads every list within the time limit. Call it after healing.</summary>
     public void ReadBack(TimeSpan limit)
     {
         for (var key = 0; key < Keys; key++)
@@ -55,7 +55,7 @@ public sealed class AppendWorkload
         }
     }
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => Pool.Wrong ?? Enumerable.Range(0, Keys)
         .Select(key => _histories[key].Check(_last[key] ?? []) is { } wrong ? $"list {key}: {wrong}" : null)
         .FirstOrDefault(static wrong => wrong is not null);

@@ -8,8 +8,8 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Workloads;
 
 /// <summary>
-/// Clients that write logged batches, each a row of its own number into several partitions; at the end every batch is there whole or not at all, and
-/// whole if it was acknowledged.
+/// Clients write logged batches, each of which inserts a row with the batch's number into several partitions. In the end each batch must be
+/// fully applied or absent, and applied if it was acknowledged.
 /// </summary>
 public sealed class BatchWorkload
 {
@@ -40,7 +40,7 @@ public sealed class BatchWorkload
 
     public int Failed { get; private set; }
 
-    /// <summary>Batches of which nobody was told how they ended, and that are there whole.</summary>
+    /// <summary>The number of batches whose outcome was unknown to the client but that were fully applied.</summary>
     public int UnknownButWhole => _history.UnknownButWhole;
 
     public void CreateTable(Replication replication, TimeSpan limit) => _clients.Prepare(
@@ -55,8 +55,8 @@ public sealed class BatchWorkload
 
     public void Stop(TimeSpan limit) => _clients.Stop(limit);
 
-    /// <summary>Once everything is healed and what was unfinished has been finished.</summary>
-    /// <returns>What is wrong, or null.</returns>
+    /// <summary>Reads back and checks all batches. Call it after healing, once pending batches have finished.</summary>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(TimeSpan limit)
     {
         for (var partition = 0; partition < _options.Partitions && _wrong is null; partition++)

@@ -1,14 +1,14 @@
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>What clients of logged batches do.</summary>
+/// <summary>Options for the logged batch workload.</summary>
 public sealed record BatchWorkloadOptions
 {
     public int Clients { get; init; } = 6;
 
-    /// <summary>Partitions that batches write to.</summary>
+    /// <summary>The number of partitions that batches choose from.</summary>
     public int Partitions { get; init; } = 24;
 
-    /// <summary>Partitions of one batch. One of a single partition is a plain write.</summary>
+    /// <summary>The minimum number of partitions in a batch. A single-partition batch is a plain write.</summary>
     public int PartitionsPerBatchMin { get; init; } = 2;
 
     public int PartitionsPerBatchMax { get; init; } = 5;

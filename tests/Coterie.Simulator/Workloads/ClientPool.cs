@@ -5,21 +5,21 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Some clients, each of which does one thing after another through whichever node it likes, until all are told to stop.</summary>
+/// <summary>A set of clients, each of which runs one action after another through random nodes until it is stopped.</summary>
 public sealed class ClientPool
 {
-    /// <summary>Timestamps of different clients differ in their last digits.</summary>
+    /// <summary>Bounds the number of clients, because the low digits of a timestamp identify its client.</summary>
     private const int ClientsMax = 16;
 
     private readonly IReadOnlyList<IPEndPoint> _nodes;
     private readonly SeededRandom _random;
     private readonly RunningClients _clients;
 
-    /// <param name="simulation">Where they run.</param>
-    /// <param name="nodes">Whom they ask.</param>
-    /// <param name="random">What they draw from, as does the workload.</param>
-    /// <param name="count">How many clients.</param>
-    /// <param name="network">The third byte of their addresses, which no other workload has.</param>
+    /// <param name="simulation">The simulation in which the clients run.</param>
+    /// <param name="nodes">The CQL addresses of the nodes.</param>
+    /// <param name="random">The random stream, shared with the workload.</param>
+    /// <param name="count">The number of clients.</param>
+    /// <param name="network">The third byte of the clients' addresses, unique among the workloads of a run.</param>
     public ClientPool(Simulation simulation, IReadOnlyList<IPEndPoint> nodes, SeededRandom random, int count, byte network)
     {
         _nodes = nodes;
@@ -35,19 +35,19 @@ public sealed class ClientPool
 
     public int Failed { get; private set; }
 
-    /// <summary>What went wrong whatever the history, or null: a statement that was refused as wrong, or was not answered at the end.</summary>
+    /// <summary>A failure independent of the history, such as a statement rejected as invalid or unanswered at the end; or null.</summary>
     public string? Wrong { get; private set; }
 
-    /// <summary>Statements that must succeed, and may be tried again while the cluster forms.</summary>
+    /// <summary>Runs setup statements that must succeed, retrying while the cluster bootstraps.</summary>
     public void Prepare(IEnumerable<string> statements, TimeSpan limit) => _clients.Prepare(statements, RegisterWorkloadOptions.One, limit);
 
-    /// <param name="act">One thing that a client does: given its connection and its number.</param>
-    /// <param name="thinkTime">Pause between two, at most.</param>
+    /// <param name="act">One client action, which is given a connection and the client's number.</param>
+    /// <param name="thinkTime">The maximum pause between two actions.</param>
     public void Start(Func<CqlClient, int, Task> act, TimeSpan thinkTime) => _clients.Start((client, number) => RunAsync(client, number, act, thinkTime));
 
     public void Stop(TimeSpan limit) => _clients.Stop(limit);
 
-    /// <summary>Of a healed cluster: the answer must come within the limit. Null if it does not, which is remembered as wrong.</summary>
+    /// <summary>Retries a statement on a healed cluster. If it does not succeed in time, records a failure and returns null.</summary>
     public CqlAnswer? Insist(string statement, ushort consistency, TimeSpan limit)
     {
         var answer = _clients.Insist(new CqlRequest(statement, consistency), limit);
@@ -69,14 +69,14 @@ public sealed class ClientPool
         return answer;
     }
 
-    /// <summary>Microseconds by the client's clock. No two clients have the same, and there is room for one more just below.</summary>
+    /// <summary>Returns a microsecond timestamp unique to this client. The value just below it is also free for its use.</summary>
     public long Stamp(int number)
     {
         var microseconds = _clients[number].Time.Microseconds();
         return (microseconds / (2 * ClientsMax) * 2 * ClientsMax) + (2 * number) + 1;
     }
 
-    /// <summary>Lets a client's time pass before it asks again.</summary>
+    /// <summary>Pauses a client for a random time before it retries.</summary>
     public Task PauseAsync(int number, TimeSpan most) => Task.Delay(_random.Between(TimeSpan.FromMilliseconds(1), most), _clients[number].Time);
 
     private async Task RunAsync(SimulatedProcess client, int number, Func<CqlClient, int, Task> act, TimeSpan thinkTime)

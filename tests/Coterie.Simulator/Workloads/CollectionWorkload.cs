@@ -6,17 +6,17 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Workloads;
 
 /// <summary>
-/// Clients that add and remove elements of maps and sets, overwrite and delete whole maps, and read them; all at QUORUM. Each element is a register of
-/// its own, so the history of rows serves: an element that a read does not show was seen to be absent.
+/// Clients add and remove map and set elements, overwrite and delete whole maps, and read them, all at QUORUM. Each element is a register,
+/// so the row history checks them: an element that a read omits was observed as absent.
 /// </summary>
 public sealed class CollectionWorkload
 {
     private const string Table = "sim.collections";
 
-    /// <summary>Keys of sets in the history, beside those of maps.</summary>
+    /// <summary>The offset that separates the keys of sets from those of maps in the history.</summary>
     private const int SetsFrom = 1_000;
 
-    /// <summary>Members are never added twice, so each set has its fill at some time, and is only taken from after that.</summary>
+    /// <summary>The number of members ever added to a set. None is added twice, so after that the set only shrinks.</summary>
     private const int MembersMax = 100;
 
     private readonly Simulation _simulation;
@@ -47,7 +47,7 @@ public sealed class CollectionWorkload
 
     public void Start() => _clients.Start(ActAsync, _options.ThinkTime);
 
-    /// <summary>Once everything is healed: reads every collection of all replicas, within the limit.</summary>
+    /// <summary>Reads every collection at ALL within the time limit. Call it after healing.</summary>
     public void ReadBack(TimeSpan limit)
     {
         for (var key = 0; key < _options.Keys; key++)
@@ -60,7 +60,7 @@ public sealed class CollectionWorkload
         }
     }
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => _clients.Wrong ?? _history.Check(RegisterRule.Begin);
 
     private static string Select(int key) => $"SELECT m, s FROM {Table} WHERE k = {key}";
@@ -81,7 +81,7 @@ public sealed class CollectionWorkload
 
     private async Task ReadAsync(CqlClient connection, int key)
     {
-        // A member added later may be missing rightly, but says nothing; all that were begun before must be accounted for.
+        // Check only the absence of members whose add began before this read. Later ones may legitimately be missing.
         var (invoked, members) = (_simulation.NowTicks, _members[key].Count);
         var answer = await _clients.QueryAsync(connection, new CqlRequest(Select(key), RegisterWorkloadOptions.Quorum), _options.RequestTimeout);
         if (answer.Outcome == CqlOutcome.Ok)
@@ -110,7 +110,7 @@ public sealed class CollectionWorkload
         }
     }
 
-    /// <summary>An entry of the map, and in the same statement a member of the set that was never there before.</summary>
+    /// <summary>Adds a map entry and, in the same statement, a new set member.</summary>
     private Task AddAsync(CqlClient connection, int number, int key, int element)
     {
         var (value, member) = ($"v{_sequence:x5}", $"s{_sequence++:x5}");
@@ -152,7 +152,7 @@ public sealed class CollectionWorkload
             _history.Begin(null, stamp, _simulation.NowTicks, [new RowKey(key, element)]));
     }
 
-    /// <summary>A deletion of all entries just before, and one entry.</summary>
+    /// <summary>Overwrites the map with one entry, which deletes all entries at the timestamp just before.</summary>
     private Task OverwriteAsync(CqlClient connection, int number, int key, int element)
     {
         var value = $"v{_sequence++:x5}";

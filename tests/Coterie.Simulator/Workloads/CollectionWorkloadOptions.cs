@@ -1,13 +1,13 @@
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>How clients change and read collections.</summary>
+/// <summary>Options for the collection workload.</summary>
 public sealed record CollectionWorkloadOptions
 {
     public int Clients { get; init; } = 5;
 
     public int Keys { get; init; } = 3;
 
-    /// <summary>Keys of a map run from 0 to here.</summary>
+    /// <summary>The number of distinct map keys, which start at 0.</summary>
     public int Elements { get; init; } = 6;
 
     /// <summary>The table's <c>gc_grace_seconds</c>.</summary>

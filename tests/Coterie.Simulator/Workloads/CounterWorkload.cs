@@ -6,7 +6,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Clients that add to a few counters, one by one and in batches, and read them; all at QUORUM. None asks again for what was not answered, unless it has an id for it.</summary>
+/// <summary>Clients increment counters, singly and in batches, and read them, at QUORUM. Only increments with ids are retried.</summary>
 public sealed class CounterWorkload
 {
     private const string Table = "sim.counters";
@@ -41,7 +41,7 @@ public sealed class CounterWorkload
         _ => AddAsync(connection, number, _random.Next(2, 5)),
     }, _options.ThinkTime);
 
-    /// <summary>Once everything is healed: reads every counter of all replicas, within the limit.</summary>
+    /// <summary>Reads every counter at ALL within the time limit. Call it after healing.</summary>
     public void ReadBack(TimeSpan limit)
     {
         for (var partition = 0; partition < _options.Partitions; partition++)
@@ -54,7 +54,7 @@ public sealed class CounterWorkload
         }
     }
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => Clients.Wrong ?? _history.Check();
 
     private static string Select(int partition) => $"SELECT r, n FROM {Table} WHERE k = {partition}";
@@ -108,7 +108,7 @@ public sealed class CounterWorkload
         }
     }
 
-    /// <param name="statements">More than one: as a batch.</param>
+    /// <param name="statements">The number of increments. More than one are sent as a batch.</param>
     private async Task AddAsync(CqlClient connection, int number, int statements)
     {
         var (texts, begun) = (new List<string>(), new List<CounterHistory.Increment>());

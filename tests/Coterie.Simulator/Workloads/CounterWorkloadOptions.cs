@@ -1,22 +1,22 @@
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>How clients add to counters and read them.</summary>
+/// <summary>Options for the counter workload.</summary>
 public sealed record CounterWorkloadOptions
 {
     public int Clients { get; init; } = 6;
 
     public int Partitions { get; init; } = 3;
 
-    /// <summary>Of each partition.</summary>
+    /// <summary>The number of rows in each partition.</summary>
     public int Rows { get; init; } = 2;
 
-    /// <summary>For so long a client asks again, with the same id, for what was not answered; zero: it has no ids.</summary>
+    /// <summary>How long a client retries an unanswered increment with the same id. Zero means no ids and no retries.</summary>
     public TimeSpan Insistence { get; init; }
 
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     public TimeSpan ThinkTime { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Whether what is read while clients go on is judged, or only what is there in the end.</summary>
+    /// <summary>Whether to check reads made during the run, or only the final values.</summary>
     public bool JudgesReads { get; init; } = true;
 }

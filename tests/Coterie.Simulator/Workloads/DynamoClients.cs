@@ -5,7 +5,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Some clients of DynamoDB's API, each of which does one thing after another through any node that is a member at the time, until all are told to stop.</summary>
+/// <summary>A set of DynamoDB API clients, each of which runs actions through random current members until it is stopped.</summary>
 internal sealed class DynamoClients
 {
     public const string Cancelled = "TransactionCanceledException";
@@ -13,7 +13,7 @@ internal sealed class DynamoClients
 
     private const byte Network = 21;
 
-    /// <summary>Shorter than a transaction may take, so that a repetition can meet its first attempt.</summary>
+    /// <summary>Shorter than a transaction may take, so that a retry can overlap its first attempt.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
@@ -40,7 +40,7 @@ internal sealed class DynamoClients
 
     public SimulatedNode AnyNode() => _cluster.Nodes[_random.Next(_cluster.Nodes.Count)];
 
-    /// <param name="thinkTime">Pause between two acts, at most.</param>
+    /// <param name="thinkTime">The maximum pause between two actions.</param>
     public void Start(Func<DynamoClient, Task> act, TimeSpan thinkTime) => _clients.Start(async (process, _) =>
     {
         var client = new DynamoClient(process, _random);
@@ -62,14 +62,14 @@ internal sealed class DynamoClients
 
     public void Stop(TimeSpan limit) => _clients.Stop(limit);
 
-    /// <summary>Ends the run.</summary>
+    /// <summary>Fails the simulation with this message.</summary>
     public void Fail(string what) => _cluster.Simulation.Fail(what);
 
     public Task PauseAsync(DynamoClient client, TimeSpan most) => Task.Delay(_random.Between(TimeSpan.FromMilliseconds(1), most), client.Time);
 
-    /// <summary>An error that no fault explains ends the run.</summary>
-    /// <param name="node">Null: any.</param>
-    /// <param name="allowed">Another error that the request may get.</param>
+    /// <summary>Sends a request, and fails the simulation on an error that no fault explains.</summary>
+    /// <param name="node">The node to send the request to, or null for a random one.</param>
+    /// <param name="allowed">An additional error type that is acceptable for this request.</param>
     public async Task<DynamoReply> AskAsync(DynamoClient client, string operation, string json, SimulatedNode? node = null, string? allowed = null)
     {
         var reply = await client.AskAsync(node ?? AnyNode(), operation, json, Timeout);
@@ -87,11 +87,11 @@ internal sealed class DynamoClients
         return reply;
     }
 
-    /// <summary>From outside the simulation.</summary>
+    /// <summary>Runs work on the first client and returns its result. Call it from outside the simulation.</summary>
     public T Run<T>(Func<DynamoClient, Task<T>> work) => _cluster.Simulation.Run(_clients[0], () => work(new DynamoClient(_clients[0], _random)), TimeSpan.FromMinutes(10));
 
-    /// <summary>Of a healed cluster, from outside the simulation.</summary>
-    /// <exception cref="SimulationViolationException">It has not succeeded within the limit.</exception>
+    /// <summary>Retries a request on a healed cluster until it succeeds. Call it from outside the simulation.</summary>
+    /// <exception cref="SimulationViolationException">The request did not succeed within the limit.</exception>
     public DynamoReply Insist(string operation, string json, TimeSpan limit, string? allowed = null)
     {
         var end = _cluster.Simulation.Now + limit;

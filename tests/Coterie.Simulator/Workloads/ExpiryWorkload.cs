@@ -6,7 +6,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Clients put items that expire within seconds, and move the time of some a day on, before or after it has come.</summary>
+/// <summary>Clients put items that expire within seconds, and extend some TTLs by a day, before or after they expire.</summary>
 internal sealed class ExpiryWorkload
 {
     private const int Day = 24 * 60 * 60;
@@ -16,7 +16,7 @@ internal sealed class ExpiryWorkload
     private readonly TableMode _mode;
     private readonly SeededRandom _random;
 
-    /// <summary>Acknowledged, each with the node that took it.</summary>
+    /// <summary>Acknowledged items whose TTL can be extended, each with the node that coordinated its put.</summary>
     private readonly List<(int Key, SimulatedNode Node)> _movable = [];
     private readonly HashSet<int> _moved = [];
     private readonly HashSet<int> _perhapsMoved = [];
@@ -38,7 +38,7 @@ internal sealed class ExpiryWorkload
         Clients.Start(client => _movable.Count > 0 && _random.Chance(0.4) ? MoveAsync(client) : PutAsync(client), TimeSpan.FromMilliseconds(200));
     }
 
-    /// <returns>An item that is there and should not be, or the reverse; or null.</returns>
+    /// <returns>A description of an item that is wrongly present or wrongly absent, or null if there is none.</returns>
     public string? Check(TimeSpan limit)
     {
         var items = Clients.Insist("Scan", $"{{{ItemRequests.Named},'ConsistentRead':true}}", limit).Body["Items"]!.AsArray();
@@ -62,7 +62,7 @@ internal sealed class ExpiryWorkload
         }
     }
 
-    /// <summary>In an eventual table only the same node is sure to stamp the second put above the first.</summary>
+    /// <summary>Extends an item's TTL. In an eventual table, only the same node is sure to give the second put a later timestamp.</summary>
     private async Task MoveAsync(DynamoClient client)
     {
         var place = _random.Next(_movable.Count);
@@ -73,7 +73,8 @@ internal sealed class ExpiryWorkload
             : Clients.AskAsync(
                 client,
                 "UpdateItem",
-                $"{{{ItemRequests.Named},'Key':{{{KeyOf(key)}}},'UpdateExpression':'SET e = :e, moved = :e','ConditionExpression':'attribute_exists(e)','ExpressionAttributeValues':{{':e':{later}}}}}"));
+                $"{{{ItemRequests.Named},'Key':{{{KeyOf(key)}}},'UpdateExpression':'SET e = :e, moved = :e',"
+                + $"'ConditionExpression':'attribute_exists(e)','ExpressionAttributeValues':{{':e':{later}}}}}"));
         _perhapsMoved.UnionWith(reply.IsOk || reply.IsUnknown ? [key] : []);
         _moved.UnionWith(reply.IsOk ? [key] : []);
         _cluster.Probes.Hit("time moved on", reply.IsOk ? 1 : 0);

@@ -3,13 +3,13 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>What the clients of <see cref="ItemWorkload"/> did and saw, round by round.</summary>
+/// <summary>The operations of the clients of <see cref="ItemWorkload"/>, grouped by round.</summary>
 internal sealed class ItemHistory
 {
     private readonly SortedDictionary<int, List<ItemOperation>> _rounds = [];
     private readonly Dictionary<(int Round, int Key), int> _lastSeen = [];
 
-    /// <summary>Items in answers that may be old.</summary>
+    /// <summary>Items returned by reads that may be stale. They are only checked to have been written.</summary>
     private readonly List<(int Round, int Key, string Trail)> _glimpses = [];
 
     private string? _wrong;
@@ -28,7 +28,7 @@ internal sealed class ItemHistory
         }
     }
 
-    /// <summary>The trail of an item in an answer.</summary>
+    /// <summary>Returns the trail of an item in a reply, and records a violation if the item mixes several writes.</summary>
     public string TrailOf(JsonNode? item)
     {
         _wrong ??= item is null || ItemRequests.IsWhole(item) ? null : $"an item that mixes writes: {item.ToJsonString()}";
@@ -41,8 +41,8 @@ internal sealed class ItemHistory
         _glimpses.Add((round, key, TrailOf(item)));
     }
 
-    /// <param name="isOrdered">False: it is only checked that what was seen was written.</param>
-    /// <returns>What is wrong, or null.</returns>
+    /// <param name="isOrdered">False to check only that every observed value was written.</param>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(bool isOrdered) => _wrong ?? Unwritten() ?? _rounds.Where(_ => isOrdered)
         .Select(static round => ItemChecker.Check(round.Value, ItemRequests.Keys) is { } wrong ? $"round {round.Key}: {wrong}" : null).FirstOrDefault(static wrong => wrong is not null);
 

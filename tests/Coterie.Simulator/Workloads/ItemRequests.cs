@@ -5,8 +5,9 @@ using Coterie.Simulator.Checkers;
 namespace Coterie.Simulator.Workloads;
 
 /// <summary>
-/// The JSON of <see cref="ItemWorkload"/>. An item has the key <c>p</c> and <c>s</c>, its trail <c>t</c>, the trail's length <c>n</c> and its last id <c>w</c>. The keys of the indexes follow from
-/// that id: every item has <c>r</c>, and most have <c>g</c>. Each round has items of its own, two in each of two partitions.
+/// Builds the request JSON of <see cref="ItemWorkload"/>. An item has the key (<c>p</c>, <c>s</c>), its trail of write ids <c>t</c>, the
+/// trail's length <c>n</c> and its last id <c>w</c>. The index keys derive from that id: every item has <c>r</c>, and most have <c>g</c>.
+/// Each round has its own items, two in each of two partitions.
 /// </summary>
 internal static class ItemRequests
 {
@@ -27,7 +28,7 @@ internal static class ItemRequests
 
     public static string TrailOf(JsonNode? item) => item is null ? "" : string.Concat(item["t"]!["L"]!.AsArray().Select(static id => $" {id!["N"]}"));
 
-    /// <summary>Its attributes are those of one write.</summary>
+    /// <summary>True if all attributes of the item come from the same write.</summary>
     public static bool IsWhole(JsonNode item) => TrailOf(item) is var trail && ItemStep.LastOf(trail) is var id
         && NumberOf(item, "w") == id && NumberOf(item, "n") == ItemStep.IdsOf(trail).Count() && NumberOf(item, "r") == id % Ranks && (item["g"] is null ? null : NumberOf(item, "g")) == GroupOf(id);
 
@@ -52,7 +53,7 @@ internal static class ItemRequests
 
     public static string Number(long value) => $"{{'N':'{value}'}}";
 
-    /// <summary>The members of a put, an update, a delete or a check, alone or in a transaction.</summary>
+    /// <summary>Returns the JSON members of a put, update, delete or condition check, for use alone or in a transaction.</summary>
     public static string Action(int round, ItemStep step, int id)
     {
         var (trail, group) = ($"{{'L':[{Number(id)}]}}", GroupOf(id));

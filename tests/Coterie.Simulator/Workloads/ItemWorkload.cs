@@ -8,12 +8,12 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Clients of DynamoDB's API put, update, delete and read a few items, alone, in transactions and through indexes.</summary>
+/// <summary>DynamoDB API clients put, update, delete and read a few items, singly, in transactions and through indexes.</summary>
 internal sealed class ItemWorkload
 {
     private const int AttemptsMax = 6;
 
-    /// <summary>So many transactions that have succeeded are sent once more at the end.</summary>
+    /// <summary>The maximum number of successful transactions that are sent again at the end.</summary>
     private const int RepeatedMax = 30;
 
     private static readonly TimeSpan RetryPauseMax = TimeSpan.FromSeconds(1);
@@ -22,7 +22,7 @@ internal sealed class ItemWorkload
     private readonly ItemWorkloadOptions _options;
     private readonly SeededRandom _random;
 
-    /// <summary>Transactions with tokens that have succeeded, with the attempts that it took.</summary>
+    /// <summary>The successful transactions that had tokens, each with its number of attempts.</summary>
     private readonly List<(int Id, string Actions, int Attempts)> _committed = [];
 
     private int _lastId;
@@ -38,7 +38,7 @@ internal sealed class ItemWorkload
 
     public ItemHistory History { get; } = new();
 
-    /// <summary>Of the transactions that have succeeded.</summary>
+    /// <summary>The tokens of the successful transactions.</summary>
     public IEnumerable<string> Tokens => _committed.Select(static one => $"{one.Id}");
 
     private TimeSpan Now => _cluster.Simulation.Now;
@@ -47,7 +47,7 @@ internal sealed class ItemWorkload
 
     private bool HasGlobalIndexes => _options is { HasIndexes: true, Mode: TableMode.Global };
 
-    /// <param name="span">How long it will go on.</param>
+    /// <param name="span">How long the workload will run.</param>
     public void Start(TimeSpan span, TimeSpan limit)
     {
         Clients.Insist("CreateTable", ItemRequests.CreateTable(_options.Mode, _options.HasIndexes), limit, allowed: "ResourceInUseException");
@@ -56,7 +56,7 @@ internal sealed class ItemWorkload
         Clients.Start(ActAsync, _options.ThinkTime);
     }
 
-    /// <summary>Whatever has happened since, they succeed again, and change nothing. Those that had to be repeated before come first.</summary>
+    /// <summary>Resends committed transactions, most-retried first. Each must succeed again and change nothing.</summary>
     public void RepeatTransactions(TimeSpan limit)
     {
         foreach (var (id, actions, _) in _committed.OrderByDescending(static one => one.Attempts).Take(RepeatedMax))
@@ -101,7 +101,7 @@ internal sealed class ItemWorkload
         };
     }
 
-    /// <summary>An agreed table keeps a transaction to one partition.</summary>
+    /// <summary>Picks a transaction's keys. In an agreed (Paxos) table they must be in one partition.</summary>
     private int[] DrawKeys()
     {
         int[] keys = _options.Mode == TableMode.Global ? [0, 1, 2, 3] : _random.Chance(0.5) ? [0, 1] : [2, 3];
@@ -138,7 +138,7 @@ internal sealed class ItemWorkload
         }
     }
 
-    /// <summary>With a token it is repeated while its outcome is unknown, through any node. All attempts together are one operation.</summary>
+    /// <summary>Runs a transaction. If it has a token, retries it on any node while its outcome is unknown, as one operation.</summary>
     private async Task TransactWriteAsync(DynamoClient client, int round)
     {
         var (id, invoked, hasToken, steps) = (++_lastId, Now, _random.Chance(0.6), Array.ConvertAll(DrawKeys(), key => DrawStep(round, key, isInTransaction: true)));
@@ -188,7 +188,7 @@ internal sealed class ItemWorkload
         }
     }
 
-    /// <summary>Every item of a partition is in the local index, so a consistent Query of it is a read of each, also of those that it does not return.</summary>
+    /// <summary>Queries an index. The local index has every item, so a consistent Query also reads those that it omits.</summary>
     private async Task QueryAsync(DynamoClient client, int round, int key)
     {
         var (index, hash, range, value) = _random.Next(HasGlobalIndexes ? 8 : 1) switch
@@ -199,7 +199,8 @@ internal sealed class ItemWorkload
         };
         var (invoked, isConsistent) = (Now, index == ItemRequests.Local && _random.Chance(_options.ConsistentQueryShare));
         var isForward = _random.Chance(0.5);
-        var reply = await Clients.AskAsync(client, "Query", ItemRequests.Query(index, hash, value, isConsistent, isForward), allowed: index == ItemRequests.Added ? DynamoException.ValidationType : null);
+        var reply = await Clients.AskAsync(client, "Query", ItemRequests.Query(index, hash, value, isConsistent, isForward),
+            allowed: index == ItemRequests.Added ? DynamoException.ValidationType : null);
         if (!reply.IsOk)
         {
             return;
@@ -231,7 +232,7 @@ internal sealed class ItemWorkload
         _cluster.Probes.Hit("index added", reply.IsOk ? 1 : 0);
     }
 
-    /// <summary>A condition that fails is a read.</summary>
+    /// <summary>Records a failed condition as a read of the item, and checks that the condition was really false.</summary>
     private void Refused(int round, TimeSpan invoked, ItemStep step, JsonNode? item)
     {
         Saw(round, "failed condition", invoked, (step.Key, item));

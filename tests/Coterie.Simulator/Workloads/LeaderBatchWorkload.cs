@@ -5,7 +5,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Clients that append to a few lists in two leader-based tables: by logged batches that name their lists in any order, and by plain and conditional writes. They read the lists too.</summary>
+/// <summary>Clients read lists in two leader-based tables and append by plain writes, conditional writes and logged batches.</summary>
 public sealed class LeaderBatchWorkload
 {
     private const int Lists = 5;
@@ -42,8 +42,8 @@ public sealed class LeaderBatchWorkload
 
     public void Start() => Pool.Start(ActAsync, ThinkTime);
 
-    /// <summary>Once everything is healed and no batch is under way: reads every list, within the limit.</summary>
-    /// <returns>What is wrong, or null.</returns>
+    /// <summary>Reads and checks every list within the time limit. Call it after healing, once all batches have finished.</summary>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(TimeSpan limit)
     {
         var last = Enumerable.Range(0, Lists).Select(list => Pool.Insist(Select(list), RegisterWorkloadOptions.Quorum, limit) is { } answer ? Values(answer) : []).ToList();
@@ -52,7 +52,7 @@ public sealed class LeaderBatchWorkload
             ?? _batches.Check(last);
     }
 
-    /// <summary>The lists of one table are in the static row, where the holds are too.</summary>
+    /// <summary>Picks a list's table. One table keeps its lists in the static row, which also stores the write intents.</summary>
     private static string TableOf(int list) => list % 2 == 0 ? "sim.plain" : "sim.shared";
 
     private static string Select(int list) => $"SELECT l FROM {TableOf(list)} WHERE k = {list}";

@@ -6,8 +6,8 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Workloads;
 
 /// <summary>
-/// Clients that each have rows of their own and count in them, by plain writes and by conditional ones in turns, through whichever node they like. Nobody competes, so each condition must be decided on
-/// what the client has written last, if that was acknowledged.
+/// Each client increments its own rows through random nodes, mixing plain and conditional writes. There is no contention, so each condition
+/// must see the client's last write if that was acknowledged.
 /// </summary>
 public sealed class MixedWriteWorkload
 {
@@ -18,7 +18,7 @@ public sealed class MixedWriteWorkload
 
     private readonly SeededRandom _random;
 
-    /// <summary>By client and row: what is there; null: the last write was not answered.</summary>
+    /// <summary>The current value of each row, or null if its last write was not acknowledged.</summary>
     private readonly Dictionary<int, int?> _known = [];
     private readonly Dictionary<int, int> _next = [];
     private string? _wrong;
@@ -40,7 +40,7 @@ public sealed class MixedWriteWorkload
 
     public void Start(TimeSpan thinkTime) => Clients.Start(ActAsync, thinkTime);
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => Clients.Wrong ?? _wrong;
 
     private async Task ActAsync(CqlClient connection, int number)
@@ -54,7 +54,7 @@ public sealed class MixedWriteWorkload
             return;
         }
 
-        // Half of the conditions are about what was there before.
+        // Half of the conditions expect an outdated value and must fail.
         var expected = _random.Chance(0.5) ? known.Value : known.Value - 1;
         _known[key] = null;
         var conditional = await Clients.QueryAsync(connection, new CqlRequest($"UPDATE {Table} SET v = {next} WHERE k = {key} IF v = {expected}", RegisterWorkloadOptions.Quorum), RequestTimeout);

@@ -7,8 +7,8 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Workloads;
 
 /// <summary>
-/// Clients of a leader-based keyspace that insert rows, each once, delete them, each once and in each of the ways there are (a row, a range of rows, the
-/// whole partition, after which another takes its place), and read whole partitions; all at QUORUM.
+/// Clients of a leader-based keyspace insert each row once, delete it once, and read whole partitions, all at QUORUM. They delete single
+/// rows, ranges and whole partitions; a new partition replaces a deleted one.
 /// </summary>
 public sealed class PassingRowWorkload
 {
@@ -43,7 +43,7 @@ public sealed class PassingRowWorkload
 
     public void Start(TimeSpan thinkTime) => _clients.Start(ActAsync, thinkTime);
 
-    /// <summary>Once everything is healed: a row more in each partition.</summary>
+    /// <summary>Inserts one more row into each partition. Call it after healing.</summary>
     public void InsertAll(TimeSpan limit)
     {
         for (var partition = 0; partition < Rows.Partitions; partition++)
@@ -55,7 +55,7 @@ public sealed class PassingRowWorkload
         }
     }
 
-    /// <summary>Once everything is healed: reads all of them strongly, within the limit.</summary>
+    /// <summary>Reads every partition at QUORUM within the time limit. Call it after healing.</summary>
     public void ReadBack(TimeSpan limit)
     {
         for (var partition = 0; partition < Rows.Partitions; partition++)
@@ -68,7 +68,7 @@ public sealed class PassingRowWorkload
         }
     }
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => _clients.Wrong ?? Rows.Wrong;
 
     private static string Insertion(PassingRow row) => $"INSERT INTO {Table} (p, c, v) VALUES ({row.Partition}, {row.Clustering}, 'v')";
@@ -115,7 +115,7 @@ public sealed class PassingRowWorkload
         }
     }
 
-    /// <summary>Only of rows whose insert was acknowledged: another might come later than its deletion.</summary>
+    /// <summary>Deletes a row whose insert was acknowledged. An unacknowledged insert might be applied after the deletion.</summary>
     private Task DeleteRowAsync(CqlClient connection, int partition)
     {
         var rows = Rows.Of(partition).Where(static row => row.Inserted is not null && row.DeletionBegun is null).ToList();
@@ -138,7 +138,7 @@ public sealed class PassingRowWorkload
             : DeleteAsync(connection, $"DELETE FROM {Table} WHERE p = {partition} AND c >= {from} AND c < {from + range.Count}", range);
     }
 
-    /// <summary>What has not been acknowledged may come before it or after it.</summary>
+    /// <summary>Deletes a partition. Unacknowledged inserts may be applied before or after the deletion.</summary>
     private Task DeletePartitionAsync(CqlClient connection, int place)
     {
         var partition = _places[place];
@@ -147,7 +147,7 @@ public sealed class PassingRowWorkload
         return DeleteAsync(connection, $"DELETE FROM {Table} WHERE p = {partition}", [.. Rows.Of(partition).Where(static row => row.Inserted is not null)]);
     }
 
-    /// <param name="rows">Those that are gone when it has been acknowledged.</param>
+    /// <param name="rows">The rows that must be gone once the statement is acknowledged.</param>
     private async Task DeleteAsync(CqlClient connection, string statement, List<PassingRow> rows)
     {
         Rows.BeginDeletion(rows, _simulation.NowTicks);

@@ -2,10 +2,10 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>What clients did to one register and what they saw, in values and timestamps; <see cref="Operations"/> puts it in the checker's terms.</summary>
+/// <summary>The writes and reads of one register. <see cref="Operations"/> converts them for the checker.</summary>
 public sealed class RegisterHistory
 {
-    /// <summary>A data centre that stands for all of them.</summary>
+    /// <summary>The data centre number that means all data centres.</summary>
     public const int Everywhere = 0;
 
     private readonly SortedDictionary<string, RegisterWrite> _writes = new(StringComparer.Ordinal);
@@ -15,32 +15,32 @@ public sealed class RegisterHistory
 
     public IReadOnlyList<RegisterRead> Reads => _reads;
 
-    /// <param name="timestamp">Null: the node stamps it, and it must be learnt later.</param>
+    /// <param name="timestamp">Null if the server assigns the timestamp, which must then be read back later.</param>
     public RegisterWrite BeginWrite(string value, long? timestamp, string coordinator, long now, int datacenter = Everywhere) =>
         Begin(new RegisterWrite(value, coordinator, now) { Timestamp = timestamp, Datacenter = datacenter });
 
-    /// <summary>One that is to be done only where another value stands, and that its group stamps.</summary>
+    /// <summary>Records the start of a compare-and-set, whose timestamp the leader or proposer assigns.</summary>
     public RegisterWrite BeginConditionalWrite(string value, string? expected, string coordinator, long now) =>
         Begin(new RegisterWrite(value, coordinator, now) { IsConditional = true, Expected = expected });
 
-    /// <summary>The write is known not to have been applied: to read it would be to read what nobody wrote.</summary>
+    /// <summary>Forgets a write that is known not to have been applied, so that reading its value is a violation.</summary>
     public void NotApplied(RegisterWrite write) => _writes.Remove(write.Value);
 
     public void AddRead(RegisterRead read) => _reads.Add(read);
 
     public RegisterWrite? Find(string value) => _writes.GetValueOrDefault(value);
 
-    /// <summary>The reads in this data centre, and those that count everywhere.</summary>
+    /// <summary>Returns the strong reads made in this data centre, and those that count in all.</summary>
     public List<RegisterRead> ReadsIn(int datacenter) => _reads.FindAll(read => !read.IsEventual && IsIn(read.Datacenter, datacenter));
 
     /// <summary>
-    /// Writes in the order of timestamp and then of bytes (all are plain cells), numbered from 1; reads by the number of what they saw.
-    /// A write whose timestamp nobody has learnt was seen by nobody, and is left out.
-    /// What was acknowledged in another data centre than this one counts here as a write whose outcome is unknown.
+    /// Returns the writes, ranked from 1 by timestamp and then by bytes, and the reads, each with the rank of the value it saw. A write
+    /// whose timestamp was never learned was never observed, and is left out. A write acknowledged in another data centre counts as having
+    /// an unknown outcome.
     /// </summary>
     public List<RegisterOperation> Operations(int datacenter = Everywhere) => OperationsOf(ReadsIn(datacenter), datacenter);
 
-    /// <summary>All writes, and the reads that were promised no more than what somebody wrote.</summary>
+    /// <summary>Returns all writes and the eventual reads, which only have to return some written value.</summary>
     public List<RegisterOperation> EventualOperations() => OperationsOf(_reads.FindAll(static read => read.IsEventual), Everywhere);
 
     private List<RegisterOperation> OperationsOf(List<RegisterRead> reads, int datacenter)
@@ -68,20 +68,21 @@ public sealed class RegisterHistory
         return operations;
     }
 
-    /// <summary>A write that a node has stamped twice, since another had come before it, may have been read under its first stamp: as if it had been tried, and tried again.</summary>
+    /// <summary>Finds reads of a write's first timestamp, before the server retried it with a later one to beat another write.</summary>
     private IEnumerable<(string Value, long Timestamp)> EarlierStamps() =>
         from read in _reads
         where read is { Value: not null, Timestamp: not null } && read.Timestamp < Find(read.Value)?.Timestamp
         select (read.Value, read.Timestamp!.Value);
 
     /// <summary>
-    /// Of writes that were stamped by one, a later one (it began after the other had ended) whose stamp is not greater; or null. Holds over
-    /// restarts and steps of the wall clock too.
+    /// Describes a write whose timestamp is not above that of a write acknowledged before it began, among writes with the same timestamp
+    /// source. Null if there is none. This must hold across restarts and clock steps.
     /// </summary>
-    /// <param name="isBound">Which writes this is promised of.</param>
+    /// <param name="isBound">Selects the writes to which the guarantee applies.</param>
     public string? FirstStampThatWentBack(Func<RegisterWrite, string> stampedBy, Func<RegisterWrite, bool>? isBound = null)
     {
-        foreach (var byNode in _writes.Values.Where(write => write is { Timestamp: not null } && isBound?.Invoke(write) != false).GroupBy(stampedBy).OrderBy(static group => group.Key, StringComparer.Ordinal))
+        foreach (var byNode in _writes.Values.Where(write => write is { Timestamp: not null } && isBound?.Invoke(write) != false)
+            .GroupBy(stampedBy).OrderBy(static group => group.Key, StringComparer.Ordinal))
         {
             var ended = byNode.Where(static write => write.Acknowledged is not null).OrderBy(static write => write.Acknowledged).ToList();
             var (next, newest) = (0, (RegisterWrite?)null);
@@ -103,7 +104,7 @@ public sealed class RegisterHistory
     }
 
     /// <summary>
-    /// A write that was to be done only where another value stood, and that came after something else; or null. All timestamps must have been given by one.
+    /// Describes a conditional write that followed a value it did not expect, or returns null. Needs one timestamp source.
     /// </summary>
     public string? FirstWriteAfterAnotherThanExpected()
     {
@@ -121,7 +122,7 @@ public sealed class RegisterHistory
         return null;
     }
 
-    /// <summary>One line for each operation, in the order in which they began, for a failed seed.</summary>
+    /// <summary>Lists the operations in the order in which they began, one per line, to print when a seed fails.</summary>
     public string Describe(int linesMax)
     {
         var lines = _writes.Values
@@ -155,25 +156,25 @@ public sealed class RegisterWrite(string value, string coordinator, long invoked
 
     public int Datacenter { get; init; }
 
-    /// <summary>Whether it was to be done only where <see cref="Expected"/> stood.</summary>
+    /// <summary>Whether the write applies only if the register has the value <see cref="Expected"/>.</summary>
     public bool IsConditional { get; init; }
 
-    /// <summary>Null: nothing.</summary>
+    /// <summary>The value that a conditional write expects, or null if it expects the register to be empty.</summary>
     public string? Expected { get; init; }
 
     public long? Timestamp { get; set; }
 
-    /// <summary>Null: failed, or the outcome is unknown.</summary>
+    /// <summary>When the write was acknowledged. Null if it failed or its outcome is unknown.</summary>
     public long? Acknowledged { get; set; }
 }
 
-/// <param name="Value">Null: absent.</param>
-/// <param name="Timestamp">As the node told it.</param>
+/// <param name="Value">The value read, or null if the register was empty.</param>
+/// <param name="Timestamp">The write timestamp that the node returned.</param>
 public sealed record RegisterRead(string? Value, long? Timestamp, long Invoked, long Returned, string Coordinator, int Datacenter = RegisterHistory.Everywhere)
 {
-    /// <summary>It may see what is not the latest.</summary>
+    /// <summary>True if the read is allowed to return a stale value.</summary>
     public bool IsEventual { get; init; }
 
-    /// <summary>It is what a write was told that was not done, without a timestamp.</summary>
+    /// <summary>True if the value came from a failed conditional write's reply, which has no timestamp.</summary>
     public bool IsRefusal { get; init; }
 }

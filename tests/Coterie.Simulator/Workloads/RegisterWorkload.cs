@@ -9,8 +9,8 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Workloads;
 
 /// <summary>
-/// Clients that write and read a few registers through whichever node they like, and remember everything. Each write goes, in one batch, to the
-/// register and to a row of its own that nothing overwrites: there its timestamp can be read afterwards, whoever gave it.
+/// Clients write and read a few registers through random nodes and record the history. Each write is a batch that updates the register and
+/// inserts a row that is never overwritten, from which its timestamp can be read back later.
 /// </summary>
 public sealed class RegisterWorkload
 {
@@ -25,7 +25,7 @@ public sealed class RegisterWorkload
     private readonly RunningClients _clients;
     private int _sequence;
 
-    /// <param name="nodes">Where clients connect. A place in it may be given another address while they run: that node has moved.</param>
+    /// <param name="nodes">The nodes' CQL addresses. An element may change during the run, when that node moves.</param>
     public RegisterWorkload(Simulation simulation, IReadOnlyList<IPEndPoint> nodes, RegisterWorkloadOptions options)
     {
         _simulation = simulation;
@@ -42,7 +42,7 @@ public sealed class RegisterWorkload
         }
     }
 
-    /// <summary>Statements that the server refused as wrong: there should be none.</summary>
+    /// <summary>Statements that the server rejected as invalid. There should be none.</summary>
     public List<string> Refusals { get; } = [];
 
     public int Succeeded { get; private set; }
@@ -51,7 +51,7 @@ public sealed class RegisterWorkload
 
     public IReadOnlyList<RegisterHistory> Histories => _histories;
 
-    /// <summary>Makes keyspace and table, trying for as long as it takes the cluster to form.</summary>
+    /// <summary>Creates the keyspace and table, retrying while the cluster bootstraps.</summary>
     public void CreateTable(Replication replication, string readRepair, TimeSpan limit)
     {
         var kind = _options.Timestamps == TimestampSource.Leader ? " AND consistency = 'global'" : "";
@@ -68,7 +68,7 @@ public sealed class RegisterWorkload
 
     public void Stop(TimeSpan limit) => _clients.Stop(limit);
 
-    /// <summary>Once everything is healed: a write to every register is acknowledged within the limit.</summary>
+    /// <summary>Requires a write to every register to be acknowledged within the time limit. Call it after healing.</summary>
     public void WriteAll(TimeSpan limit)
     {
         var condition = _options.Timestamps == TimestampSource.Agreement ? " IF NOT EXISTS" : "";
@@ -83,8 +83,8 @@ public sealed class RegisterWorkload
     }
 
     /// <summary>
-    /// Once everything is healed: reads every register and every write's own row, within the limit (a healthy cluster that does not
-    /// answer is a failure too), and learns from them the timestamps that nodes gave.
+    /// Reads every register and each write's own row after healing, and learns the server-assigned timestamps from them. Fails if the
+    /// cluster does not reply within the limit.
     /// </summary>
     public void ReadBack(ushort consistency, TimeSpan limit)
     {
@@ -101,8 +101,8 @@ public sealed class RegisterWorkload
         }
     }
 
-    /// <summary>Every register against the rule, and every acknowledged write's own row, and every timestamp told against the one given.</summary>
-    /// <returns>What is wrong, or null.</returns>
+    /// <summary>Checks each register against the rule, each acknowledged write's own row, and each timestamp that was read.</summary>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(RegisterRule rule)
     {
         int[] views = _options.IsJudgedPerDatacenter ? [.. Enumerable.Range(1, _options.Datacenters)] : [RegisterHistory.Everywhere];
@@ -128,7 +128,7 @@ public sealed class RegisterWorkload
         return LostRow;
     }
 
-    /// <summary>A node may have stamped a write twice.</summary>
+    /// <summary>True if the write could have had this timestamp. The server may retry a write with a later one.</summary>
     private bool IsStampOf(RegisterWrite write, long? timestamp) =>
         timestamp == write.Timestamp || (_options.Timestamps == TimestampSource.Server && timestamp < write.Timestamp);
 
@@ -145,7 +145,9 @@ public sealed class RegisterWorkload
         {
             TimestampSource.Server => history.FirstStampThatWentBack(static _ => "one of the nodes", static write => write.Acknowledged is not null),
             TimestampSource.ServerAlone => history.FirstStampThatWentBack(static write => write.Coordinator),
-            TimestampSource.Leader or TimestampSource.Agreement => history.FirstStampThatWentBack(static _ => "the group") ?? history.FirstWriteAfterAnotherThanExpected() ?? CheckEventualReads(history),
+            TimestampSource.Leader or TimestampSource.Agreement =>
+                history.FirstStampThatWentBack(static _ => "the group") ?? history.FirstWriteAfterAnotherThanExpected()
+                ?? CheckEventualReads(history),
             _ => null,
         };
         if (stamped is not null)
@@ -153,7 +155,7 @@ public sealed class RegisterWorkload
             return stamped;
         }
 
-        // Whatever the level of the clients, the last read, of every replica of a healed cluster, sees all that was acknowledged.
+        // At any client consistency level, the final read of all replicas of a healed cluster must see every acknowledged write.
         var last = operations.FindLastIndex(static o => o.Kind == OperationKind.Read);
         return rule != RegisterRule.Real || last < 0
             ? null
@@ -163,12 +165,12 @@ public sealed class RegisterWorkload
     private static string? CheckEventualReads(RegisterHistory history) =>
         RegisterChecker.Check(history.EventualOperations(), RegisterRule.Real) is { } violation ? $"a read at ONE: {violation.Why}" : null;
 
-    /// <summary>An acknowledged write whose own row was not there at the end, or null.</summary>
+    /// <summary>Describes an acknowledged write whose own row was missing at the end, or null if there is none.</summary>
     public string? LostRow { get; private set; }
 
     private async Task RunClientAsync(SimulatedProcess client, int number)
     {
-        // A client is at home in one data centre, and talks to its nodes alone; see SimulatedClusterOptions.DatacenterOf.
+        // Each client uses only the nodes of its home data centre; see SimulatedClusterOptions.DatacenterOf.
         var home = number % _options.Datacenters;
         var nodes = Enumerable.Range(0, _nodes.Count).Where(index => index % _options.Datacenters == home).ToArray();
         var connections = Array.ConvertAll(nodes, node => new CqlClient(client, _nodes[node]));
@@ -220,7 +222,7 @@ public sealed class RegisterWorkload
         }
     }
 
-    /// <summary>Writes if the register still is what somebody saw last. Who is told that it is not has read it.</summary>
+    /// <summary>Does a compare-and-set against the last value that any client saw. A failed condition counts as a read.</summary>
     private async Task WriteIfAsync(SimulatedProcess client, CqlClient connection, int key)
     {
         var value = $"{client.Name}-{_sequence++:x4}";
@@ -241,7 +243,7 @@ public sealed class RegisterWorkload
         }
         else if (answer.Outcome == CqlOutcome.Ok)
         {
-            // [applied], the key, the value; or the first alone where there is no row.
+            // The row has [applied], the key and the value, or only [applied] if the register's row does not exist.
             _histories[key].NotApplied(write);
             var found = answer.Rows[0].Length > 1 ? answer.Rows[0][^1] : null;
             _seen[key] = found is null ? null : Encoding.UTF8.GetString(found);

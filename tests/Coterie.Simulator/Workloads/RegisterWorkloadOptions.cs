@@ -1,25 +1,25 @@
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Whose clock stamps writes.</summary>
+/// <summary>The source of write timestamps.</summary>
 public enum TimestampSource : byte
 {
     /// <summary>The client sends the protocol's default timestamp, as most drivers do.</summary>
     Client,
 
-    /// <summary>The table says <c>timestamps = 'server'</c>: later writes have greater stamps, whoever gives them.</summary>
+    /// <summary>The table has <c>timestamps = 'server'</c>: later writes get greater timestamps, through any node.</summary>
     Server,
 
-    /// <summary>The same below format level 2, where this is promised of the stamps of each node alone.</summary>
+    /// <summary>Server timestamps below format level 2, where they are ordered only among the writes of one node.</summary>
     ServerAlone,
 
-    /// <summary>The keyspace is leader-based: the leaders of its groups stamp every write.</summary>
+    /// <summary>The keyspace is leader-based, and the Raft leader assigns every timestamp.</summary>
     Leader,
 
-    /// <summary>All writes are conditional, in a leaderless keyspace: the replicas of a partition agree on each, and it is stamped above those before.</summary>
+    /// <summary>All writes are conditional and use Paxos, which gives each a timestamp above the earlier ones.</summary>
     Agreement,
 }
 
-/// <summary>What the clients do.</summary>
+/// <summary>Options for the register workload.</summary>
 public sealed record RegisterWorkloadOptions
 {
     public int Clients { get; init; } = 5;
@@ -32,23 +32,23 @@ public sealed record RegisterWorkloadOptions
 
     public ushort ReadConsistency { get; init; } = Quorum;
 
-    /// <summary>The share of reads that are done at ONE, and may see what is not the latest.</summary>
+    /// <summary>The fraction of reads that are done at ONE and may be stale.</summary>
     public double EventualReadShare { get; init; }
 
-    /// <summary>The share of writes that are done only if the register still is what somebody saw last. Only with leaders, or if all are.</summary>
+    /// <summary>The fraction of writes that are compare-and-sets. In a leaderless keyspace it must be 0 or 1.</summary>
     public double ConditionalShare { get; init; }
 
-    /// <summary>Who agrees on conditional writes; null: all replicas.</summary>
+    /// <summary>The serial consistency level of conditional writes, or null for the default, which involves all replicas.</summary>
     public ushort? SerialConsistency { get; init; }
 
-    /// <summary>The payload <c>coterie.required</c> of writes and of reads; 0: what the level says.</summary>
+    /// <summary>The <c>coterie.required</c> payload of writes: how many replicas must reply. 0 uses the consistency level.</summary>
     public int WriteRequired { get; init; }
 
     public int ReadRequired { get; init; }
 
     public TimestampSource Timestamps { get; init; }
 
-    /// <summary>Client timestamps are rounded down to this, so that different writes get the same.</summary>
+    /// <summary>Client timestamps are rounded down to a multiple of this, to produce ties.</summary>
     public TimeSpan TimestampGrain { get; init; } = TimeSpan.FromMicroseconds(1);
 
     /// <summary>Client clocks are off by up to this much.</summary>
@@ -56,15 +56,13 @@ public sealed record RegisterWorkloadOptions
 
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Pause of a client between two requests, at most.</summary>
+    /// <summary>The maximum pause between two requests of a client.</summary>
     public TimeSpan ThinkTime { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Clients are dealt to the data centres in turn, and each talks to the nodes of its own alone.</summary>
+    /// <summary>The number of data centres. Clients are assigned round-robin and use only their own data centre's nodes.</summary>
     public int Datacenters { get; init; } = 1;
 
-    /// <summary>
-    /// Each data centre is held to the rule by itself, for what was acknowledged and read there: what LOCAL_QUORUM promises. Otherwise all are one.
-    /// </summary>
+    /// <summary>Whether to check each data centre's reads and acknowledged writes separately, as LOCAL_QUORUM guarantees.</summary>
     public bool IsJudgedPerDatacenter { get; init; }
 
     public const ushort Any = 0x0000;

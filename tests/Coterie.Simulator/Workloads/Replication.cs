@@ -1,7 +1,7 @@
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>How many replicas a keyspace has: so many in all, or so many in each of several data centres.</summary>
-/// <param name="MindsRacks">Those of a data centre are in different racks, as far as there are enough.</param>
+/// <summary>A keyspace's replication: the replication factor, in total or for each of several data centres.</summary>
+/// <param name="MindsRacks">Whether the replicas of a data centre are spread over its racks.</param>
 public readonly record struct Replication(int Factor, int Datacenters = 1, bool MindsRacks = false)
 {
     public static Replication Three { get; } = new(3);
@@ -9,7 +9,7 @@ public readonly record struct Replication(int Factor, int Datacenters = 1, bool 
     /// <summary>How many nodes hold each key.</summary>
     public int Copies => Factor * Datacenters;
 
-    /// <summary>As CREATE KEYSPACE says it.</summary>
+    /// <summary>Returns the replication map in CREATE KEYSPACE syntax.</summary>
     public override string ToString()
     {
         var factor = Factor;

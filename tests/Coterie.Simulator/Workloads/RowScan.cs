@@ -6,33 +6,31 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>
-/// One SELECT of rows, page by page, and what it says of the rows that it covers: of each that it returns, and of those that it passes over.
-/// </summary>
+/// <summary>Runs one paged SELECT and records in the history both the rows that it returns and those that it skips.</summary>
 internal sealed class RowScan(Simulation simulation, RowWorkloadOptions options, RowHistory history, string table)
 {
     private readonly HashSet<RowKey> _seen = [];
     private readonly List<RowKey> _order = [];
 
-    /// <summary>Null: the whole table.</summary>
+    /// <summary>The partition to scan, or null for the whole table.</summary>
     public int? Partition { get; init; }
 
     public bool IsReverse { get; init; }
 
-    /// <summary>0: none.</summary>
+    /// <summary>The LIMIT of the statement, or 0 for none.</summary>
     public int Limit { get; init; }
 
-    /// <summary>0: everything at once.</summary>
+    /// <summary>The number of rows per page, or 0 for no paging.</summary>
     public int PageSize { get; init; }
 
-    /// <summary>What the server did that no server may do, whatever the history; or null.</summary>
+    /// <summary>A violation that is independent of the history, such as a duplicate or misordered row. Null if there is none.</summary>
     public string? Wrong { get; private set; }
 
     private string Statement => $"SELECT p, c, v FROM {table}"
         + (Partition is { } partition ? $" WHERE p = {partition}{(IsReverse ? " ORDER BY c DESC" : "")}" : "")
         + (Limit > 0 ? $" LIMIT {Limit}" : "");
 
-    /// <summary>Runs to the end, or to the first page that fails: how it ended.</summary>
+    /// <summary>Fetches pages until the last one or a failure, and returns the last answer.</summary>
     public async Task<CqlAnswer> RunAsync(CqlClient connection, ushort consistency)
     {
         var begun = simulation.NowTicks;
@@ -108,7 +106,7 @@ internal sealed class RowScan(Simulation simulation, RowWorkloadOptions options,
         return isOutOfOrder ? $"{key} came after {last}: {Statement}" : null;
     }
 
-    /// <summary>The rows of the partition behind the end of the page before, up to the end of this one (null: of the partition), that it did not return.</summary>
+    /// <summary>Records as absent the rows that this page covered but did not return. A null end means the partition's end.</summary>
     private void PassOver(RowKey? before, RowKey? end, long invoked)
     {
         for (var row = 0; row < options.Rows; row++)

@@ -43,7 +43,7 @@ public sealed class RowWorkload
 
     public int Failed { get; private set; }
 
-    /// <summary>Scans that ended, over more than one page.</summary>
+    /// <summary>The number of scans with paging on that ran to completion.</summary>
     public int PagedScans { get; private set; }
 
     public void CreateTable(Replication replication, TimeSpan limit)
@@ -82,7 +82,7 @@ public sealed class RowWorkload
         }
     }
 
-    /// <summary>Once everything is healed: scans every partition, and then the table, of all replicas, within the limit.</summary>
+    /// <summary>Scans every partition and then the whole table at ALL within the time limit. Call it after healing.</summary>
     public void ReadBack(TimeSpan limit)
     {
         int?[] partitions = [.. Enumerable.Range(0, _options.Partitions), null];
@@ -92,7 +92,7 @@ public sealed class RowWorkload
         }
     }
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => _wrong ?? _history.Check(_options.ReadRepair == "BLOCKING" ? RegisterRule.Begin : RegisterRule.Recency);
 
     private async Task InsistAsync(int? partition, TimeSpan limit)
@@ -191,7 +191,7 @@ public sealed class RowWorkload
         _wrong ??= answer.Outcome == CqlOutcome.Refused ? $"refused: {answer.Text}: {statement}" : null;
     }
 
-    /// <summary>Microseconds whose last digits are the client's, so that no two changes have the same.</summary>
+    /// <summary>Returns a microsecond timestamp whose low digits identify the client, so that no two changes share one.</summary>
     private static long Stamp(SimulatedProcess client, int number)
     {
         var microseconds = client.Time.Microseconds();

@@ -1,20 +1,20 @@
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>How clients write, delete and scan rows.</summary>
+/// <summary>Options for the row workload.</summary>
 public sealed record RowWorkloadOptions
 {
     public int Clients { get; init; } = 5;
 
     public int Partitions { get; init; } = 3;
 
-    /// <summary>Clustering keys run from 0 to here.</summary>
+    /// <summary>The number of clustering keys per partition, which start at 0.</summary>
     public int Rows { get; init; } = 24;
 
     public double ScanShare { get; init; } = 0.35;
 
     public double DeleteShare { get; init; } = 0.25;
 
-    /// <summary>Of the scans, those of the whole table rather than of one partition.</summary>
+    /// <summary>The fraction of scans that cover the whole table instead of one partition.</summary>
     public double TableScanShare { get; init; } = 0.2;
 
     public int PageSizeMax { get; init; } = 7;

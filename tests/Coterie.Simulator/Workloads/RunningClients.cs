@@ -4,7 +4,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>The clients of a workload: machines of their own, which go on until they are told to stop.</summary>
+/// <summary>The clients of a workload. Each has its own simulated machine and runs until it is stopped.</summary>
 internal sealed class RunningClients(Simulation simulation, IReadOnlyList<IPEndPoint> nodes)
 {
     private readonly List<SimulatedProcess> _clients = [];
@@ -12,18 +12,18 @@ internal sealed class RunningClients(Simulation simulation, IReadOnlyList<IPEndP
 
     public int Count => _clients.Count;
 
-    /// <summary>Each ends with what it is doing, and says so by <see cref="End"/>.</summary>
+    /// <summary>True once clients should finish their current request and call <see cref="End"/>.</summary>
     public bool AreStopping { get; private set; }
 
     public SimulatedProcess this[int number] => _clients[number];
 
-    /// <param name="name">Of the machine.</param>
-    /// <param name="network">The third byte of its address, which no other workload has.</param>
-    /// <param name="clock">Its own.</param>
+    /// <param name="name">The name of the client's machine.</param>
+    /// <param name="network">The third byte of the client's address, unique among the workloads of a run.</param>
+    /// <param name="clock">The clock of the client's machine.</param>
     public void Add(string name, int id, byte network, SimulatedClock clock) =>
         _clients.Add(new SimulatedMachine(simulation, name, id, new IPAddress([10, 0, network, (byte)(_clients.Count + 1)]), clock).Start());
 
-    /// <param name="run">What a client does until the end; given its number, too.</param>
+    /// <param name="run">A client's main loop, which is given its process and its number.</param>
     public void Start(Func<SimulatedProcess, int, Task> run)
     {
         for (var number = 0; number < _clients.Count; number++)
@@ -34,7 +34,7 @@ internal sealed class RunningClients(Simulation simulation, IReadOnlyList<IPEndP
         }
     }
 
-    /// <summary>By a client that has done the last thing.</summary>
+    /// <summary>Called by a client when it has finished.</summary>
     public void End() => _running--;
 
     public void Stop(TimeSpan limit)
@@ -46,7 +46,7 @@ internal sealed class RunningClients(Simulation simulation, IReadOnlyList<IPEndP
         }
     }
 
-    /// <summary>Statements that must succeed, and may be tried again while the cluster forms.</summary>
+    /// <summary>Runs setup statements that must succeed, retrying while the cluster bootstraps.</summary>
     public void Prepare(IEnumerable<string> statements, ushort consistency, TimeSpan limit)
     {
         foreach (var statement in statements)
@@ -59,6 +59,6 @@ internal sealed class RunningClients(Simulation simulation, IReadOnlyList<IPEndP
         }
     }
 
-    /// <summary>By the first client, through whichever node answers.</summary>
+    /// <summary>Retries a request from the first client on one node after another.</summary>
     public CqlAnswer Insist(CqlRequest request, TimeSpan limit) => simulation.Insist(_clients[0], nodes, request, limit);
 }

@@ -7,8 +7,8 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Workloads;
 
 /// <summary>
-/// Clients that create, alter and drop tables through whichever node they like, all at once, and write to what they have just created through another
-/// node. Most tables have a name of their own, so that nothing may refuse them; some names are fought for, and one client may win.
+/// Clients concurrently create, alter and drop tables through random nodes, and write to each new table through another node. Most tables
+/// have unique names, so their creation must not be refused. Clients race for the other names, and at most one may win.
 /// </summary>
 public sealed class SchemaWorkload
 {
@@ -17,7 +17,7 @@ public sealed class SchemaWorkload
     private const ushort Level = RegisterWorkloadOptions.One;
     private const string AlreadyExists = "2400";
 
-    // A change may take ten seconds to be decided and five to be told.
+    // A change may take ten seconds to be decided and five to propagate.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(5);
 
@@ -43,15 +43,15 @@ public sealed class SchemaWorkload
         }
     }
 
-    /// <summary>Changes that succeeded, and that failed without being refused.</summary>
+    /// <summary>The number of schema changes that succeeded.</summary>
     public int Succeeded { get; private set; }
 
     public int Failed { get; private set; }
 
-    /// <summary>Names that were fought for and that another client had got.</summary>
+    /// <summary>The number of CREATE TABLE statements that lost the race for a name to another client.</summary>
     public int RacesLost { get; private set; }
 
-    /// <summary>Writes to a table just created that another node refused because it did not know the table yet.</summary>
+    /// <summary>The number of writes to a new table that another node refused because it did not know the table yet.</summary>
     public int WritesTooEarly { get; private set; }
 
     public void CreateKeyspace(TimeSpan limit) => _clients.Prepare(
@@ -61,8 +61,8 @@ public sealed class SchemaWorkload
 
     public void Stop(TimeSpan limit) => _clients.Stop(limit);
 
-    /// <summary>What all nodes agree on, against what clients were told.</summary>
-    /// <returns>What is wrong, or null.</returns>
+    /// <summary>Checks the final metadata against the changes that were acknowledged to clients.</summary>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(ClusterMetadata agreed)
     {
         foreach (var (name, table) in _tables)
@@ -87,7 +87,7 @@ public sealed class SchemaWorkload
         return _wrong.Count > 0 ? _wrong[0] : null;
     }
 
-    /// <summary>Once everything is healed: every table that is there takes a write through every node.</summary>
+    /// <summary>Checks that the first few tables accept a write through every node. Call it after healing.</summary>
     public string? WriteToAll(ClusterMetadata agreed, TimeSpan limit)
     {
         foreach (var table in agreed.Keyspaces[Keyspace].Tables.Keys.Order(StringComparer.Ordinal).Take(_options.TablesWrittenAtEnd))
@@ -218,19 +218,19 @@ public sealed class SchemaWorkload
         WritesTooEarly += answer.Outcome == CqlOutcome.Refused && !_tables[name].MayBeDropped ? 1 : 0;
     }
 
-    /// <summary>The oldest table that was acknowledged and that nobody has tried to drop.</summary>
+    /// <summary>Returns the oldest acknowledged table with a unique name that no client has tried to drop.</summary>
     private string? Droppable() =>
         _tables.FirstOrDefault(static table => table.Value is { IsRace: false, Winner: not null, MayBeDropped: false }).Key;
 
     private static string Insert(string table) => $"INSERT INTO {Keyspace}.{table} (k, v) VALUES (1, 'x')";
 
-    /// <summary>What is known of one table.</summary>
+    /// <summary>The expected state of one table.</summary>
     private sealed record SchemaTable(bool IsRace)
     {
-        /// <summary>The column that tells whose CREATE was acknowledged; null: nobody's.</summary>
+        /// <summary>The column that identifies the acknowledged CREATE, or null if none was acknowledged.</summary>
         public string? Winner { get; set; }
 
-        /// <summary>Columns that were added, and whether each must be there; not those of which nobody knows.</summary>
+        /// <summary>Added columns: true if one must exist, false if it must not. Columns with an unknown outcome are left out.</summary>
         public SortedDictionary<string, bool> Added { get; } = new(StringComparer.Ordinal);
 
         public bool MayBeDropped { get; set; }

@@ -6,7 +6,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Clients that write rows into several partitions in one unlogged batch, and look at batches in one partition; all at QUORUM.</summary>
+/// <summary>Clients write multi-partition unlogged batches and read single partitions of them, all at QUORUM.</summary>
 public sealed class UnloggedBatchWorkload
 {
     private const string Table = "sim.pieces";
@@ -29,7 +29,7 @@ public sealed class UnloggedBatchWorkload
 
     public ClientPool Clients => _clients;
 
-    /// <summary>Batches whose outcome the client did not learn: those for which the promise matters.</summary>
+    /// <summary>The number of batches whose outcome the client did not learn. These are the ones that test the guarantee.</summary>
     public int Unknown => _history.Batches.Count(static batch => batch.Ending == BatchEnding.Unknown);
 
     public void CreateTable(Replication replication, TimeSpan limit) => _clients.Prepare(
@@ -41,7 +41,7 @@ public sealed class UnloggedBatchWorkload
 
     public void Start() => _clients.Start((connection, _) => _random.Chance(_options.WriteShare) ? WriteAsync(connection) : LookAsync(connection), _options.ThinkTime);
 
-    /// <summary>Once everything is healed: reads every partition of all replicas, within the limit.</summary>
+    /// <summary>Reads every partition at ALL within the time limit. Call it after healing.</summary>
     public void ReadBack(TimeSpan limit)
     {
         _seen.Clear();
@@ -55,7 +55,7 @@ public sealed class UnloggedBatchWorkload
         }
     }
 
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => _clients.Wrong ?? _wrong ?? _history.Check(_seen);
 
     private async Task WriteAsync(CqlClient connection)

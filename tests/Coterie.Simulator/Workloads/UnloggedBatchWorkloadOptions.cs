@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>How clients write batches.</summary>
+/// <summary>Options for the unlogged batch workload.</summary>
 public sealed record UnloggedBatchWorkloadOptions
 {
     public int Clients { get; init; } = 5;
@@ -9,12 +9,12 @@ public sealed record UnloggedBatchWorkloadOptions
 
     public int PartitionsPerBatchMax { get; init; } = 4;
 
-    /// <summary>Of a batch in each of its partitions.</summary>
+    /// <summary>The number of rows that a batch writes in each of its partitions.</summary>
     public int Rows { get; init; } = 2;
 
     public double WriteShare { get; init; } = 0.5;
 
-    /// <summary>How many batches back clients look.</summary>
+    /// <summary>The number of most recent batches from which a client picks one to read.</summary>
     public int LookBack { get; init; } = 20;
 
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
