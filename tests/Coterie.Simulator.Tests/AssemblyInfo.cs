@@ -1,5 +1,5 @@
-// A simulation watches the thread pool for escapes, so nothing else of this assembly may run beside it.
+// A simulation watches the thread pool for work that escapes it, so tests in this assembly must not run in parallel.
 [assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]
 
-// A simulated cluster takes seconds. Tests that run in ./test.sh say so.
+// Simulating a cluster takes seconds, so tests are integration tests by default. Those marked [Quick] run in ./test.sh.
 [assembly: Coterie.Integration]

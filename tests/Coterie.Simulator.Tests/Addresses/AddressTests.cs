@@ -9,7 +9,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Addresses;
 
-/// <summary>Members that are started again at other addresses, while clients write and read: each is who it was, at one place at a time.</summary>
+/// <summary>Members restart at new addresses under client load. Each keeps its identity and has one address at a time.</summary>
 public sealed class AddressTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -22,7 +22,7 @@ public sealed class AddressTests
             var run = new Running(seed, nodes: 3);
             foreach (var node in run.Cluster.Nodes)
             {
-                // The others keep the configuration that they had.
+                // The other nodes keep their old configuration.
                 run.Stop(node);
                 run.Start(node, New(node), [.. run.Cluster.Nodes.Select(static other => other.Machine.Address)]);
                 run.Cluster.AwaitServing(Limit);
@@ -32,7 +32,7 @@ public sealed class AddressTests
             return run.End();
         });
 
-    /// <summary>Nobody is where the metadata of the others has it: they find each other by the configured initial nodes.</summary>
+    /// <summary>All addresses in the metadata are stale, so the nodes find each other through the configured initial nodes.</summary>
     [Fact]
     public void A_whole_cluster_comes_back_at_new_addresses() =>
         Seeds.Run(6, static seed =>
@@ -52,7 +52,7 @@ public sealed class AddressTests
             return run.End();
         });
 
-    /// <summary>Each takes an address that another had: whose old one is free goes first.</summary>
+    /// <summary>Each node takes the next node's old address. The node whose new address is free must move first.</summary>
     [Fact]
     public void A_whole_cluster_comes_back_one_address_further() =>
         Seeds.Run(4, static seed =>
@@ -74,7 +74,7 @@ public sealed class AddressTests
             static IPAddress Further(int number) => new([10, 0, 0, (byte)(number + 1)]);
         });
 
-    /// <summary>Neither can go first. Where they were they are welcome.</summary>
+    /// <summary>Neither node can move first. Both are accepted again at their old addresses.</summary>
     [Fact]
     public void Two_nodes_that_have_changed_places_are_refused() =>
         Seeds.Run(4, static seed =>
@@ -98,7 +98,7 @@ public sealed class AddressTests
             return run.End();
         });
 
-    /// <summary>Members of an older program know voters by address alone, and cannot read the change.</summary>
+    /// <summary>Members that run an older version identify voters by address alone and cannot read an address change.</summary>
     [Fact]
     public void Before_all_can_read_the_change_a_node_stays_where_it_was() =>
         Seeds.Run(4, static seed =>
@@ -117,7 +117,7 @@ public sealed class AddressTests
             return run.End();
         });
 
-    /// <summary>What a node knows of the metadata may be older than the addresses of all others; they tell it where they are.</summary>
+    /// <summary>The returning node's metadata has only stale addresses, so the other nodes must send it their new ones.</summary>
     [Fact]
     public void A_node_that_was_away_while_all_others_moved_finds_them() =>
         Seeds.Run(6, static seed =>
@@ -137,7 +137,7 @@ public sealed class AddressTests
             return run.End();
         });
 
-    /// <summary>Too few voters are there to decide that the member has moved, and an empty node is started where it was: it must not become that member, too.</summary>
+    /// <summary>Too few voters are up to commit a member's move. An empty node at its old address must not take its identity.</summary>
     [Fact]
     public void An_empty_node_is_refused_where_a_member_was_that_answers_elsewhere() =>
         Seeds.Run(6, static seed =>
@@ -170,7 +170,7 @@ public sealed class AddressTests
             return run.End();
         });
 
-    /// <summary>An old copy of a member's data, started where that member was before it moved, believes to be in its place.</summary>
+    /// <summary>A node started from an old copy of a member's data, at that member's old address, assumes it is that member.</summary>
     [Fact]
     public void A_copy_of_a_members_data_is_refused_at_the_address_that_it_had() =>
         Seeds.Run(6, static seed =>
@@ -198,7 +198,7 @@ public sealed class AddressTests
 
     private static IPAddress New(SimulatedNode node) => new([10, 0, 2, (byte)node.Number]);
 
-    /// <summary>A cluster whose clients write and read all the while, at the addresses that its nodes have then.</summary>
+    /// <summary>A cluster whose clients keep writing and reading at the nodes' current addresses.</summary>
     private sealed class Running
     {
         private readonly List<IPEndPoint> _cql;

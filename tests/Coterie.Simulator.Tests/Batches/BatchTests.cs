@@ -7,12 +7,12 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Batches;
 
-/// <summary>Logged batches over several partitions, in whole clusters under faults: all or nothing, in the end.</summary>
+/// <summary>Multi-partition logged batches are eventually all-or-nothing in clusters under faults.</summary>
 public sealed class BatchTests
 {
     private static readonly BatchRun Faulty = new();
 
-    /// <summary>Replicas of different nodes for each partition, one each, and no hints: nothing but the record can make a batch whole.</summary>
+    /// <summary>One replica per partition, on different nodes, and no hints: only the batch log can complete a batch.</summary>
     private static readonly BatchRun OneReplicaEach = new()
     {
         Cluster = new() { Nodes = 5 },

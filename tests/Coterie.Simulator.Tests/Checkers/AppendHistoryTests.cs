@@ -2,7 +2,7 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
-/// <summary>Histories of lists that the checker must refuse, and one that it must let pass.</summary>
+/// <summary>List-append histories that the checker must reject, and valid ones that it must accept.</summary>
 [Quick]
 public sealed class AppendHistoryTests
 {

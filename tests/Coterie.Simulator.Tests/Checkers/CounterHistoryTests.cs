@@ -5,7 +5,7 @@ namespace Coterie.Simulator.Tests.Checkers;
 [Quick]
 public sealed class CounterHistoryTests
 {
-    /// <summary>At the time of the read 5 is acknowledged, 3 and −2 are not answered, 100 is added after it.</summary>
+    /// <summary>During the read, +5 is acknowledged and +3 and −2 are outstanding. +100 is added after the read.</summary>
     [Theory]
     [InlineData(2, "too little")]
     [InlineData(3, null)]

@@ -3,7 +3,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
-/// <summary>What one data centre is promised of what was acknowledged in it, and of what was acknowledged in another.</summary>
+/// <summary>Tests what reads in a data centre must see of writes acknowledged there and in other data centres.</summary>
 [Quick]
 public sealed class DatacenterViewTests
 {

@@ -3,7 +3,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
-/// <summary>The checker, which sorts and sweeps, against an oracle that applies each rule's definition to every pair of operations.</summary>
+/// <summary>Compares the sort-and-sweep checker with an oracle that applies each rule to every pair of operations.</summary>
 [Quick]
 public sealed class OracleTests
 {
@@ -19,7 +19,7 @@ public sealed class OracleTests
         var histories = Enumerable.Range(0, Histories).Select(_ => RandomHistory(random)).ToList();
         Assert.All(histories, history => Assert.True(Holds(history, rule) == (RegisterChecker.Check(history, rule) is null), string.Join('\n', history)));
 
-        // The rule must have been put to the test both ways.
+        // The histories must include enough valid and enough invalid ones.
         Assert.InRange(histories.Count(history => !Holds(history, rule)), Histories / 20, Histories * 19 / 20);
     }
 

@@ -53,7 +53,7 @@ public class RegisterCheckerTests
             }
         }
 
-        // Both answers must have been put to the test.
+        // The histories must include enough valid and enough invalid ones.
         Assert.True(holds > 4_000 && violated > 4_000, $"{holds} held, {violated} did not");
     }
 

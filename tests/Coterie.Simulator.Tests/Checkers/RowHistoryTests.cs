@@ -2,7 +2,7 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
-/// <summary>Histories of rows that the checker must refuse, and those that it must let pass.</summary>
+/// <summary>Row histories that the checker must reject, and valid ones that it must accept.</summary>
 [Quick]
 public sealed class RowHistoryTests
 {

@@ -2,7 +2,7 @@ using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Tests.Checkers;
 
-/// <summary>Histories of batches that the checker must refuse, and those that it must let pass.</summary>
+/// <summary>Unlogged batch histories that the checker must reject, and valid ones that it must accept.</summary>
 [Quick]
 public sealed class UnloggedBatchHistoryTests
 {

@@ -5,7 +5,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Collections;
 
-/// <summary>Maps and sets in whole clusters under faults: every element against the join of what was done to it.</summary>
+/// <summary>Tests maps and sets in clusters under faults. Each element must equal the merge of all writes to it.</summary>
 public sealed class CollectionTests
 {
     private static readonly CollectionRun Faulty = new();

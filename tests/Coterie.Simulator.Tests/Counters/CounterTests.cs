@@ -5,7 +5,7 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Counters;
 
-/// <summary>Counters in whole clusters under faults: acknowledged ≤ value ≤ acknowledged + unknown, at every read and in the end.</summary>
+/// <summary>Tests counters under faults: acknowledged ≤ value ≤ acknowledged + unknown, at every read and at the end.</summary>
 public sealed class CounterTests
 {
     private const string TooLittle = "too little";
@@ -13,7 +13,7 @@ public sealed class CounterTests
     private static readonly CounterRun Faulty = new();
     private static readonly CounterRun FiveNodes = new() { Cluster = new() { Nodes = 5 } };
 
-    /// <summary>Losses are forgotten, and with them what a node may not answer: reads may lie, but what was counted is there in the end.</summary>
+    /// <summary>Nodes forget their data losses and serve reads that they should refuse, so only final values are checked.</summary>
     private static readonly CounterRun ForgottenLosses = CounterRun.LostStores with
     {
         Cluster = CounterRun.LostStores.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") },
@@ -47,7 +47,7 @@ public sealed class CounterTests
     [Fact]
     public void Ids_count_once_while_the_replication_changes() => MemberRuns.CounterIds.MustHold(8);
 
-    /// <summary>A folded id counts again only on a replica that missed its tombstone, so links are cut often.</summary>
+    /// <summary>A folded increment id counts twice only on a replica that missed its tombstone, so this cuts links often.</summary>
     [Fact]
     public void Ids_that_are_forgotten_while_clients_still_ask_are_found()
     {

@@ -7,7 +7,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Counters;
 
-/// <summary>Increments with ids count once, whichever replica folds them and whenever it does.</summary>
+/// <summary>Increments with ids count once, no matter which replica folds them into its sum, or when.</summary>
 public sealed class FoldTests
 {
     private const int KeptSeconds = 20;

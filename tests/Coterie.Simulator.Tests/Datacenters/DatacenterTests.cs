@@ -3,7 +3,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Datacenters;
 
-/// <summary>Two data centres, which are cut from one another now and then.</summary>
+/// <summary>Tests two data centres that are occasionally partitioned from each other.</summary>
 public sealed class DatacenterTests
 {
     [Fact]

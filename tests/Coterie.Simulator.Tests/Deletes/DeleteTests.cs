@@ -4,12 +4,12 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Deletes;
 
-/// <summary>Deletes with a grace of a minute, in runs that last several: nodes are away for longer than that, and nothing that was deleted comes back.</summary>
+/// <summary>Deleted data must not come back, although nodes stay down for longer than the one-minute grace period.</summary>
 public sealed class DeleteTests
 {
     private const string Back = "brings back";
 
-    /// <summary>What comes back is older still than what was deleted: it misses that first.</summary>
+    /// <summary>A resurrected value may be older than the deleted one. The checker then reports a missed insert first.</summary>
     private const string OlderBack = "misses insert";
 
     [Fact]

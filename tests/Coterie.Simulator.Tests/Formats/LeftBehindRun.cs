@@ -5,9 +5,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Formats;
 
-/// <summary>
-/// One seed: a member is away when an operator raises the format level without it. It comes back with its old program, which must stop, and then with a later one.
-/// </summary>
+/// <summary>The format level is raised while a member is down. It must stop on its old version and catch up on a newer one.</summary>
 internal sealed record LeftBehindRun : ClusterRun
 {
     public LeftBehindRun() => Cluster = new() { Program = FormatLevel.Newest.LeastWritten };

@@ -5,7 +5,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Formats;
 
-/// <summary>One seed: among running nodes one is started with a program that is too late for them. It does not serve, and does them no harm.</summary>
+/// <summary>One node restarts with a version too new for the cluster's format level. It must not serve or harm the others.</summary>
 internal sealed record SkippedLevelRun : ClusterRun
 {
     public SkippedLevelRun() => Cluster = new() { Program = new FormatLevel(1) };

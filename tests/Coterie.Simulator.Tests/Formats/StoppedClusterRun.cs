@@ -5,10 +5,10 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Formats;
 
-/// <summary>One seed: a whole cluster is stopped, and started with a program that no longer writes its level. Its members go up before they serve.</summary>
+/// <summary>The cluster restarts with a version that cannot write its format level, so it must raise the level to serve.</summary>
 internal sealed record StoppedClusterRun : ClusterRun
 {
-    /// <summary>Two levels further: it writes itself and the one before.</summary>
+    /// <summary>A version two format levels ahead. It can write only its own level and the previous one.</summary>
     private static readonly FormatLevel Later = new(2);
 
     public StoppedClusterRun() => Cluster = new() { Program = FormatLevel.Zero };

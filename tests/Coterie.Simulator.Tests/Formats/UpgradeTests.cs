@@ -4,7 +4,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Formats;
 
-/// <summary>Programs of two format levels side by side, and what a level changes.</summary>
+/// <summary>Tests clusters that mix versions of two format levels, and behaviour that depends on the level.</summary>
 public sealed class UpgradeTests
 {
     private static readonly MissedRangeDeletionRun RangeDeletion = new();

@@ -5,7 +5,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Hints;
 
-/// <summary>Hints in whole clusters: what a node missed comes back to it by itself, and at ANY nothing acknowledged is lost.</summary>
+/// <summary>Tests hinted handoff: a node receives the writes it missed, and no write acknowledged at ANY is lost.</summary>
 public sealed class HintTests
 {
     private static readonly HintRun OneDown = new();
@@ -37,7 +37,7 @@ public sealed class HintTests
     [Fact]
     public void A_hint_acknowledged_before_it_is_durable_is_found()
     {
-        // Disks on which a sync takes its time: on fast ones few hints are under way when power is lost.
+        // Use slow syncs: with fast disks, few hints are still unsynced when power is lost.
         var slow = HintRun.Any with { Cluster = new() { SyncLatencyMax = TimeSpan.FromMilliseconds(100) } };
         (slow with { Cluster = slow.Cluster with { Engine = static engine => new EarlyHints(engine) } }).MustBeFound(slow, 40, "is gone");
     }

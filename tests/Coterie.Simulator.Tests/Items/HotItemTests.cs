@@ -16,7 +16,7 @@ public sealed class HotItemTests
     public void No_rival_runs_out_of_time_on_slow_machines(TableMode mode) =>
         new HotItemRun { Mode = mode, DelayMax = TimeSpan.FromMilliseconds(25) }.MustSucceed(3, 250);
 
-    /// <summary>A loser pauses while the winner goes on, until the replicas have forgotten what became of its write.</summary>
+    /// <summary>Without the queue, a loser backs off while the winner continues, until replicas forget its write's outcome.</summary>
     [Fact]
     public void Rivals_that_race_instead_of_waiting_in_line_are_found() =>
         (Agreed with { Cluster = new() { Configure = AgreementRun.WithoutLines } }).MustBeFound(Agreed, 5, "requests failed");

@@ -9,7 +9,7 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Items;
 
-/// <summary>Proves that the simulation of DynamoDB's API can fail: each mistake must be found, by the check that it should be found by.</summary>
+/// <summary>Proves that the DynamoDB API simulation can fail: the expected check must find each planted mistake.</summary>
 public sealed class ItemMistakeTests
 {
     private const string NoOrder = "no order of the operations";
@@ -17,7 +17,7 @@ public sealed class ItemMistakeTests
 
     private static readonly ItemRun Crowded = ItemRuns.Crowded;
 
-    /// <summary>No consistent Query, which would find a missing entry at once: the comparison at the end must.</summary>
+    /// <summary>Has no consistent Query, which would spot a missing index entry at once, so the final comparison must find it.</summary>
     private static readonly ItemRun LateReaders = ItemRuns.Indexes with
     {
         Span = TimeSpan.FromSeconds(15),
@@ -54,7 +54,7 @@ public sealed class ItemMistakeTests
     [Fact]
     public void A_removal_that_wins_over_a_later_eventual_put_is_found() => MustBeFoundInExpiry(TableMode.Eventual, ExpiryMistakes.StampedByClock);
 
-    /// <summary>Searches are answered late, so that in each round clients move the times of several items that it has found.</summary>
+    /// <summary>Delays expiry scans, so that in each round clients extend the TTL of several items that the scan found.</summary>
     private static void MustBeFoundInExpiry(TableMode mode, Func<SimulatedNode, Coordinators, Coordinators> mistake)
     {
         Searching((node, own) => mistake(node, Late(node, own))).MustBeFound(Searching(Late), 3, "was removed although its time was moved on");

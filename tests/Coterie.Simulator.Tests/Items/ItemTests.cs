@@ -28,7 +28,7 @@ public sealed class ItemTests
     [Fact]
     public void Agreed_transactions_are_serializable() => ItemRuns.AgreedTransactions.MustHold(2, Repeated);
 
-    /// <summary>A node whose clock is ahead finds pending records overdue, and by the time that it sets out to end them they are finished.</summary>
+    /// <summary>A node with a fast clock sees pending transactions as overdue, but they finish before it tries to end them.</summary>
     [Fact]
     public void A_transaction_that_is_ended_twice_keeps_its_token() => WithDelays(static (node, own) => new LateAnswers(node, own).All)
         .MustHold(2);

@@ -7,7 +7,7 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Tests.Items;
 
-/// <summary>The compare-and-sets of a partition take turns. On these slow disks each takes a tenth of a second, so that one for each item would take minutes.</summary>
+/// <summary>Compare-and-sets on one partition run serially, at 0.1 s each on these disks. One per item would take minutes.</summary>
 public sealed class LargePartitionTests
 {
     private const int Items = 1_000;
@@ -74,7 +74,7 @@ public sealed class LargePartitionTests
         return table;
     }
 
-    /// <summary>Between each decision to write several items and that write, a client updates the first item of the table.</summary>
+    /// <summary>Updates the table's first item between the decision and the write of every multi-item compare-and-set.</summary>
     private sealed class BusyItem(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private const string Update = "'Key': {'p': {'S': 'one'}, 'c': {'N': '0'} }, 'UpdateExpression': 'ADD n :one', 'ExpressionAttributeValues': {':one': {'N': '1'} }";

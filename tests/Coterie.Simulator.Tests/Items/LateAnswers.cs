@@ -6,7 +6,7 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Tests.Items;
 
-/// <summary>No mistake, but bad luck: the answer to a search for what is due takes a second.</summary>
+/// <summary>Delays the reply to each scan for expired items by a second. This is legal timing, not a planted mistake.</summary>
 internal sealed class LateAnswers(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
 {
     public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)

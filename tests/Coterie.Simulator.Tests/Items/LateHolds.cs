@@ -6,7 +6,7 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Tests.Items;
 
-/// <summary>No mistake, but bad luck: now and then the write of a hold times out, and arrives a second later if its rows are still the same.</summary>
+/// <summary>Makes some write intents time out and apply a second later if their rows are unchanged. Not a planted mistake.</summary>
 internal sealed class LateHolds(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
 {
     private const int LateEvery = 20;

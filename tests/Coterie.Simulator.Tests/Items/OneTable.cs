@@ -7,7 +7,7 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Tests.Items;
 
-/// <summary>A cluster without faults, and a table whose keys are the text <c>p</c> and the number <c>c</c>. Requests have single quotes in the place of double ones.</summary>
+/// <summary>A fault-free cluster with one table keyed by string <c>p</c> and number <c>c</c>. Request JSON uses single quotes.</summary>
 internal sealed class OneTable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -26,7 +26,7 @@ internal sealed class OneTable
 
     public SimulatedCluster Cluster { get; }
 
-    /// <param name="members">Of the request, without the table's name.</param>
+    /// <param name="members">The JSON members of the request, except the table name.</param>
     public static async Task<DynamoReply> AskAsync(SimulatedNode node, string operation, string members)
     {
         var json = $"{{'TableName': 'items', {members}}}".Replace('\'', '"');
@@ -34,10 +34,10 @@ internal sealed class OneTable
         return new DynamoReply(answer.Status, JsonNode.Parse(answer.Body.Span)!);
     }
 
-    /// <summary>The same from outside the simulation, through the first node.</summary>
+    /// <summary>Sends a request through the first node, from outside the simulation.</summary>
     public DynamoReply Ask(string operation, string members) => Cluster.Simulation.Run(Cluster.Nodes[0].Machine.Process!, () => AskAsync(Cluster.Nodes[0], operation, members), Limit);
 
-    /// <summary>The same for a request that must succeed.</summary>
+    /// <summary>Like <see cref="Ask"/>, but asserts success and returns the body.</summary>
     public JsonNode Do(string operation, string members)
     {
         var reply = Ask(operation, members);

@@ -7,12 +7,12 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Tests.Items;
 
-/// <summary>Throttling promises that nothing was written. Without a leader, some replicas may take a put that others have no room for.</summary>
+/// <summary>A throttling error promises that nothing was written, but some replicas may accept a put that others reject.</summary>
 public sealed class OverloadedPutTests
 {
     private const string Key = "{'p': {'S': 'one'}, 'c': {'N': '1'} }";
 
-    /// <param name="results">Of the put's attempts: at a majority, and then at one replica.</param>
+    /// <param name="results">The results of the put's attempts: first at a majority, then at one replica.</param>
     [Theory]
     [InlineData(RequestResult.Overloaded)]
     [InlineData(RequestResult.Timeout, RequestResult.Overloaded)]

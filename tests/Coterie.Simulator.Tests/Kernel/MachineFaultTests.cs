@@ -4,7 +4,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Tests.Kernel;
 
-/// <summary>What can be wrong with a clock, with a link and with a connection: each does what it says, and ends when it is mended.</summary>
+/// <summary>Tests that each simulated clock, link and connection fault takes effect, and ends when it is healed.</summary>
 [Quick]
 public sealed class MachineFaultTests
 {

@@ -5,7 +5,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Kernel;
 
-/// <summary>The watchdog of a whole node under load. Each fault lasts longer than the watchdog waits.</summary>
+/// <summary>Tests the watchdog of a node under load. Each fault lasts longer than the watchdog's timeout.</summary>
 public sealed class WatchdogRunTests
 {
     [Theory]

@@ -7,14 +7,14 @@ using Coterie.Storage.Memory;
 namespace Coterie.Simulator.Tests.Leaders;
 
 /// <summary>
-/// What an operator may mix up under a running leader-based keyspace: whose data a node is started with, and its clock. Whoever is wrong is refused, and the others
-/// go on without a write lost; there are never two that both acknowledge.
+/// Tests operator mistakes in a leader-based keyspace: starting a node with the wrong data or a wrong clock. That node is refused and the
+/// others continue without losing a write. Two nodes never both acknowledge under one identity.
 /// </summary>
 public sealed class ForeignDataTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    /// <summary>Two claim one identity: the node whose data was copied runs on.</summary>
+    /// <summary>The node whose data was copied keeps running, so two nodes claim one identity.</summary>
     [Fact]
     public void A_node_with_a_copy_of_another_nodes_data_is_refused_and_harms_nobody() =>
         Seeds.Run(6, static seed => Run(seed, run =>
@@ -39,7 +39,7 @@ public sealed class ForeignDataTests
             run.First.Start();
         }));
 
-    /// <summary>As nodes are configured by default. Without the bound they go on together: see <see cref="LeaderTests"/>.</summary>
+    /// <summary>Uses the default clock skew limit. Without the limit the node is admitted: see <see cref="LeaderTests"/>.</summary>
     [Fact]
     public void A_node_whose_clock_is_an_hour_off_is_kept_out_until_it_is_set() =>
         Seeds.Run(6, static seed => Run(seed, run =>
@@ -64,7 +64,7 @@ public sealed class ForeignDataTests
         return run.Cluster.Simulation;
     }
 
-    /// <summary>The first node's, of a cluster that was formed with the same name and addresses, and has a keyspace and a table of the same name.</summary>
+    /// <summary>Returns the first node's disk from another cluster with the same name, addresses, keyspace and table.</summary>
     private static MemoryDisk DiskOfAnotherCluster(ulong seed)
     {
         var other = new Running(seed);
@@ -73,7 +73,7 @@ public sealed class ForeignDataTests
         return other.Cluster.Nodes[0].Disk.Copy();
     }
 
-    /// <summary>A cluster whose clients write and read all the while.</summary>
+    /// <summary>A cluster whose clients keep writing and reading.</summary>
     private sealed class Running
     {
         private readonly RegisterWorkload _workload;
@@ -92,7 +92,7 @@ public sealed class ForeignDataTests
 
         public SimulatedNode First => Cluster.Nodes[0];
 
-        /// <summary>Long enough for whoever can to connect, to be elected and to be noticed.</summary>
+        /// <summary>Runs long enough for connections, elections and failure detection, and asserts that clients make progress.</summary>
         public void GoOn()
         {
             var before = _workload.Succeeded;

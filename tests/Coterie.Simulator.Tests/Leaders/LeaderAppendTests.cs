@@ -5,7 +5,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Leaders;
 
-/// <summary>Lists of leader-based keyspaces are appended to in one order, that of the log.</summary>
+/// <summary>Appends to a list in a leader-based keyspace take effect in one order, that of the Raft log.</summary>
 public sealed class LeaderAppendTests
 {
     [Fact]

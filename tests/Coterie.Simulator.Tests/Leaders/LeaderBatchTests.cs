@@ -25,7 +25,8 @@ public sealed class LeaderBatchTests
     public void A_leader_that_gives_a_held_partition_to_another_batch_is_found()
     {
         var asItShouldBe = LeaderBatchRun.FiveNodes with { Faults = FaultOptions.None };
-        (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => HoldMistakes.NothingIsCompared() } }).MustBeFound(asItShouldBe, 10, "is gone", "missed", "is torn", "twice", "no one order");
+        (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => HoldMistakes.NothingIsCompared() } })
+            .MustBeFound(asItShouldBe, 10, "is gone", "missed", "is torn", "twice", "no one order");
     }
 
     private static LeaderBatchRun Unlucky(LeaderBatchRun run) => run with { Cluster = run.Cluster with { ItemCoordinators = static (node, own) => new LostRelease(node, own).All } };

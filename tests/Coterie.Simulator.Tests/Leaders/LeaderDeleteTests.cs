@@ -4,7 +4,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Leaders;
 
-/// <summary>Deletions of leader-based tables are swept by each member by itself, and nothing that was deleted comes back.</summary>
+/// <summary>Each Raft member sweeps tombstones of leader-based tables independently, and no deleted data comes back.</summary>
 public sealed class LeaderDeleteTests
 {
     [Fact]

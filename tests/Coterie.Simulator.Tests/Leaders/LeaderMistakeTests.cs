@@ -6,20 +6,20 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Tests.Leaders;
 
-/// <summary>Proves that the simulation of leader-based keyspaces can fail, as for cells: each mistake must be found, by the check that it should be found by.</summary>
+/// <summary>Proves that the simulation of leader-based keyspaces can fail: the expected check must find each mistake.</summary>
 public sealed class LeaderMistakeTests
 {
     private const string TooOld = "which had taken effect before";
     private const string Gone = "is gone";
     private const string Differ = "replicas differ";
 
-    /// <summary>A write under a condition came after another value than it was to replace.</summary>
+    /// <summary>A conditional write followed a value other than the one it expected.</summary>
     private const string Displaced = "was to be written where";
 
-    /// <summary>What was read is not there in the end, so nobody told its timestamp.</summary>
+    /// <summary>A value that was read is missing at the end, so its timestamp could not be read back.</summary>
     private const string Unlearnt = "tells another timestamp";
 
-    /// <summary>Elections, and nodes that forget at once what they did not keep.</summary>
+    /// <summary>Frequent kills, which cause elections and make nodes lose any state that they did not persist.</summary>
     private static readonly LeaderRun Elections = new() { Faults = new() { Kill = 8, KillAll = 4, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0, PauseMax = TimeSpan.FromSeconds(1) } };
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class LeaderMistakeTests
     public void A_vote_that_is_not_kept_is_found() =>
         WithEngine(static engine => new ForgottenVotes(engine)).MustBeFound(Elections, 60, "two leaders", "Broken invariant", TooOld, Gone, Displaced);
 
-    /// <summary>It never learns that it is one, and votes and acknowledges as if it had kept everything.</summary>
+    /// <summary>The member never learns that it lost its disk, so it votes and acknowledges as if it had all its data.</summary>
     [Fact]
     public void A_member_that_counts_although_it_lost_its_disk_is_found()
     {

@@ -40,7 +40,7 @@ public sealed class LeaderPlacementTests
         var full = script.Cluster.Nodes.Index().Single(static one => one.Item.Node!.Groups[0].Role == RaftRole.Leader);
         full.Item.Disk.NoSpace = true;
 
-        // For longer than the pause after which a leader would hand back to the preferred node.
+        // Run for longer than the delay after which a leader would transfer leadership back to the preferred node.
         for (var value = 2; value < 10; value++)
         {
             var began = script.Now;
@@ -57,14 +57,14 @@ public sealed class LeaderPlacementTests
 
     private static void ExpectSpread(SimulatedCluster cluster)
     {
-        // Longer than an attempt to hand over that comes to nothing keeps the next one waiting.
+        // Wait longer than the back-off after a failed leadership transfer.
         var isSpread = cluster.Simulation.RunUntil(() => Misplaced(cluster) is null, TimeSpan.FromSeconds(60));
         Assert.True(isSpread, Misplaced(cluster));
         var leaders = Members(cluster).Where(static one => one.Status.Role == RaftRole.Leader).Select(static one => one.Node).Distinct().Count();
         Assert.True(leaders >= 3, $"{leaders} of 5 nodes lead a group");
     }
 
-    /// <summary>A group that is not led by the node that its id names; or null.</summary>
+    /// <summary>Describes a Raft group that is not led by its preferred node, which its id selects. Null if there is none.</summary>
     private static string? Misplaced(SimulatedCluster cluster)
     {
         foreach (var group in Members(cluster).GroupBy(static one => one.Status.Group.Id).OrderBy(static group => group.Key.Value))

@@ -4,7 +4,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Leaders;
 
-/// <summary>What docs/consistency.md promises of leader-based keyspaces, checked over whole clusters under faults.</summary>
+/// <summary>Checks the guarantees of docs/consistency.md for leader-based keyspaces, in clusters under faults.</summary>
 public sealed class LeaderTests
 {
     private static readonly string[] Situations =

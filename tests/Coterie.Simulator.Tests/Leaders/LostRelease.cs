@@ -7,7 +7,7 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Tests.Leaders;
 
-/// <summary>No mistake, but bad luck that faults alone bring too seldom: once in each node's life, the write that releases a batch's hold times out and never arrives.</summary>
+/// <summary>Loses one write that releases a batch's write intent, per process. This is legal, but random faults rarely do it.</summary>
 internal sealed class LostRelease(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
 {
     private const int Lost = 5;

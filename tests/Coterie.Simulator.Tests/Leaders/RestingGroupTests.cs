@@ -15,7 +15,7 @@ public sealed class RestingGroupTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    /// <summary>One that was away for a while must come to rest too, though the others have nothing to say to it any more.</summary>
+    /// <summary>A member that was paused must also become quiescent, although the others have stopped sending to it.</summary>
     [Fact]
     public void Members_say_nothing_while_nobody_writes_and_take_the_next_write() =>
         Seeds.Run(6, static seed =>
@@ -36,7 +36,7 @@ public sealed class RestingGroupTests
             return running.Simulation;
         });
 
-    /// <summary>Nobody hears that the leader is gone but the failure detector.</summary>
+    /// <summary>An idle Raft group sends no heartbeats, so only the failure detector notices that the leader is gone.</summary>
     [Fact]
     public void A_leader_that_dies_at_rest_is_replaced_for_the_next_write() =>
         Seeds.Run(6, static seed =>
@@ -50,7 +50,7 @@ public sealed class RestingGroupTests
             return running.Simulation;
         });
 
-    /// <summary>They would elect another leader, and that one hands back, for ever.</summary>
+    /// <summary>Without heartbeats, 0.1.0 members would elect a new leader, which would hand leadership back, endlessly.</summary>
     [Fact]
     public void Nobody_rests_while_members_of_0_1_0_may_be_there() =>
         Seeds.Run(1, static seed =>
@@ -88,7 +88,7 @@ public sealed class RestingGroupTests
 
         public Simulation Simulation => Cluster.Simulation;
 
-        /// <summary>Messages between members.</summary>
+        /// <summary>The number of Raft messages sent between members.</summary>
         public int Said { get; private set; }
 
         public void Ask(string statement)

@@ -4,7 +4,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Losses;
 
-/// <summary>Nodes that lose their stores: no quorum lies for it, neither about rows nor about the schema, and all of it comes back.</summary>
+/// <summary>When nodes lose their stores, no quorum returns stale rows or a stale schema, and all data is recovered.</summary>
 public sealed class LostStoreTests
 {
     private const string Lies = "a quorum gives";

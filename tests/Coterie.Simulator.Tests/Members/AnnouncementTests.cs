@@ -6,7 +6,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Members;
 
-/// <summary>What drivers find in <c>system.peers_v2</c> while nodes join.</summary>
+/// <summary>Tests what drivers see in <c>system.peers_v2</c> while nodes join.</summary>
 public sealed class AnnouncementTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
@@ -21,7 +21,7 @@ public sealed class AnnouncementTests
         _client = new SimulatedMachine(_cluster.Simulation, "c1", 101, IPAddress.Parse("10.0.1.1"), new SimulatedClock()).Start();
     }
 
-    /// <summary>Python's driver replaces its pool of a node that it finds while it connects to another, and repeats what was in flight there.</summary>
+    /// <summary>If Python's driver finds a node while connecting to another, it replaces its pool and resends in-flight requests.</summary>
     [Fact]
     public void Nodes_that_join_at_once_are_listed_one_after_the_other_and_when_they_serve()
     {
@@ -56,7 +56,7 @@ public sealed class AnnouncementTests
         Assert.Equal(5, PeersOf(_cluster.Nodes[0]).Count);
     }
 
-    /// <summary>Or a driver would have nobody left to ask.</summary>
+    /// <summary>Otherwise a driver would have no node left to connect to.</summary>
     [Fact]
     public void New_nodes_are_listed_at_once_when_the_last_old_one_goes()
     {

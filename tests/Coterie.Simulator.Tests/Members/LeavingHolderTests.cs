@@ -7,14 +7,14 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Members;
 
-/// <summary>A logged batch is applied whole, even if those who keep it leave the cluster before they can finish it.</summary>
+/// <summary>A logged batch is applied completely even if the nodes that store it leave before they can finish it.</summary>
 public sealed class LeavingHolderTests
 {
     private const int Keys = 30;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    /// <summary>The only replica of some partitions is down, and no hints are kept: the batch is all that there is of these writes.</summary>
+    /// <summary>The only replica of some partitions is down and hints are off, so the batch log has the only copy of the writes.</summary>
     [Fact]
     public void A_batch_outlives_the_nodes_that_keep_it() => Seeds.Run(2, seed =>
     {

@@ -4,20 +4,20 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Members;
 
-/// <summary>Each rule by which ranges move is broken once, and the runs must notice.</summary>
+/// <summary>Each test breaks one rule of range movement, and the simulation must detect it.</summary>
 public sealed class MemberMistakeTests
 {
     private const string Gone = "is gone, which was acknowledged";
     private const string Older = "had taken effect before";
 
-    // What is taken back has not moved, and hides how it would have.
+    // These runs never cancel a departure: a cancelled move would hide the planted mistake.
     private static readonly RegisterRun Registers = Resolute(MemberRuns.Registers);
     private static readonly RegisterRun Steady = Resolute(MemberRuns.Steady);
     private static readonly RegisterRun SingleCopies = Resolute(MemberRuns.SingleCopies);
     private static readonly RegisterRun Hints = Resolute(MemberRuns.Hints);
     private static readonly RowRun DeletedRows = Resolute(MemberRuns.DeletedRows);
 
-    // One copy; nodes hear of each step at different moments, and nothing else happens.
+    // Replication factor 1. Network stalls make nodes learn of each step at different times; there are no other faults.
     private static readonly RegisterRun Stalled = Steady with { Replication = new(1), Faults = Steady.Faults with { Alter = 0, StallChance = 0.05 } };
 
     [Fact]
@@ -63,14 +63,14 @@ public sealed class MemberMistakeTests
     {
         var steady = MemberRuns.Counters with { Replication = new(1), Faults = Steady.Faults with { Alter = 0, StallChance = 0.05 } };
 
-        // Too much where something was taken away that nobody counted.
+        // The value is too high if the lost increment was negative.
         Mistaken(steady, MemberMistakes.AnyoneCounts).MustBeFound(steady, 10, "which is too little", "which is too much");
     }
 
     [Fact]
     public void A_write_that_counts_in_the_group_that_kept_its_partition_is_found()
     {
-        // Nodes hear of each division at different moments.
+        // Nodes learn of each Raft group split at different times.
         var steady = MemberRuns.DividedLeaders with { Faults = Steady.Faults with { Join = 4, Alter = 0, StallChance = 0.05 } };
         Mistaken(steady, MemberMistakes.FormerGroupsAcknowledge).MustBeFound(steady, 40, Gone, Older);
     }
@@ -81,7 +81,7 @@ public sealed class MemberMistakeTests
     [Fact]
     public void Rows_of_an_earlier_time_are_found()
     {
-        // Three nodes and two copies or three: each gives ranges away and has them back.
+        // With three nodes and a replication factor of two or three, each node gives ranges away and gets them back.
         var restless = DeletedRows with { Faults = DeletedRows.Faults with { Join = 0, Leave = 0, Alter = 1, CopiesMax = 3 } };
         (restless with { Cluster = restless.Cluster with { Engine = static engine => new RowsOfEarlier(engine) } }).MustBeFound(restless, 40, "brings back", "misses insert");
     }

@@ -3,12 +3,12 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Members;
 
-/// <summary>Nodes join and leave, and keyspaces get more copies and fewer, while clients go on: what is promised where the members stay is promised here, too.</summary>
+/// <summary>The guarantees of a stable cluster also hold while nodes join and leave and replication factors change.</summary>
 public sealed class MemberTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(30);
 
-    /// <summary>Nothing else is done to the cluster, so nobody has a reason to fail.</summary>
+    /// <summary>The run only changes membership and delays messages, so no request has a reason to fail.</summary>
     [Fact]
     public void No_request_fails_because_ranges_move() => MemberRuns.Steady.MustSucceed(3, 500);
 

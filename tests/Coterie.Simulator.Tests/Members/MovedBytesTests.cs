@@ -11,7 +11,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Tests.Members;
 
-/// <summary>What a node that joins costs the network.</summary>
+/// <summary>Measures the network traffic that a joining node causes.</summary>
 public sealed partial class MovedBytesTests
 {
     private const int Rows = 1_200;
@@ -51,7 +51,7 @@ public sealed partial class MovedBytesTests
             CqlOutcome.Ok, cluster.Simulation.Insist(client, [cluster.Nodes[0].Cql], new CqlRequest(statement, RegisterWorkloadOptions.All), Limit).Outcome);
     }
 
-    /// <summary>Three copies there; one of them comes over the long way, and the others from it.</summary>
+    /// <summary>The new data centre has three replicas. One is filled across data centres, and the other two are filled from it.</summary>
     [Fact]
     public void A_new_data_centre_is_sent_its_rows_once()
     {
@@ -70,7 +70,8 @@ public sealed partial class MovedBytesTests
         cluster.AwaitServing(Limit);
         Assert.Null(cluster.Divergence(6));
         var there = cluster.Nodes.Where(static node => node.Datacenter == "dc1").Select(static node => node.Node!.Id.ToString()).ToHashSet();
-        var sent = Repaired().Matches(cluster.Log.Tail(int.MaxValue)).ToLookup(match => there.Contains(match.Groups[1].Value), static match => int.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
+        var sent = Repaired().Matches(cluster.Log.Tail(int.MaxValue))
+            .ToLookup(match => there.Contains(match.Groups[1].Value), static match => int.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
         Assert.InRange(sent[true].Sum(), Rows, Rows * 1.1);
         Assert.InRange(sent[false].Sum(), Rows * 2, Rows * 2.2);
 

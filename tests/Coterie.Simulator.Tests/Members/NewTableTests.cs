@@ -9,9 +9,10 @@ public sealed class NewTableTests
 {
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
 
-    private static readonly SimulatedClusterOptions Options = new() { Nodes = 4, Configure = static options => options with { Ring = options.Ring with { LookInterval = Moment, GatherFor = Moment } } };
+    private static readonly SimulatedClusterOptions Options =
+        new() { Nodes = 4, Configure = static options => options with { Ring = options.Ring with { LookInterval = Moment, GatherFor = Moment } } };
 
-    /// <summary>Its replicas have stored no state of deletes yet. That must not be mistaken for a state that is too old to be found.</summary>
+    /// <summary>A new table has no stored deletion state yet. Replicas must not mistake that for a state too old to be found.</summary>
     [Fact]
     public void A_new_table_stays_readable_when_ranges_move_that_have_often_moved() => Script.Run(Options, static script =>
     {

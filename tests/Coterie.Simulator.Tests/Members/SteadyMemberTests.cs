@@ -3,7 +3,7 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Members;
 
-/// <summary>Nodes join and leave, and nothing else is done to the cluster: no kind of request has a reason to fail.</summary>
+/// <summary>No kind of request may fail while nodes join and leave in an otherwise healthy cluster.</summary>
 public sealed class SteadyMemberTests
 {
     [Fact]
@@ -28,6 +28,6 @@ public sealed class SteadyMemberTests
     [Fact]
     public void No_conditional_write_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Agreements);
 
-    /// <summary>Shorter than in a campaign.</summary>
+    /// <summary>Runs for a shorter time than a campaign does.</summary>
     private static void MustSucceed(ClusterRun run, int seeds = 1) => (run with { Span = TimeSpan.FromSeconds(25) }).MustSucceed(seeds, 200);
 }

@@ -9,7 +9,7 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Membership;
 
-/// <summary>Clusters with so many nodes that each watches a few and hears of the others: what a small one promises holds there, too.</summary>
+/// <summary>A small cluster's guarantees also hold when each node monitors a few peers and learns of the rest by hearsay.</summary>
 public sealed class ManyNodesTests
 {
     private const int Nodes = 40;
@@ -126,7 +126,7 @@ public sealed class ManyNodesTests
     {
         public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body)
         {
-            // Whoever asks wants to use the node, and not to know how that ended.
+            // The request only serves to contact the node. Its outcome does not matter.
         }
     }
 }

@@ -6,13 +6,14 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Tests.Paxos;
 
-/// <summary>Proves that the simulation of conditional writes without a leader can fail: each mistake must be found, by the check that it should be found by.</summary>
+/// <summary>Proves that the Paxos simulation can fail: the expected check must find each planted mistake.</summary>
 public sealed class AgreementMistakeTests
 {
-    /// <summary>A read went back, a write came after another than it was to replace, or what was acknowledged is not there.</summary>
-    private static readonly string[] Broken = ["which had taken effect before", "was to be written where", "is gone", "tells another timestamp", "stamped", "a value that nobody wrote", "that nobody wrote"];
+    /// <summary>The expected violations: a stale read, a write applied over an unexpected value, or a lost acknowledged write.</summary>
+    private static readonly string[] Broken =
+        ["which had taken effect before", "was to be written where", "is gone", "tells another timestamp", "stamped", "a value that nobody wrote", "that nobody wrote"];
 
-    /// <summary>Few registers and many who race for them, and nodes that come and go.</summary>
+    /// <summary>Many clients contend for few registers while nodes crash and restart.</summary>
     private static readonly AgreementRun Contended = new AgreementRun().Racing() with
     {
         Faults = new() { Kill = 8, KillAll = 4, Cut = 6, Pause = 2, NoSpace = 0, FailSync = 0, Damage = 0, PauseMax = TimeSpan.FromSeconds(1) },
@@ -45,15 +46,19 @@ public sealed class AgreementMistakeTests
     public void A_serial_read_that_any_replica_answers_is_found() =>
         (Contended with { Workload = Contended.Workload with { ReadConsistency = RegisterWorkloadOptions.One } }).MustBeFound(Contended, 40, Broken);
 
-    /// <summary>It never learns that it is one, and promises as if it had kept everything.</summary>
+    /// <summary>The replica never learns that it lost its disk, so it makes promises as if it had all its Paxos state.</summary>
     [Fact]
     public void A_replica_that_counts_although_it_lost_its_disk_is_found()
     {
-        var run = AgreementRun.LostDisks.Racing() with { Workload = Contended.Workload, Faults = AgreementRun.LostDisks.Faults with { Kill = 8, Cut = 6, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0 } };
+        var run = AgreementRun.LostDisks.Racing() with
+        {
+            Workload = Contended.Workload,
+            Faults = AgreementRun.LostDisks.Faults with { Kill = 8, Cut = 6, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0 },
+        };
         (run with { Cluster = run.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } }).MustBeFound(run, 40, Broken);
     }
 
-    /// <summary>Then a plain read does not wait for the end of what the replica has accepted.</summary>
+    /// <summary>With this mistake, a plain read does not wait for the outcome of a proposal that the replica has accepted.</summary>
     [Fact]
     public void A_doubt_that_a_start_does_not_find_is_found_by_plain_reads()
     {

@@ -4,7 +4,7 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Paxos;
 
-/// <summary>What docs/consistency.md promises of conditional writes in leaderless keyspaces, checked over whole clusters under faults.</summary>
+/// <summary>Checks the guarantees of docs/consistency.md for Paxos conditional writes, in clusters under faults.</summary>
 public sealed class AgreementTests
 {
     [Fact]

@@ -7,19 +7,19 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Registers;
 
-/// <summary>Somebody who has been told that a row is written reads it at once.</summary>
+/// <summary>Tests read-your-writes: a client reads each row immediately after its write is acknowledged.</summary>
 public sealed class OwnWriteTests
 {
     private const string Leaderless = "";
     private const string LeaderBased = " AND consistency = 'global'";
     private const int Rows = 60;
 
-    /// <summary>So that replicas have a write at very different moments. Two of them, and the heartbeat that says what is committed, take less than the 100 ms that a read waits.</summary>
+    /// <summary>Spreads out the replicas' writes. Two syncs and the commit heartbeat still fit in the 100 ms that a read waits.</summary>
     private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(20);
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    /// <summary>R + W is not more than N, so it is the node that makes it so.</summary>
+    /// <summary>R + W ≤ N here, so the guarantee comes from the coordinator and not from quorum overlap.</summary>
     [Theory]
     [InlineData(Leaderless)]
     [InlineData(LeaderBased)]
@@ -30,7 +30,7 @@ public sealed class OwnWriteTests
     [InlineData(LeaderBased)]
     public void After_all_every_node_has_it_at_one(string kind) => Expect(kind, copies: 3, RegisterWorkloadOptions.All, RegisterWorkloadOptions.One, reader: 1);
 
-    /// <summary>A quorum of one replica is one replica, and still a quorum.</summary>
+    /// <summary>With replication factor 1, QUORUM needs only one replica but must still give quorum guarantees.</summary>
     [Theory]
     [InlineData(Leaderless)]
     [InlineData(LeaderBased)]

@@ -5,8 +5,8 @@ using Coterie.Simulator.Mistakes;
 namespace Coterie.Simulator.Tests.Registers;
 
 /// <summary>
-/// Proves that the simulation can fail: each mistake is planted in the whole cluster, through a part that is handed in, and must be found within
-/// so many seeds, by the check that it should be found by.
+/// Proves that the simulation can fail. Each mistake is injected into every node, and the expected check must find it within a given number
+/// of seeds.
 /// </summary>
 public sealed class RegisterMistakeTests
 {
@@ -79,7 +79,7 @@ public sealed class RegisterMistakeTests
         (RegisterRuns.ServerTimestamps with { Cluster = new() { Engine = static engine => new ForgetfulEngine(engine, "node/stamp-ceiling") } })
             .MustBeFound(RegisterRuns.ServerTimestamps, 40, "stamped");
 
-    /// <summary>Whatever a late mutation does is within what a timeout promises: it is the situation that is never met that gives this one away.</summary>
+    /// <summary>A timeout permits a late mutation to apply, so no checker fails. The mistake shows as a probe that is never hit.</summary>
     [Fact]
     public void Requests_that_never_expire_are_found()
     {

@@ -5,7 +5,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Registers;
 
-/// <summary>What docs/consistency.md promises of a cell, checked over whole clusters under faults.</summary>
+/// <summary>Checks the guarantees of docs/consistency.md for a single cell, in clusters under faults.</summary>
 public sealed class RegisterTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Repair;
 
-/// <summary>Replicas that missed something get it from the others, with nobody asking.</summary>
+/// <summary>Anti-entropy brings replicas the writes that they missed, without any client reads.</summary>
 public sealed class RepairTests
 {
     private static readonly MissedWritesRun Missed = new();

@@ -5,7 +5,7 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Tests.Rows;
 
-/// <summary>Partitions of several rows: deletions of rows, ranges and partitions, and scans with LIMIT and pages, in whole clusters under faults.</summary>
+/// <summary>Tests row, range and partition deletions, and scans with LIMIT and paging, in clusters under faults.</summary>
 public sealed class RowTests
 {
     private const string Misses = "misses";
@@ -38,7 +38,7 @@ public sealed class RowTests
     [Fact]
     public void A_short_read_that_is_not_continued_is_found()
     {
-        // Replicas stop at different rows if they have missed different deletions, which hints and read repair would soon mend.
+        // Replicas stop at different rows if they missed different deletions. Hints and read repair would soon fix that, so both are off.
         var run = Faulty with
         {
             Workload = new() { ReadRepair = "NONE", Partitions = 1, DeleteShare = 0.2, ScanShare = 0.6, PageSizeMax = 3 },

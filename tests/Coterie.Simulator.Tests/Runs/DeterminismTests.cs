@@ -2,7 +2,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Runs;
 
-/// <summary>The long tier runs seed 1 of every test twice. These workloads do so in the other tiers.</summary>
+/// <summary>The long tier checks determinism by running seed 1 of every test twice. These tests check it in the other tiers.</summary>
 public sealed class DeterminismTests
 {
     [Theory]

@@ -3,13 +3,13 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Runs;
 
-/// <summary>What a test expects of the seeds of a run.</summary>
+/// <summary>Assertions that run a simulation over several seeds.</summary>
 internal static class Expectations
 {
-    /// <summary>No seed may find anything wrong, and all seeds together must meet each of the situations.</summary>
-    /// <param name="run">What each seed does.</param>
-    /// <param name="seeds">How many run in the long tier.</param>
-    /// <param name="situations">Names of probes. Fewer seeds cannot be expected to meet them, so they are checked only when all have run. In the long tier all must run.</param>
+    /// <summary>Asserts that no seed finds a violation, and that the seeds together hit every listed probe.</summary>
+    /// <param name="run">The simulation to run for each seed.</param>
+    /// <param name="seeds">The number of seeds in the long tier.</param>
+    /// <param name="situations">Probe names. They are checked only if all seeds ran, which the long tier requires.</param>
     public static void MustHold(this ClusterRun run, int seeds, params string[] situations)
     {
         var campaign = new Campaign();
@@ -27,7 +27,7 @@ internal static class Expectations
         }
     }
 
-    /// <summary>Runs seeds without faults, in which every request succeeds.</summary>
+    /// <summary>Asserts that every request succeeds in each seed of a run without faults.</summary>
     public static void MustSucceed(this ClusterRun run, int seeds, int requestsMin) => Seeds.Run(seeds, seed =>
     {
         var report = run.Run(seed);
@@ -37,11 +37,11 @@ internal static class Expectations
         return report.Simulation;
     });
 
-    /// <summary>A seed must find something wrong, and must be clean without the mistake. In the long tier, so must all seeds before it.</summary>
+    /// <summary>Asserts that a seed finds the mistake and passes without it. In the long tier, all earlier seeds must pass too.</summary>
     /// <param name="mistaken">The run with the mistake.</param>
     /// <param name="asItShouldBe">The same run without the mistake.</param>
-    /// <param name="seedsMax">Within so many it must be found.</param>
-    /// <param name="because">One of these must be in what is said to be wrong.</param>
+    /// <param name="seedsMax">The number of seeds within which the mistake must be found.</param>
+    /// <param name="because">The violation's text must contain one of these.</param>
     public static void MustBeFound(this ClusterRun mistaken, ClusterRun asItShouldBe, int seedsMax, params string[] because)
     {
         string? wrong = null;

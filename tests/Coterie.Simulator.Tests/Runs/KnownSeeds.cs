@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Coterie.Simulator.Tests.Runs;
 
 /// <summary>
-/// The seed that last found each planted mistake, in <c>known-seeds.txt</c>. A change to the product's timing can outdate one. Its test then searches, which takes
-/// longer but does not fail. <c>COTERIE_REWRITE=1</c> records the seeds that are found.
+/// Remembers in <c>known-seeds.txt</c> the seed that last found each planted mistake. If a timing change makes a seed stale, its test
+/// searches for another, which is slower but does not fail. <c>COTERIE_REWRITE=1</c> records the seeds found.
 /// </summary>
 internal static class KnownSeeds
 {
@@ -13,7 +13,7 @@ internal static class KnownSeeds
 
     private static string Test => TestContext.Current.Test!.TestDisplayName["Coterie.Simulator.Tests.".Length..];
 
-    /// <summary>The first of the seeds 1 to <paramref name="count"/> that finds the current test's mistake, beginning with the known one; or null.</summary>
+    /// <summary>Returns the first seed that finds the current test's mistake, trying the known seed first. Null if none does.</summary>
     public static ulong? Find(int count, Func<ulong, bool> finds)
     {
         var known = Read();

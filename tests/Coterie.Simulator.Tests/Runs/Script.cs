@@ -23,7 +23,7 @@ internal sealed class Script
 
     public SimulatedCluster Cluster { get; }
 
-    /// <summary>By the client's clock.</summary>
+    /// <summary>The current time on the client's clock.</summary>
     public DateTimeOffset Now => _client.Time.GetUtcNow();
 
     public static void Run(SimulatedClusterOptions options, Action<Script> steps) => Seeds.Run(3, seed =>
@@ -43,10 +43,10 @@ internal sealed class Script
         return answer;
     }
 
-    /// <summary>At QUORUM.</summary>
+    /// <summary>Runs the statements at QUORUM and asserts that each succeeds.</summary>
     public void Must(params string[] statements) => Array.ForEach(statements, statement => Must(new CqlRequest(statement, RegisterWorkloadOptions.Quorum)));
 
-    /// <summary>The first column of each row, which has 8 bytes.</summary>
+    /// <summary>Runs a SELECT and returns the first column of each row as a 64-bit integer.</summary>
     public List<long> Longs(string select, ushort level = RegisterWorkloadOptions.Quorum) =>
         [.. Must(new CqlRequest(select, level)).Rows.Select(static row => BinaryPrimitives.ReadInt64BigEndian(row[0]))];
 

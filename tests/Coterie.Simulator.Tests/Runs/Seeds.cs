@@ -4,9 +4,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Runs;
 
-/// <summary>
-/// Runs a test's simulation with seed 1, or in the long tier with all its seeds, on as many threads as there are cores. A seed that fails gives the command that repeats it.
-/// </summary>
+/// <summary>Runs seed 1, or all seeds in the long tier, on one thread per core. A failure prints the command that repeats it.</summary>
 /// <remarks>
 /// <c>COTERIE_SEED</c> runs that seed alone, twice. <c>COTERIE_SEEDS</c> gives another count, or a range (<c>1001-2000</c>), and <c>COTERIE_SEED_THREADS</c> the number of threads.
 /// The thread pool is shared: if work escapes to it, every simulation that runs at that time fails.
@@ -16,7 +14,7 @@ internal static class Seeds
     private static readonly ulong? Single = Variable("COTERIE_SEED") is { } seed ? Parse(seed) : null;
 
     /// <param name="count">The number of seeds in the long tier.</param>
-    /// <param name="run">Makes the simulation of a seed and runs it to its end; throws if something is wrong. Called on several threads.</param>
+    /// <param name="run">Creates and runs the simulation for a seed, and throws on a violation. Called on several threads.</param>
     /// <param name="twice">Runs every seed twice, and compares the traces. Otherwise only the long tier does that, with one seed in twenty.</param>
     /// <returns>Whether the seeds 1 to <paramref name="count"/> all ran.</returns>
     public static bool Run(int count, Func<ulong, Simulation> run, bool twice = false)

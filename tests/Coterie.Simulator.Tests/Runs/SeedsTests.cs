@@ -12,7 +12,9 @@ public sealed class SeedsTests
     {
         var failure = Assert.Throws<FailException>(() => Seeds.Run(1, static _ => throw new InvalidOperationException("no quorum")));
         Assert.Contains("COTERIE_SEED=", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("dotnet run --configuration Release --project tests/Coterie.Simulator.Tests -- -method \"*A_seed_that_fails_says_the_command_that_repeats_it\"", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "dotnet run --configuration Release --project tests/Coterie.Simulator.Tests -- -method \"*A_seed_that_fails_says_the_command_that_repeats_it\"",
+            failure.Message, StringComparison.Ordinal);
         Assert.Contains("no quorum", failure.Message, StringComparison.Ordinal);
     }
 
@@ -51,7 +53,7 @@ public sealed class SeedsTests
         Assert.Equal(expected[^1], found);
     }
 
-    /// <summary>A process that waits again and again; if asked to, once a little longer, after a while.</summary>
+    /// <summary>Simulates a process that sleeps in a loop. If <paramref name="hesitates"/> is set, one late sleep is longer.</summary>
     private static Simulator.Kernel.Simulation Ticking(ulong seed, bool hesitates)
     {
         var simulation = new Simulator.Kernel.Simulation(seed);

@@ -1,9 +1,9 @@
 namespace Coterie.Simulator.Tests.Runs;
 
-/// <summary>Rare situations, by the names of their probes, without which a campaign has not tested what it says.</summary>
+/// <summary>Probe names of the rare situations that a campaign must reach to have tested what it claims.</summary>
 internal static class Situations
 {
-    /// <summary>What faults and their consequences must have brought about in a cluster that is written to and read from.</summary>
+    /// <summary>The situations that faults must cause in a cluster under read and write load.</summary>
     public static string[] OfFaults { get; } =
     [
         "crash lost unsynced batches",

@@ -4,8 +4,8 @@ using Coterie.Simulator.Scenarios;
 namespace Coterie.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// Every file beside this one, replayed: it must come out as it is recorded. <c>COTERIE_REWRITE=1</c> writes it anew instead; whoever does that explains the
-/// difference.
+/// Replays every scenario file in this directory and compares the output with the recording. <c>COTERIE_REWRITE=1</c> rewrites the files
+/// instead; if you use it, explain the difference.
 /// </summary>
 [Quick]
 public sealed class ScenarioTests

@@ -8,11 +8,11 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Schemas;
 
-/// <summary>One seed: one of three nodes is kept from the others, by a cut or by being down, while the schema changes; then it comes back.</summary>
-/// <param name="IsDown">Down, instead of cut off but running.</param>
+/// <summary>One of three nodes is partitioned or down while the schema changes, and must catch up when it returns.</summary>
+/// <param name="IsDown">True if the node is down, false if it is running but partitioned.</param>
 internal sealed record CutOffRun(bool IsDown) : ClusterRun
 {
-    // Decided within ten seconds or not at all.
+    // A schema change is decided within ten seconds or not at all.
     private static readonly TimeSpan RefusalLimit = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan WriteLimit = TimeSpan.FromSeconds(5);
 

@@ -5,7 +5,7 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Tests.Schemas;
 
-/// <summary>The metadata of whole clusters: one order of all changes, nothing acknowledged lost, whoever was away catches up.</summary>
+/// <summary>Tests cluster metadata: changes have one order, no acknowledged change is lost, and absent nodes catch up.</summary>
 public sealed class SchemaTests
 {
     private static readonly SchemaRun Faulty = new();

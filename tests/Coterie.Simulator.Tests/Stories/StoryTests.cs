@@ -5,7 +5,7 @@ using static Coterie.Simulator.Stories.Happening;
 
 namespace Coterie.Simulator.Tests.Stories;
 
-/// <summary>The runs that the console's Quorum page plays. <c>COTERIE_REWRITE=1</c> records them anew.</summary>
+/// <summary>Checks the recorded runs that the console's Quorum page plays. <c>COTERIE_REWRITE=1</c> re-records them.</summary>
 public sealed class StoryTests
 {
     private const string Head = "// Recorded from real nodes by StoryTests (COTERIE_REWRITE=1). The key is N, W, R; Story.cs explains the letters.\nconst quorumRuns = ";
@@ -29,7 +29,7 @@ public sealed class StoryTests
         Assert.All(Settings, one => Check(one.N, one.W, one.R, [.. recorded[$"{one.N}{one.W}{one.R}"].Select(Story.Parse)]));
     }
 
-    /// <summary>Times and luck may differ from the recordings; what happens may not.</summary>
+    /// <summary>Timing and random choices may differ from the recordings, but the same rules must hold.</summary>
     [Theory]
     [InlineData(3, 1, 1)]
     [InlineData(3, 2, 2)]
@@ -69,7 +69,7 @@ public sealed class StoryTests
         Assert.True(story.Has(up < r ? ReadRefused : story.Has(AskedCoffee) ? ReturnedCoffee : ReturnedTea));
         Assert.Equal(story.Copies(AskedTea).Where(_ => story.Has(AskedCoffee)).Order(), story.Copies(Repaired).Order());
 
-        // In the end each copy has turned into coffee, once; the killed one by its hint.
+        // Each replica ends up changing to "coffee" exactly once; the killed one through its hint.
         Assert.Equal(Enumerable.Range(1, n), story.Copies(Written, Repaired, Hinted).Order());
         Assert.Equal(story.Copies(Killed), story.Copies(Hinted));
         Assert.Equal(story.Copies(Repaired).Order(), story.Copies(WrittenAgain).Order());

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Simulator.Tests.Transport;
 
-/// <summary>The transport and the failure detector of one node, alone, on a simulated machine. Answers reads with their own body.</summary>
+/// <summary>A simulated node with only a transport and a failure detector. It echoes the body of each read request.</summary>
 internal sealed class TransportNode : IMetadataView, IEpochGate, IRequestHandler
 {
     public const int Nodes = 3;

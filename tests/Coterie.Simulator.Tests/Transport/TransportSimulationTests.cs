@@ -3,7 +3,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Tests.Transport;
 
-/// <summary>The real messenger and failure detector over the simulated network: what a request may count on, whatever the network does.</summary>
+/// <summary>Tests the guarantees of the real messenger and failure detector over a faulty simulated network.</summary>
 public sealed class TransportSimulationTests
 {
     private const int Seeds = 20;
