@@ -6,7 +6,7 @@ using Coterie.Storage.Memory;
 
 namespace Coterie.Campaigns.Tests;
 
-/// <summary>Real stores of processes that were killed: some hundreds of images of what they left; a campaign makes thousands.</summary>
+/// <summary>Checks a few hundred crash images of real stores whose writers were killed. A campaign checks thousands.</summary>
 public sealed class CrashImageTests
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class CrashImageTests
         var kinds = summary.GetProperty("kinds").EnumerateArray().ToDictionary(static kind => kind.GetProperty("kind").GetString()!);
         Assert.Equal(["CutOff", "Flipped", "Killed", "Torn"], kinds.Keys.Order(StringComparer.Ordinal));
 
-        // Flips that nothing notices would mean that nothing looks.
+        // If no bit flips were detected, nothing would be checking for corruption.
         Assert.True(kinds["Flipped"].GetProperty("refused").GetInt32() > 20, output.ToString());
     }
 

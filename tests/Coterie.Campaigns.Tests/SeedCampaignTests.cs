@@ -3,7 +3,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Campaigns.Tests;
 
-/// <summary>The command as it is run: what it says, and that it can say that something was found.</summary>
+/// <summary>Tests the campaign command end to end: its output, and that it can report a failure.</summary>
 public sealed class SeedCampaignTests
 {
     [Fact]
@@ -21,7 +21,7 @@ public sealed class SeedCampaignTests
         Assert.Empty(summary.GetProperty("failures").EnumerateArray());
     }
 
-    /// <summary>The pipeline's own canary: if this run passes, nothing that the campaign says means anything.</summary>
+    /// <summary>The canary has a planted bug. If a campaign does not find it, no other result of a campaign can be trusted.</summary>
     [Fact]
     [Integration]
     public void The_canary_is_found_and_the_command_that_repeats_it_finds_it_again()
@@ -30,7 +30,7 @@ public sealed class SeedCampaignTests
         Assert.Equal(1, status);
         var failure = summary.GetProperty("failures").EnumerateArray().First();
 
-        // A disk that says too early that it has kept something: a read misses it, or a replica never hears of it. Which is noticed first changes with the product.
+        // The canary's disk acknowledges too early, so a read or a replica misses a write. Which shows first depends on the product.
         var what = failure.GetProperty("what").GetString()!;
         Assert.True(what.Contains("which had taken effect before", StringComparison.Ordinal) || what.Contains("replicas differ", StringComparison.Ordinal), what);
         var again = failure.GetProperty("again").GetString()!.Split(' ');
@@ -44,7 +44,7 @@ public sealed class SeedCampaignTests
     [Integration]
     public void A_failure_is_told_in_words_with_the_command_that_repeats_it()
     {
-        // Which seed finds it is not for this test to say: that changes with the product.
+        // Do not hard-code the failing seed: it changes with the product code.
         var (_, summary) = Run("--workload", RunCatalog.Canary, "--seeds", "1-10", "--json", "--parallel", "2");
         var seed = summary.GetProperty("failures").EnumerateArray().First().GetProperty("again").GetString()!.Split(' ')[^1];
         var (output, progress) = (new StringWriter(), new StringWriter());

@@ -3,7 +3,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Campaigns;
 
-/// <summary>What a campaign is to do, as the command line says it.</summary>
+/// <summary>The command-line options of a campaign.</summary>
 internal sealed record CampaignOptions
 {
     public const string All = "all";
@@ -28,17 +28,17 @@ internal sealed record CampaignOptions
 
     public ulong LastSeed { get; init; } = 100;
 
-    /// <summary>Null: no limit.</summary>
+    /// <summary>Null if there is no time limit.</summary>
     public TimeSpan? TimeLimit { get; init; }
 
     public int Parallel { get; init; } = Environment.ProcessorCount;
 
-    /// <summary>0: none, but seeds.</summary>
+    /// <summary>The number of crash images to check, or 0 to run seeds instead.</summary>
     public int CrashImages { get; init; }
 
     public bool IsJson { get; init; }
 
-    /// <returns>Null if it cannot be done, or need not; then <paramref name="problem"/> says why.</returns>
+    /// <returns>Null for invalid arguments or --help; <paramref name="problem"/> then holds the text to print.</returns>
     public static CampaignOptions? Parse(IReadOnlyList<string> arguments, out string problem)
     {
         problem = "";

@@ -5,7 +5,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Campaigns;
 
-/// <summary>Runs every seed of every workload, goes on after a failure, and sums up: what was done, what was met, what was found and how to run it again.</summary>
+/// <summary>Runs all seeds of all workloads, even after failures, and prints totals and the command that repeats each failure.</summary>
 internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, TextWriter progress)
 {
     private const int FailuresShown = 20;
@@ -42,7 +42,7 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
         while (Interlocked.Increment(ref _next) is var turn && turn < SeedsEach * options.Workloads.Count
             && (options.TimeLimit is not { } limit || _campaign.Real < limit))
         {
-            // Seed by seed through all workloads, so that a campaign that is ended early has met them all.
+            // Run all workloads for one seed before the next seed, so that a campaign that stops early has covered them all.
             var workload = options.Workloads[(int)(turn % options.Workloads.Count)];
             var seed = options.FirstSeed + (ulong)(turn / options.Workloads.Count);
             var what = SeedRuns.Check(seed, SeedsEach == 1 || SeedRuns.IsDoubled(seed), RunOne);
@@ -109,7 +109,10 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
         var lines = new List<string>
         {
             string.Create(CultureInfo.InvariantCulture, $"runs                 {summary.Runs} of {summary.Workloads.Count} workloads"),
-            string.Create(CultureInfo.InvariantCulture, $"virtual hours        {summary.VirtualHours} in {summary.RealSeconds} s, {summary.CpuSeconds} s of processor time: {summary.TimesRealTime} times real time on one core"),
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"virtual hours        {summary.VirtualHours} in {summary.RealSeconds} s, {summary.CpuSeconds} s of processor time: "
+                + $"{summary.TimesRealTime} times real time on one core"),
             string.Create(CultureInfo.InvariantCulture, $"operations checked   {summary.Operations}"),
             string.Create(CultureInfo.InvariantCulture, $"faults and repairs   {summary.Faults}, {summary.FaultsMedian} in a run (median)"),
             $"                     {string.Join(", ", summary.FaultsByKind.Select(static kind => $"{kind.Key} {kind.Value}"))}",
@@ -126,7 +129,7 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
     }
 }
 
-/// <param name="CpuSeconds">Of all threads together.</param>
+/// <param name="CpuSeconds">The CPU time of all threads together.</param>
 internal sealed record CampaignSummary(
     IReadOnlyList<string> Workloads,
     int Runs,

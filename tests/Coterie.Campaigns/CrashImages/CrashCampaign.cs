@@ -6,19 +6,19 @@ using Coterie.Storage.Rocks;
 namespace Coterie.Campaigns.CrashImages;
 
 /// <summary>
-/// Kills real writers, makes many images of what each left, opens every one and checks it: every acknowledged batch is there, whole, and nothing half, or
-/// the store is refused and the damaged file is named. Never silently less.
+/// Kills real writer processes, makes many crash images of each store, and checks them. Either every acknowledged batch is present and no
+/// batch is partial, or the store is rejected and the damaged file is named. Data is never lost silently.
 /// </summary>
-/// <param name="options">How many images, and from which seed on.</param>
-/// <param name="output">Who is told the summary.</param>
-/// <param name="progress">Who is told how far it is.</param>
-/// <param name="scrub">Reads an open store again whole, and throws if it finds it damaged; null: the store's own.</param>
-/// <param name="place">Where images are made, and those that are wrong are left; null: a new directory.</param>
+/// <param name="options">The number of images and the first seed.</param>
+/// <param name="output">Receives the summary.</param>
+/// <param name="progress">Receives progress reports.</param>
+/// <param name="scrub">Rereads a whole open store and throws if it is damaged. Null for the store's own scrub.</param>
+/// <param name="place">The directory for the images, where failed ones are kept. Null for a new directory.</param>
 internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, TextWriter progress, Action<RocksEngine>? scrub = null, string? place = null)
 {
     private const int ImagesOfOne = 50;
 
-    /// <summary>A file system in memory, where there is one.</summary>
+    /// <summary>An in-memory file system, used if it exists.</summary>
     private const string Memory = "/dev/shm";
 
     /// <summary>Faster than any disk.</summary>
@@ -62,8 +62,8 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
     }
 
     /// <summary>
-    /// What a killed process has written is there, synced or not, on any file system: only power takes what was not synced, and that is what the images are
-    /// made for. So it need not be a disk, and nobody waits for one.
+    /// Creates the directory for the images, in memory if possible. No disk is needed: a killed process's writes survive on any file
+    /// system, synced or not. Only power loss drops unsynced data, and the images simulate that.
     /// </summary>
     private static string MakeRoot()
     {
@@ -137,7 +137,9 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
     private static string Text(CrashSummary summary) => string.Join(
         '\n',
         [
-            string.Create(CultureInfo.InvariantCulture, $"images      {summary.Images} of {summary.Killed} killed processes, {summary.AcknowledgedBatches} acknowledged batches, in {summary.RealSeconds} s"),
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"images      {summary.Images} of {summary.Killed} killed processes, {summary.AcknowledgedBatches} acknowledged batches, in {summary.RealSeconds} s"),
             .. summary.Kinds.Select(static kind => string.Create(CultureInfo.InvariantCulture, $"{kind.Kind,-11} {kind.Images}, of which {kind.Refused} were refused by name")),
             $"failures    {summary.Failures.Count}",
             .. summary.Failures,

@@ -10,27 +10,27 @@ namespace Coterie.Campaigns.CrashImages;
 /// <summary>How an image differs from what the killed process left.</summary>
 internal enum ImageKind : byte
 {
-    /// <summary>Not at all.</summary>
+    /// <summary>The files are unchanged.</summary>
     Killed,
 
-    /// <summary>The log ends somewhere behind what had been synced when a batch was acknowledged: power was lost just after that.</summary>
+    /// <summary>The log is truncated after the synced end of an acknowledged batch, as if power failed just then.</summary>
     CutOff,
 
-    /// <summary>The same, and in place of what is lost there is something else.</summary>
+    /// <summary>Like CutOff, but zeros or random bytes take the place of the lost data.</summary>
     Torn,
 
-    /// <summary>One byte of one file is another.</summary>
+    /// <summary>One bit of one file is flipped.</summary>
     Flipped,
 }
 
-/// <param name="Refusal">Why it was refused; null: it was opened and read.</param>
-/// <param name="Wrong">What is wrong, or null.</param>
+/// <param name="Refusal">Why the store was rejected as corrupt, or null if it was opened and read.</param>
+/// <param name="Wrong">A description of the violation, or null if there is none.</param>
 internal sealed record ImageResult(ImageKind Kind, string Change, string? Refusal, string? Wrong);
 
-/// <summary>One image: a copy of a killed store, in which table files, which never change, are hard links; changed, opened and checked.</summary>
-/// <param name="original">What it is made of.</param>
-/// <param name="directory">Where.</param>
-/// <param name="scrub">Reads an open store again whole, and throws if it finds it damaged.</param>
+/// <summary>A copy of a killed store that is modified, opened and checked. Its immutable table files are hard links.</summary>
+/// <param name="original">The store to copy.</param>
+/// <param name="directory">The directory of the copy.</param>
+/// <param name="scrub">Rereads a whole open store and throws if it is damaged.</param>
 internal sealed partial class CrashImage(KilledStore original, string directory, Action<RocksEngine> scrub)
 {
     private readonly string _store = CrashWriter.Options(directory).Path;
@@ -63,9 +63,9 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         }
     }
 
-    /// <summary>Reads it whole. What a read meets the scrub must meet too, so that it is met before it is read.</summary>
-    /// <returns>What is wrong, or null.</returns>
-    /// <exception cref="StorageCorruptException">The store refuses to read something, and the scrub says so.</exception>
+    /// <summary>Reads the whole store. The scrub must detect any corruption that a read does, so that it can find it first.</summary>
+    /// <returns>A description of the violation, or null if there is none.</returns>
+    /// <exception cref="StorageCorruptException">A read found corruption, and so did the scrub.</exception>
     private string? CheckOpen(RocksEngine engine, int acknowledged)
     {
         try
@@ -79,7 +79,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         }
     }
 
-    /// <summary>The file that was changed, or one that depends on it (of a manifest, the table that it is about).</summary>
+    /// <summary>True if the message names the changed file or one that depends on it, such as a table in a manifest.</summary>
     private static bool IsNamed(string message, string file) =>
         message.Contains(file, StringComparison.Ordinal) || message.Contains(".sst", StringComparison.Ordinal) || message.Contains("MANIFEST", StringComparison.Ordinal)
         || message.Contains("CURRENT", StringComparison.Ordinal) || message.Contains(".log", StringComparison.Ordinal);
@@ -106,7 +106,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         var newest = Directory.EnumerateFiles(_store, "*.log").Max(StringComparer.Ordinal)!;
         var name = Path.GetFileName(newest);
 
-        // Of the batches that were acknowledged into this log any may be taken for the last; if there is none, the whole log may go.
+        // Treat any batch acknowledged in this log as the last one. If there is none, the whole log may be lost.
         var inLog = original.Acknowledged.Where(one => one.Log == name).ToList();
         var last = inLog.Count == 0 ? null : inLog[random.Next(inLog.Count)];
         var acknowledged = last?.Number ?? original.Acknowledged[^1].Number;
@@ -116,7 +116,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         log.SetLength(end);
         if (tear)
         {
-            // Zeros, as of pages that were allocated and not written, or whatever was on the disk there.
+            // Write zeros (pages that were allocated but not written) or random bytes (old disk contents).
             var other = new byte[Math.Min(lost - end, random.Next(1, 8 * 1024))];
             if (random.Next(2) == 0)
             {
@@ -132,7 +132,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
 
     private (string Change, string File, int Acknowledged) Flip(Random random)
     {
-        // A kind of file first, so that the many table files do not crowd out the others.
+        // Pick the kind of file first, so that the many table files do not crowd out the others.
         var kinds = Directory.EnumerateFiles(_store).Where(static file => new FileInfo(file).Length > 0).GroupBy(KindOf).OrderBy(static kind => kind.Key, StringComparer.Ordinal).ToList();
         var files = kinds[random.Next(kinds.Count)].Order(StringComparer.Ordinal).ToList();
         var file = files[random.Next(files.Count)];
@@ -140,7 +140,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         var at = random.Next(bytes.Length);
         bytes[at] ^= (byte)(1 << random.Next(8));
 
-        // A link leads to the original, which must stay as it is.
+        // Delete first: the file may be a hard link to the original, which must not change.
         File.Delete(file);
         File.WriteAllBytes(file, bytes);
         return ($"{Path.GetFileName(file)} has another byte at {at} of {bytes.Length}", Path.GetFileName(file), original.Acknowledged[^1].Number);

@@ -8,8 +8,8 @@ using Coterie.Storage;
 namespace Coterie.Campaigns.CrashImages;
 
 /// <summary>
-/// What the batches with the numbers from 0 on do to a store, and what must be there after any of them: exactly the batches up to some number, each
-/// whole, and none behind it. Every operation of the contract is in it.
+/// Generates numbered batches that use every operation of the storage contract, and checks a store against them. The store must hold
+/// exactly the batches from 0 up to some number, each one complete.
 /// </summary>
 internal sealed class CrashModel(int seed)
 {
@@ -46,10 +46,10 @@ internal sealed class CrashModel(int seed)
         }
     }
 
-    /// <param name="store">What was opened.</param>
-    /// <param name="acknowledged">The last batch that was acknowledged; -1: none.</param>
-    /// <returns>What is wrong, or null.</returns>
-    /// <exception cref="StorageCorruptException">The store refuses to read something.</exception>
+    /// <param name="store">The reopened store.</param>
+    /// <param name="acknowledged">The number of the last acknowledged batch, or -1 if there is none.</param>
+    /// <returns>A description of the violation, or null if there is none.</returns>
+    /// <exception cref="StorageCorruptException">The store detected corruption during a read.</exception>
     public string? Check(IStorageEngine store, int acknowledged)
     {
         var found = new ArrayBufferWriter<byte>();
@@ -127,7 +127,7 @@ internal sealed class CrashModel(int seed)
         return value;
     }
 
-    // Made anew wherever it is needed: the writer and the checker are different processes.
+    // Seeded anew for each value, because the writer and the checker are different processes.
     private Random Draws(int number, int row) => new(HashOf(seed, number, row));
 
     private static int HashOf(int seed, int number, int row) => unchecked((((seed * 1_000_003) + number) * 31) + row);

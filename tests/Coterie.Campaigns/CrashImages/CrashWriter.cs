@@ -7,17 +7,17 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coterie.Campaigns.CrashImages;
 
 /// <summary>
-/// The process that is killed: writes batch after batch into a real store, and says of each, once it is acknowledged, its number and how long the
-/// log was then: what lies behind that was not acknowledged.
+/// The process that gets killed. It writes batches to a real store and, after each acknowledgement, prints the batch number and the log's
+/// length. Log bytes beyond that length were not yet acknowledged.
 /// </summary>
 internal static class CrashWriter
 {
     public const string Argument = "--crash-writer";
 
-    /// <summary>Said once the last of so many batches is sealed: from then on any damage to them can be told.</summary>
+    /// <summary>Printed once the last batch is sealed. From then on, any damage to the batches is detectable.</summary>
     public const string Sealed = "sealed";
 
-    /// <summary>Small, so that memory is written out, and files are merged, every few dozen batches.</summary>
+    /// <summary>Uses small buffers, so that flushes and compactions happen every few dozen batches.</summary>
     public static RocksOptions Options(string directory) => new()
     {
         Path = Path.Combine(directory, "store"),
@@ -28,10 +28,10 @@ internal static class CrashWriter
         ReadThreads = 1,
     };
 
-    /// <param name="directory">Where the store is made.</param>
-    /// <param name="seed">What the batches are drawn from.</param>
-    /// <param name="count">Stops after so many, and then waits to be killed.</param>
-    /// <param name="output">Who is told.</param>
+    /// <param name="directory">The directory in which to create the store.</param>
+    /// <param name="seed">The seed from which the batches are generated.</param>
+    /// <param name="count">The number of batches to write before waiting to be killed.</param>
+    /// <param name="output">Receives one line per acknowledged batch.</param>
     public static async Task RunAsync(string directory, int seed, int count, TextWriter output)
     {
         var options = Options(directory);

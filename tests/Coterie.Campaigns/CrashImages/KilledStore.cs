@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Coterie.Campaigns.CrashImages;
 
-/// <summary>What a killed writer left on the disk, and what it had said before: the original of many images.</summary>
+/// <summary>The files and printed acknowledgements of a killed writer. Many crash images are made from each.</summary>
 internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Acknowledgement> acknowledged, bool isSealed)
 {
     private const int BatchesMin = 20;
@@ -17,14 +17,14 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
 
     public CrashModel Model { get; } = new(seed);
 
-    /// <summary>In order; never empty.</summary>
+    /// <summary>The acknowledged batches, in order. Never empty.</summary>
     public IReadOnlyList<Acknowledgement> Acknowledged { get; } = acknowledged;
 
-    /// <summary>It had stopped writing and said that the last batch was sealed; otherwise it was killed while it wrote.</summary>
+    /// <summary>True if the writer had finished and sealed its last batch; false if it was killed while writing.</summary>
     public bool IsSealed { get; } = isSealed;
 
     /// <summary>Starts a writer in the directory and kills it (SIGKILL), at a random moment or once it has sealed what it wrote.</summary>
-    /// <exception cref="InvalidOperationException">The writer ended by itself, or said nothing.</exception>
+    /// <exception cref="InvalidOperationException">The writer exited by itself or did not report the seal.</exception>
     public static async Task<KilledStore> MakeAsync(string directory, int seed, bool isSealed, Random random)
     {
         System.IO.Directory.CreateDirectory(directory);
@@ -56,7 +56,7 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
             process.Kill();
         }
 
-        // What it had said and nobody had read was acknowledged too; a line without its end was not said.
+        // Unread output lines are acknowledgements too. An incomplete last line does not count.
         var rest = await process.StandardOutput.ReadToEndAsync(limit.Token);
         acknowledged.AddRange(rest[..(rest.LastIndexOf('\n') + 1)].Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Acknowledgement.Parse));
         await process.WaitForExitAsync(limit.Token);
@@ -66,7 +66,7 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
     }
 }
 
-/// <summary>A batch that was acknowledged, and the log as it was then.</summary>
+/// <summary>An acknowledged batch, with the name and length of the log at that time.</summary>
 internal sealed record Acknowledgement(int Number, string Log, long LogBytes)
 {
     public static Acknowledgement Parse(string line)
