@@ -1,5 +1,5 @@
 using System.Globalization;
-using Coterie.Processes.Fixtures;
+using Coterie.Cluster.Transport;
 
 namespace Coterie.Bench;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Processes.Fixtures;
+using Coterie.Cluster.Transport;
 using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;

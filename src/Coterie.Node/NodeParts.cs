@@ -5,7 +5,6 @@ using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Tracing;
-using Coterie.Server.Dynamo.Items;
 using Coterie.Storage;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coterie.Model.Formats;
 
 namespace Coterie.Protocol;
 

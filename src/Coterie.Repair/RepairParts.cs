@@ -1,9 +1,4 @@
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
-using Coterie.Cluster.Ring;
-using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Repair;

@@ -12,7 +12,6 @@ using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
-using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;

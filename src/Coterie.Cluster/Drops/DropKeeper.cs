@@ -1,8 +1,6 @@
-using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;

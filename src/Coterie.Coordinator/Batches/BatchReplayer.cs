@@ -1,6 +1,4 @@
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;

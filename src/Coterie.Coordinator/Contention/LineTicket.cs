@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Model;
-using Coterie.Model.Formats;
 using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Contention;

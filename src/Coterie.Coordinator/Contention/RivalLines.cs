@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
 using Coterie.Model.Reads;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads.Ranking;
@@ -8,9 +7,7 @@ using Coterie.Coordinator.Writes;
 using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Counters;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
-using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator.Counters;

@@ -1,6 +1,4 @@
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Batches;
 using Coterie.Model;

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model;

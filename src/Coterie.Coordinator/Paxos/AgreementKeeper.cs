@@ -1,15 +1,11 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Time;
-using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Paxos;
 

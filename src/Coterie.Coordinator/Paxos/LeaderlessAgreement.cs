@@ -1,13 +1,8 @@
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
-using Coterie.Cluster.Ring;
-using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
-using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.Paxos;
 

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
-using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;

@@ -51,15 +51,14 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     private async Task<ConditionalOutcome> WriteAsync(ConditionalRequest request, ReplicaSet members, Epoch placed)
     {
         var began = _cluster.Time.GetTimestamp();
-        var form = _cluster.Maps.Metadata.DigestForm;
-        var seen = request.ExpectsNothing ? Seen.Nothing(form) : null;
+        var seen = request.ExpectsNothing ? Seen.Nothing : null;
         var wasOvertaken = false;
         using var place = _lines.PlaceFor(request.Read, request.Read.Slices);
         while (true)
         {
             if (seen is null)
             {
-                (var result, seen) = await ReadAsync(members, placed, request.Read, form, request.Timeout - _cluster.Time.GetElapsedTime(began));
+                (var result, seen) = await ReadAsync(members, placed, request.Read, request.Timeout - _cluster.Time.GetElapsedTime(began));
                 if (seen is null)
                 {
                     return Ended(members, result);
@@ -91,7 +90,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
             }
 
             await (request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
-            var answer = await CompareAsync(members, request.Read, seen.Hash, form, mutation, request.Timeout - _cluster.Time.GetElapsedTime(began));
+            var answer = await CompareAsync(members, request.Read, seen.Hash, mutation, request.Timeout - _cluster.Time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
             {
                 return Ended(members, answer.Result);
@@ -103,12 +102,12 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 return Ended(members, RequestResult.Success) with { IsApplied = true };
             }
 
-            (seen, wasOvertaken) = (Seen.In(answer.Reply.Rows, form), !seen.IsGuessed);
+            (seen, wasOvertaken) = (Seen.In(answer.Reply.Rows), !seen.IsGuessed);
         }
     }
 
     /// <summary>What the leader has, as a linearizable read finds it.</summary>
-    private async Task<(RequestResult Result, Seen? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, DigestForm form, TimeSpan timeout)
+    private async Task<(RequestResult Result, Seen? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, TimeSpan timeout)
     {
         var began = _cluster.Time.GetTimestamp();
         while (true)
@@ -123,7 +122,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
             switch (status)
             {
                 case ReplyStatus.Ok:
-                    return (RequestResult.Success, Seen.In(response, form));
+                    return (RequestResult.Success, Seen.In(response));
                 case ReplyStatus.Moved:
                     return (RequestResult.Moved, null);
                 case ReplyStatus.Failed or ReplyStatus.Stale:
@@ -135,10 +134,10 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
         }
     }
 
-    private Task<LeaderAnswer> CompareAsync(ReplicaSet members, ReadCommand read, UInt128 expected, DigestForm form, ReadOnlyMemory<byte> mutation, TimeSpan timeout)
+    private Task<LeaderAnswer> CompareAsync(ReplicaSet members, ReadCommand read, UInt128 expected, ReadOnlyMemory<byte> mutation, TimeSpan timeout)
     {
         var body = new ArrayBufferWriter<byte>();
-        CompareAndSet.Write(body, read, expected, form, mutation.Span);
+        CompareAndSet.Write(body, read, expected, DigestForm.Meaning, mutation.Span);
         return _requests.WriteAsync(members, isConditional: true, body.WrittenSpan, timeout);
     }
 
@@ -151,15 +150,15 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     /// <summary>Rows, and what stands for them in a comparison.</summary>
     private sealed record Seen(IReadOnlyList<PartitionRows> Rows, UInt128 Hash, bool IsGuessed)
     {
-        public static Seen Nothing(DigestForm form) => new([], CompareAndSet.HashOfNothing(form), IsGuessed: true);
+        public static Seen Nothing { get; } = new([], CompareAndSet.HashOfNothing(DigestForm.Meaning), IsGuessed: true);
 
         /// <exception cref="MalformedDataException">Not a response.</exception>
         /// <exception cref="TooMuchToCompareException">It has only a part of what was to be read.</exception>
-        public static Seen In(ReadOnlyMemory<byte> response, DigestForm form)
+        public static Seen In(ReadOnlyMemory<byte> response)
         {
             var rows = ReadResponse.Decode(response);
             return rows.StoppedAfter is null
-                ? new Seen(rows.Partitions, ReadDigest.HashOf(response.Span, form), IsGuessed: false)
+                ? new Seen(rows.Partitions, ReadDigest.HashOf(response.Span, DigestForm.Meaning), IsGuessed: false)
                 : throw new TooMuchToCompareException();
         }
     }

@@ -6,7 +6,6 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
-using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;

@@ -1,6 +1,5 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.Reads;
 

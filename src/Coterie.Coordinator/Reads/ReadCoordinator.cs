@@ -1,11 +1,7 @@
 using System.Runtime.CompilerServices;
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
-using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads.Repair;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Reads;
 using Microsoft.Extensions.Logging;

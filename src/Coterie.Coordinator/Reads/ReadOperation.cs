@@ -36,7 +36,6 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
     private ReadContext _context;
     private ReadCommand? _command;
     private ReadMode _mode;
-    private DigestForm _form;
     private long _started;
     private long _slowAt;
     private int _references;
@@ -55,7 +54,6 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         _context = context;
         _command = command;
         _mode = mode;
-        _form = _owner.DigestForm;
         _started = _owner.Time.GetTimestamp();
         Fit(replicas.Count);
         var ranked = SnapshotLiveness(known);
@@ -186,7 +184,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         var brief = _mode is ReadMode.Digests or ReadMode.DigestsOfAll && _context is { Vote: null, WithDeletions: false } ? ReadRequestHead.Brief : 0;
         _dataRequest.WriteByte((byte)(ReadRequestHead.Data | brief));
         command.Encode(_dataRequest, isBrief: brief != 0);
-        _digestRequest.WriteByte((byte)(ReadRequestHead.Digest | withNewest | brief | (_form == DigestForm.Meaning ? ReadRequestHead.ByMeaning : 0)));
+        _digestRequest.WriteByte((byte)(ReadRequestHead.Digest | withNewest | brief | ReadRequestHead.ByMeaning));
         _digestRequest.Write(_dataRequest.Span[1..]);
     }
 
@@ -212,7 +210,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
 
         try
         {
-            var hash = !isData ? ReadDigest.Decode(body).Hash : _core.ComparesAnswers ? ReadDigest.HashOf(ReadReply.ResponseOf(body), _form) : default;
+            var hash = !isData ? ReadDigest.Decode(body).Hash : _core.ComparesAnswers ? ReadDigest.HashOf(ReadReply.ResponseOf(body), DigestForm.Meaning) : default;
             _context.Vote?.Answered(_replicas.Nodes[slot], elapsed, isData, body.ToArray());
             if (isData && !_answered)
             {

@@ -1,13 +1,10 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads.Ranking;
-using Coterie.Model.Ids;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Reads;
@@ -39,9 +36,6 @@ internal sealed class ReadRoundSender : IDisposable
     public ILiveness Liveness { get; }
 
     public TimeProvider Time { get; }
-
-    /// <summary>What the digests of a read that begins now stand for.</summary>
-    public DigestForm DigestForm => _cluster.Metadata.Current.DigestForm;
 
     public CoordinatorCounters Counters { get; }
 

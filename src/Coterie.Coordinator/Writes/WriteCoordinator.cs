@@ -5,7 +5,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Model;
-using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Pooling;
 

@@ -1,7 +1,6 @@
 using Coterie.Host.Admin;
 using Coterie.Model;
 using Coterie.Node;
-using Coterie.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Access;

@@ -10,7 +10,6 @@ using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
 using Coterie.Model.Ids;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Storage;
 
 namespace Coterie.Host.Admin;

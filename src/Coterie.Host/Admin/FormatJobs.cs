@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Coterie.Model.Ids;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Storage;
 
 namespace Coterie.Host.Admin;

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Coterie.Node;
 using Coterie.Raft;
 using Coterie.Replica.RaftGroups;
-using Coterie.Server;
 
 namespace Coterie.Host.Admin;
 

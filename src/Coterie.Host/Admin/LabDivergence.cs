@@ -10,7 +10,6 @@ using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Node;
-using Coterie.Server;
 
 namespace Coterie.Host.Admin;
 

@@ -3,7 +3,6 @@ using Coterie.Cluster.Membership;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Node;
-using Coterie.Server;
 
 namespace Coterie.Host.Admin;
 

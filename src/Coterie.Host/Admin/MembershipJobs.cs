@@ -7,7 +7,6 @@ using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Node;
-using Coterie.Server;
 
 namespace Coterie.Host.Admin;
 

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Coterie.Node;
 using Coterie.Repair;
 using Coterie.Repair.Exchanges;
-using Coterie.Server;
 using Coterie.Storage.Merkle;
 
 namespace Coterie.Host.Admin;

@@ -6,7 +6,6 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Node;
 using Coterie.Protocol;
-using Coterie.Server;
 using Coterie.Server.Access;
 
 namespace Coterie.Host.Admin;

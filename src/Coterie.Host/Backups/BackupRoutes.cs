@@ -4,7 +4,6 @@ using Coterie.Host.Admin;
 using Coterie.Host.Admin.Peers;
 using Coterie.Model.Threading;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;
 

@@ -1,7 +1,6 @@
 using Coterie.Host.Admin;
 using Coterie.Model.Threading;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Backups;

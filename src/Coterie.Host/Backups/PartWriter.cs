@@ -1,7 +1,6 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Metadata;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;
 

@@ -7,7 +7,6 @@ using Coterie.Model.Schema;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;

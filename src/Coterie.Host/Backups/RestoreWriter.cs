@@ -9,7 +9,6 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Node;
-using Coterie.Server;
 
 namespace Coterie.Host.Backups;
 

@@ -6,7 +6,6 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Signing;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Dynamo;
 using Microsoft.AspNetCore.Http;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Storage.Files;
 using Coterie.Storage.Writer;
 

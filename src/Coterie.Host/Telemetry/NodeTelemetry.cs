@@ -2,7 +2,6 @@ using System.Reflection;
 using Coterie.Host.Admin;
 using Coterie.Host.Configuration;
 using Coterie.Node;
-using Coterie.Server;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Coterie.Host.Admin;
 using Coterie.Node;
-using Coterie.Server;
 using Trace = Coterie.Server.Cql.Tracing.Trace;
 
 namespace Coterie.Host.Telemetry;

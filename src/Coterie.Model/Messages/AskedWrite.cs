@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model.Formats;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;

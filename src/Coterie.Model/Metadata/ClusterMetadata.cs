@@ -46,7 +46,7 @@ public sealed record ClusterMetadata
     }
     = ImmutableSortedDictionary.Create<string, KeyspaceSchema>(StringComparer.Ordinal);
 
-    /// <summary>Restorable dropped keyspaces by dropped name (<see cref="Drops.DroppedNames"/>). Empty before format level 7.</summary>
+    /// <summary>Restorable dropped keyspaces by dropped name (<see cref="Metadata.Drops.DroppedNames"/>). Empty before format level 7.</summary>
     public ImmutableSortedDictionary<string, KeyspaceSchema> DroppedKeyspaces
     {
         get;

@@ -74,7 +74,7 @@ public sealed record KeyspaceSchema(
 
     private static ImmutableSortedDictionary<string, UserType> NoTypes { get; } = ImmutableSortedDictionary.Create<string, UserType>(StringComparer.Ordinal);
 
-    /// <summary>Dropped or truncated tables that can be restored, by their dropped names (<see cref="Drops.DroppedNames"/>).</summary>
+    /// <summary>Dropped or truncated tables that can be restored, by their dropped names (<see cref="Metadata.Drops.DroppedNames"/>).</summary>
     public ImmutableSortedDictionary<string, DroppedTable> Dropped { get; init; } = NothingDropped;
 
     /// <summary>The drop time of a keyspace in <see cref="Metadata.ClusterMetadata.DroppedKeyspaces"/>.</summary>

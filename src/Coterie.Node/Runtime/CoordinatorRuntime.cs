@@ -8,7 +8,6 @@ using Coterie.Coordinator.RaftGroups;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Time;
-using Coterie.Server;
 
 namespace Coterie.Node.Runtime;
 

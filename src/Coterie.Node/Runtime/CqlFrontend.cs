@@ -1,4 +1,3 @@
-using Coterie.Server;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Events;

@@ -3,7 +3,6 @@ using Coterie.Model;
 using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Time;
-using Coterie.Replica.Paxos;
 
 namespace Coterie.Replica.Deletes;
 

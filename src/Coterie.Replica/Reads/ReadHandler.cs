@@ -5,7 +5,6 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
-using Coterie.Replica.Indexes;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;

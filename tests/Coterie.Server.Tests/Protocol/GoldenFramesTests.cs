@@ -19,12 +19,12 @@ public sealed class GoldenFramesTests
 
     [Fact]
     public void Supported_names_compression_cql_and_protocol_versions() => Expect(
-        "84 00 0000 06 00000047" +
+        "84 00 0000 06 0000004D" +
         "0003" +
         "000B" + Ascii("COMPRESSION") + "0001 0003" + Ascii("lz4") +
         "000B" + Ascii("CQL_VERSION") + "0001 0005" + Ascii("3.4.6") +
-        "0011" + Ascii("PROTOCOL_VERSIONS") + "0001 0004" + Ascii("4/v4"),
-        Opcode.Supported, 0, f => SupportedMessage.Write(f));
+        "0011" + Ascii("PROTOCOL_VERSIONS") + "0002 0004" + Ascii("4/v4") + "0004" + Ascii("5/v5"),
+        Opcode.Supported, 0, SupportedMessage.Write);
 
     [Fact]
     public void A_void_result() => Expect("84 00 0001 08 00000004 00000001", Opcode.Result, 1, ResultMessages.WriteVoid);

@@ -1,6 +1,5 @@
 using Coterie.Coordinator;
 using Coterie.Dynamo.Tables;
-using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;

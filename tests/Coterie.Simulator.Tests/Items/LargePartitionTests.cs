@@ -1,7 +1,6 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo.Tables;
-using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 

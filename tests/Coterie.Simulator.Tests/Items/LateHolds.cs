@@ -1,6 +1,5 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
-using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 

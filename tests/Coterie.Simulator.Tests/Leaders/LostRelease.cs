@@ -1,7 +1,6 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Mutations;
-using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 

@@ -1,5 +1,4 @@
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Checkers;

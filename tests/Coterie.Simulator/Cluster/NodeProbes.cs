@@ -1,7 +1,6 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
 using Coterie.Node;
-using Coterie.Server;
 
 namespace Coterie.Simulator.Cluster;
 

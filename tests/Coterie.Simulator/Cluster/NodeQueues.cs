@@ -2,7 +2,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Model;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Cluster;

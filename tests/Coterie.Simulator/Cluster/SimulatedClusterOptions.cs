@@ -2,8 +2,6 @@ using Coterie.Coordinator;
 using Coterie.Model.Formats;
 using Coterie.Model.Rows;
 using Coterie.Node;
-using Coterie.Server;
-using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;

@@ -4,7 +4,6 @@ using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;
 using Coterie.Storage.Memory;

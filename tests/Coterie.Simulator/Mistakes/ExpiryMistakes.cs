@@ -4,7 +4,6 @@ using Coterie.Coordinator.Writes;
 using Coterie.Model.Items;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
-using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;

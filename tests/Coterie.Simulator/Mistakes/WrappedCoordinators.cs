@@ -6,7 +6,6 @@ using Coterie.Model.Items;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
-using Coterie.Server.Dynamo.Items;
 using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;

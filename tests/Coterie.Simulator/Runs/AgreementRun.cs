@@ -1,5 +1,4 @@
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;

@@ -1,5 +1,4 @@
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;

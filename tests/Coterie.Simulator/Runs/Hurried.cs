@@ -1,5 +1,4 @@
 using Coterie.Node;
-using Coterie.Server;
 
 namespace Coterie.Simulator.Runs;
 

@@ -1,7 +1,6 @@
 using Coterie.Model.Deletes;
 using Coterie.Model.Rows;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;

@@ -8,7 +8,6 @@ using Coterie.Model;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Server.Access;
 
 namespace Coterie.Host.Admin.AccessKeys;

@@ -6,7 +6,6 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Node;
-using Coterie.Server;
 using Coterie.Storage;
 
 namespace Coterie.Host.Admin.Drops;

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Coterie.Node;
-using Coterie.Server;
 
 namespace Coterie.Host.Admin.Partitions;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Coterie.Node;
 using Coterie.Replica.Outliers;
-using Coterie.Server;
 
 namespace Coterie.Host.Admin.Partitions;
 

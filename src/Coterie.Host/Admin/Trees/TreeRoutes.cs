@@ -6,7 +6,6 @@ using Coterie.Model.Schema;
 using Coterie.Node;
 using Coterie.Repair.Exchanges;
 using Coterie.Repair.Inspections;
-using Coterie.Server;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin.Trees;

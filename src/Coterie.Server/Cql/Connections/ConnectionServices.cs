@@ -1,4 +1,3 @@
-using Coterie.Protocol;
 using Coterie.Server.Cql.Execution;
 using Microsoft.Extensions.Logging;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
-using Coterie.Protocol;
 using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Events;

@@ -1,10 +1,8 @@
-using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Cql.Plans;
 using Coterie.Model;
 using Coterie.Model.Consistency;
-using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;

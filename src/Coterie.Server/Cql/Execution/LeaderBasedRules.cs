@@ -1,7 +1,6 @@
 using Coterie.Cql.Plans;
 using Coterie.Model;
 using Coterie.Model.Metadata;
-using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Protocol;
 

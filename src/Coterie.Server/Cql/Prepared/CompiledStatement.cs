@@ -2,7 +2,6 @@ using Coterie.Cql.Plans;
 using Coterie.Model.Consistency;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
-using Coterie.Protocol;
 using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Prepared;
