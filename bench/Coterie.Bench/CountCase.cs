@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
+using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 

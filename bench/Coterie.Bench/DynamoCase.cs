@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
-using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
+using Coterie.Processes.Fixtures;
 using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Coterie.Cluster.Transport;
+using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 

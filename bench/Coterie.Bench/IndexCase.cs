@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
+using Coterie.Processes.Fixtures;
 using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
+using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Coterie.Clients.Cql;
-using Coterie.Cluster.Transport;
+using Coterie.Processes.Fixtures;
 using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;
