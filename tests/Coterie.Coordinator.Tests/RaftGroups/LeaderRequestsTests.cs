@@ -201,15 +201,15 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         var outside = Requests(9);
         Expect(1, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader, Node(2)));
         Expect(2, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
-        Expect(2, ReplyStatus.Timeout);
+        Expect(2, ReplyStatus.Timeout, before: () => _time.Advance(Timeout));
         Expect(1, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader, Node(3)));
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
 
-        NodeId[] leaders = [await AskAsync(), await AskAsync(), await AskAsync()];
-        Assert.Equal([Node(2), Node(3), Node(3)], leaders);
+        RequestResult[] results = [await AskAsync(), await AskAsync(), await AskAsync(), await AskAsync()];
+        Assert.Equal([RequestResult.Success, RequestResult.Timeout, RequestResult.Success, RequestResult.Success], results);
 
-        async Task<NodeId> AskAsync() => (await EndAsync(outside.WriteAsync(Members, isConditional: false, [], Timeout))).Leader;
+        async Task<RequestResult> AskAsync() => (await outside.WriteAsync(Members, isConditional: false, [], Timeout)).Result;
     }
 
     bool ILiveness.IsAlive(NodeId node) => true;
