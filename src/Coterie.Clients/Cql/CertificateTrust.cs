@@ -4,19 +4,19 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Coterie.Clients.Cql;
 
-/// <summary>Whose certificates are believed: those of these authorities, and no others that the system may know. Two can be trusted at once, so that a new one can follow the old.</summary>
-/// <param name="revoked">Null: none is.</param>
+/// <summary>Trusts only the given authorities, not the system's. Trusting two at once allows an authority to be rotated.</summary>
+/// <param name="revoked">Null if no certificate is revoked.</param>
 public sealed class CertificateTrust(X509Certificate2Collection authorities, RevokedCertificates? revoked = null)
 {
-    /// <summary>What a certificate must be for (RFC 5280, 4.2.1.12): a node's is for both, a user's for the second alone.</summary>
+    /// <summary>Extended key usages (RFC 5280, 4.2.1.12). A node's certificate needs both, a user's only the client usage.</summary>
     public const string OfServers = "1.3.6.1.5.5.7.3.1";
 
     public const string OfClients = "1.3.6.1.5.5.7.3.2";
 
-    /// <summary>For each look at a certificate, the first of which the system takes by itself: it asks nobody for anything, whatever address a certificate names.</summary>
+    /// <summary>The policy for all chain validation, including the system's own first pass. It never uses the network.</summary>
     public static X509ChainPolicy SystemPolicy => new() { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
 
-    /// <exception cref="IOException">There is none in the file.</exception>
+    /// <exception cref="IOException">The file contains no certificate.</exception>
     public static CertificateTrust Load(string file, RevokedCertificates? revoked = null)
     {
         var authorities = new X509Certificate2Collection();
@@ -32,10 +32,10 @@ public sealed class CertificateTrust(X509Certificate2Collection authorities, Rev
         return authorities.Count > 0 ? new CertificateTrust(authorities, revoked) : throw new IOException($"{file} has no certificate");
     }
 
-    /// <summary>Why what the other side has shown is not believed; null: it is.</summary>
-    /// <param name="presented">With what it sent along.</param>
-    /// <param name="errors">What the system says of it; only whether it has the right name counts.</param>
-    /// <param name="usages">What it must be for.</param>
+    /// <summary>Returns the reason why the peer's certificate is not trusted, or null if it is trusted.</summary>
+    /// <param name="presented">The chain that the peer sent with its certificate.</param>
+    /// <param name="errors">The system's validation errors. Only a name mismatch counts.</param>
+    /// <param name="usages">The extended key usages that the certificate must have.</param>
     public string? Problem(X509Certificate? certificate, X509Chain? presented, SslPolicyErrors errors, params IEnumerable<string> usages)
     {
         if (certificate is not X509Certificate2 shown)
@@ -51,8 +51,8 @@ public sealed class CertificateTrust(X509Certificate2Collection authorities, Rev
         return Problem(shown, presented?.ChainElements.Select(static sent => sent.Certificate) ?? [], usages);
     }
 
-    /// <summary>The same of a certificate that nobody has shown yet.</summary>
-    /// <param name="sent">What is sent along with it.</param>
+    /// <summary>Validates a certificate outside a handshake. Returns why it is not trusted, or null if it is.</summary>
+    /// <param name="sent">The intermediate certificates that are sent with it.</param>
     public string? Problem(X509Certificate2 shown, IEnumerable<X509Certificate2> sent, params IEnumerable<string> usages)
     {
         foreach (var usage in usages)
@@ -75,11 +75,11 @@ public sealed class CertificateTrust(X509Certificate2Collection authorities, Rev
 
     public bool IsRevoked(X509Certificate2 certificate) => revoked?.Has(certificate) == true;
 
-    /// <summary>What ends first of a certificate and those that it is believed for: then it is believed no more.</summary>
-    /// <param name="sent">What is sent along with it.</param>
+    /// <summary>The certificate in the chain that expires first, and its expiry time. After that the chain is not trusted.</summary>
+    /// <param name="sent">The intermediate certificates that are sent with it.</param>
     public (string Subject, DateTimeOffset At) FirstEnd(X509Certificate2 certificate, IEnumerable<X509Certificate2> sent)
     {
-        // Of an authority that was renewed with its key the last counts.
+        // If an authority was renewed with the same key, use its certificate that expires last.
         using var chain = Chain(sent, authorities.GroupBy(static one => (one.Subject, one.GetPublicKeyString())).Select(static same => same.MaxBy(static one => one.NotAfter)!));
         chain.Build(certificate);
         var first = chain.ChainElements.Select(static element => element.Certificate).Prepend(certificate).MinBy(static one => one.NotAfter)!;

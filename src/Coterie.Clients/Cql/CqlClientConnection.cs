@@ -5,8 +5,8 @@ using Coterie.Protocol;
 namespace Coterie.Clients.Cql;
 
 /// <summary>
-/// A small client of native protocol v4, for the shell and for checks: one request at a time. The load generator has a connection of its own
-/// that keeps many in flight. Not for users, who have drivers.
+/// A small native protocol v4 client for the shell and for checks. It sends one request at a time; the load generator has its own
+/// connection with many in flight. Applications should use a driver instead.
 /// </summary>
 public sealed class CqlClientConnection : IAsyncDisposable
 {
@@ -25,14 +25,14 @@ public sealed class CqlClientConnection : IAsyncDisposable
         _reader = new ExactReader(stream);
     }
 
-    /// <summary>Whether the server is asked to say where requests spend their time: <see cref="CqlResult.TraceId"/>.</summary>
+    /// <summary>Whether requests ask the server for a trace; see <see cref="CqlResult.TraceId"/>.</summary>
     public bool IsTraced { get; set; }
 
-    /// <summary>Which replicas agree on conditional writes, SERIAL or LOCAL_SERIAL; null: the server's default.</summary>
+    /// <summary>The serial consistency of conditional writes, SERIAL or LOCAL_SERIAL. Null for the server's default.</summary>
     public ConsistencyLevel? SerialLevel { get; set; }
 
-    /// <exception cref="IOException">Nobody answers there, or what answers is not CQL.</exception>
-    /// <exception cref="CqlErrorException">The server refused.</exception>
+    /// <exception cref="IOException">The server is unreachable or does not speak CQL.</exception>
+    /// <exception cref="CqlErrorException">The server refused the connection.</exception>
     public static async Task<CqlClientConnection> ConnectAsync(CqlServer server, CancellationToken cancellationToken)
     {
         var connection = new CqlClientConnection(server, await server.OpenAsync(cancellationToken));
@@ -48,9 +48,9 @@ public sealed class CqlClientConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>One statement at QUORUM, on a connection of its own.</summary>
-    /// <exception cref="CqlErrorException">The server refused the statement or could not do it.</exception>
-    /// <exception cref="IOException">Nobody answers there, or the connection broke.</exception>
+    /// <summary>Opens a connection, executes one statement at QUORUM and closes the connection.</summary>
+    /// <exception cref="CqlErrorException">The server rejected the statement or failed to execute it.</exception>
+    /// <exception cref="IOException">The server is unreachable, or the connection broke.</exception>
     public static async Task<CqlResult> ExecuteAsync(CqlServer server, string statement, CancellationToken cancellationToken)
     {
         await using var connection = await ConnectAsync(server, cancellationToken);
@@ -60,23 +60,23 @@ public sealed class CqlClientConnection : IAsyncDisposable
     public Task<CqlResult> QueryAsync(string statement, ConsistencyLevel level, CancellationToken cancellationToken) =>
         QueryAsync(statement, level, pageSize: 0, pagingState: null, cancellationToken);
 
-    /// <exception cref="CqlErrorException">The server refused the statement or could not do it.</exception>
-    /// <exception cref="IOException">The connection broke; whether the statement was done is unknown.</exception>
+    /// <exception cref="CqlErrorException">The server rejected the statement or failed to execute it.</exception>
+    /// <exception cref="IOException">The connection broke; the statement's outcome is unknown.</exception>
     public Task<CqlResult> QueryAsync(
         string statement, ConsistencyLevel level, int pageSize, ReadOnlyMemory<byte>? pagingState, CancellationToken cancellationToken) =>
         QueryAsync(statement, level, pageSize, pagingState, default, cancellationToken);
 
-    /// <summary>The same, and asks for the vote of the replicas: <see cref="CqlResult.Vote"/>.</summary>
-    /// <exception cref="CqlErrorException">The server refused the statement or could not do it.</exception>
-    /// <exception cref="IOException">The connection broke, and whether the statement was done is unknown; or, around a <see cref="MalformedDataException"/>, the answer cannot be read.</exception>
+    /// <summary>Executes a statement and requests a replica report (<see cref="CqlResult.Vote"/>).</summary>
+    /// <exception cref="CqlErrorException">The server rejected the statement or failed to execute it.</exception>
+    /// <exception cref="IOException">The connection broke (outcome unknown), or the response is malformed.</exception>
     public Task<CqlResult> QueryWithVoteAsync(
         string statement, ConsistencyLevel level, int pageSize, ReadOnlyMemory<byte>? pagingState, CancellationToken cancellationToken) =>
         QueryAsync(statement, level, pageSize, pagingState, new PayloadRequest(0, WantsVote: true), cancellationToken);
 
-    /// <summary>The same for any number of replicas, whole.</summary>
-    /// <param name="required">How many replicas must answer; 0: as the level says.</param>
-    /// <exception cref="CqlErrorException">The server refused the statement or could not do it.</exception>
-    /// <exception cref="IOException">The connection broke; whether the statement was done is unknown.</exception>
+    /// <summary>Executes a statement, without paging, on a given number of replicas and requests a replica report.</summary>
+    /// <param name="required">How many replicas must reply; 0 to use the consistency level.</param>
+    /// <exception cref="CqlErrorException">The server rejected the statement or failed to execute it.</exception>
+    /// <exception cref="IOException">The connection broke; the statement's outcome is unknown.</exception>
     public Task<CqlResult> QueryWithVoteAsync(string statement, ConsistencyLevel level, int required, CancellationToken cancellationToken) =>
         QueryAsync(statement, level, pageSize: 0, pagingState: null, new PayloadRequest(required, WantsVote: true), cancellationToken);
 
@@ -88,7 +88,7 @@ public sealed class CqlClientConnection : IAsyncDisposable
         return result.PreparedId ?? throw new IOException("The server did not prepare the statement");
     }
 
-    /// <summary>What the markers of a statement take, by name and type.</summary>
+    /// <summary>Prepares the statement and returns the names and types of its bind markers.</summary>
     /// <exception cref="CqlErrorException">The server refused the statement.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
     public async Task<IReadOnlyList<CqlColumn>> MarkersAsync(string statement, CancellationToken cancellationToken)

@@ -3,10 +3,10 @@ using Coterie.Protocol;
 
 namespace Coterie.Clients.Cql;
 
-/// <summary>A name and a password, for servers that ask for them (native protocol v4 §4.2.3). They are sent as they are: only TLS hides them.</summary>
+/// <summary>A user name and password (native protocol v4 §4.2.3). They are sent in clear text unless TLS is used.</summary>
 public sealed record CqlCredentials(string User, string Password)
 {
-    /// <summary>The answer to any authenticator that takes a name and a password: SASL's PLAIN, without another identity.</summary>
+    /// <summary>The SASL PLAIN token, with no authorization identity. Any password authenticator accepts it.</summary>
     public ReadOnlyMemory<byte> Token => Encoding.UTF8.GetBytes($"\0{User}\0{Password}");
 
     internal void Write(FrameWriter frame, short stream)
@@ -16,9 +16,9 @@ public sealed record CqlCredentials(string User, string Password)
         frame.EndFrame(Opcode.AuthResponse, stream);
     }
 
-    /// <summary>A record would print the password.</summary>
+    /// <summary>Returns only the user name: a record's default ToString would print the password.</summary>
     public override string ToString() => User;
 }
 
-/// <summary>The server wants to know who asks, and was not told.</summary>
+/// <summary>The server requires authentication, but no credentials were given.</summary>
 public sealed class CredentialsNeededException() : IOException("The server requires a name and a password");

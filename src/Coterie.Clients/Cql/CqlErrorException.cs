@@ -14,7 +14,7 @@ public sealed class CqlErrorException(int code, string message) : Exception(mess
 
     public int Code { get; } = code;
 
-    /// <summary>The name that the protocol gives the code.</summary>
+    /// <summary>The protocol's name for the error code.</summary>
     public string CodeName => Code switch
     {
         0x0000 => "ServerError",

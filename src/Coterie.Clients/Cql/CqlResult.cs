@@ -12,27 +12,27 @@ public sealed record CqlResult
     /// <summary>Null if the answer is not rows.</summary>
     public IReadOnlyList<CqlColumn>? Columns { get; init; }
 
-    /// <summary>The values of each row as the wire has them; null for null.</summary>
+    /// <summary>Each row's values in wire format. A CQL null is null.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>?[]> Rows { get; init; } = [];
 
-    /// <summary>Asks for the next page; null at the end.</summary>
+    /// <summary>The state to send to get the next page. Null on the last page.</summary>
     public ReadOnlyMemory<byte>? PagingState { get; init; }
 
-    /// <summary>What USE has set.</summary>
+    /// <summary>The keyspace that a USE statement selected.</summary>
     public string? Keyspace { get; init; }
 
     /// <summary>The id that EXECUTE needs.</summary>
     public ReadOnlyMemory<byte>? PreparedId { get; init; }
 
-    /// <summary>What the markers of the prepared statement take, in their order.</summary>
+    /// <summary>The names and types of the prepared statement's bind markers, in order.</summary>
     public IReadOnlyList<CqlColumn> Markers { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Under which the server keeps where the request spent its time; null: it was not traced.</summary>
+    /// <summary>The id under which the server stores the request's trace. Null if the request was not traced.</summary>
     public Guid? TraceId { get; init; }
 
-    /// <summary>What each replica answered, as JSON; null if it was not asked for or no replica voted. Documented in docs/compatibility.md.</summary>
+    /// <summary>The replica report as JSON (see docs/compatibility.md). Null if not requested or no replica took part.</summary>
     public ReadOnlyMemory<byte>? Vote { get; init; }
 
     private enum Kind

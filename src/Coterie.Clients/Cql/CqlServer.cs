@@ -6,23 +6,23 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Coterie.Clients.Cql;
 
-/// <summary>Where CQL is served, and what is shown there.</summary>
+/// <summary>The address of a CQL server, and the credentials and TLS settings for connecting to it.</summary>
 public sealed record CqlServer(IPEndPoint Address)
 {
     /// <summary>Only sent if the server asks for them.</summary>
     public CqlCredentials? Credentials { get; init; }
 
-    /// <summary>Whom to believe that it is the server; null: nothing is encrypted.</summary>
+    /// <summary>The authorities that validate the server's certificate. Null to connect without TLS.</summary>
     public CertificateTrust? Trust { get; init; }
 
-    /// <summary>Shown to a server that asks for one.</summary>
+    /// <summary>The client certificate, presented if the server asks for one.</summary>
     public X509Certificate2? Certificate { get; init; }
 
     public static implicit operator CqlServer(IPEndPoint address) => new(address);
 
     public override string ToString() => Address.ToString();
 
-    /// <exception cref="IOException">Nobody answers there, or it is not whom it should be.</exception>
+    /// <exception cref="IOException">The server is unreachable, or its certificate is not trusted.</exception>
     internal async Task<Stream> OpenAsync(CancellationToken cancellationToken)
     {
         var socket = new Socket(Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -71,11 +71,11 @@ public sealed record CqlServer(IPEndPoint Address)
         {
             await secured.DisposeAsync();
 
-            // An alert of the server's, and whatever else goes wrong in TLS, is an exception within this one. This one alone: what came was no TLS.
+            // Server alerts and other TLS errors come with an inner exception. If there is none, the response was not TLS.
             throw problem is null && e.InnerException is null ? new TlsNotSpokenException(Address, e) : new AuthenticationException(problem ?? e.Message, e);
         }
     }
 }
 
-/// <summary>Who answers was asked for TLS, and has said something else.</summary>
+/// <summary>The server replied to the TLS handshake with something that is not TLS.</summary>
 public sealed class TlsNotSpokenException(IPEndPoint address, Exception inner) : IOException($"{address}: the server does not speak TLS", inner);

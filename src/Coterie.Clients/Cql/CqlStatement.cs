@@ -1,4 +1,4 @@
 namespace Coterie.Clients.Cql;
 
-/// <summary>A statement and the values of its markers, as the wire has them.</summary>
+/// <summary>A statement and its bound values in wire format.</summary>
 public sealed record CqlStatement(string Text, params IReadOnlyList<ReadOnlyMemory<byte>> Values);

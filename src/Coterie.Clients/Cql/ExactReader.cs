@@ -1,6 +1,6 @@
 namespace Coterie.Clients.Cql;
 
-/// <summary>Reads exactly so many bytes at a time from a stream, and asks it for as many as there are: short answers come many at once.</summary>
+/// <summary>Reads exact byte counts from a stream. It buffers, because many short responses often arrive together.</summary>
 internal sealed class ExactReader(Stream stream)
 {
     private const int BufferBytes = 16 * 1024;
@@ -15,7 +15,7 @@ internal sealed class ExactReader(Stream stream)
         {
             if (_unread.IsEmpty)
             {
-                // What is longer than the buffer goes where it belongs at once.
+                // A read at least as large as the buffer goes straight to the destination.
                 var isLong = bytes.Length >= BufferBytes;
                 var received = await stream.ReadAsync(isLong ? bytes : _buffer, cancellationToken);
                 if (received == 0)

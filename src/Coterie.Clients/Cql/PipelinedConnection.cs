@@ -7,12 +7,12 @@ using Coterie.Protocol;
 namespace Coterie.Clients.Cql;
 
 /// <summary>
-/// One connection with many requests in flight, each awaited by itself: what a driver has to each node. Safe from any thread. Once it has broken it stays
-/// broken, and everything in flight fails with an <see cref="IOException"/>.
+/// A connection with many requests in flight, each awaited separately, like a driver's connection to a node. Thread-safe. Once broken it
+/// stays broken, and all requests in flight fail with an <see cref="IOException"/>.
 /// </summary>
 public sealed class PipelinedConnection : IAsyncDisposable
 {
-    /// <summary>Requests in flight; a request that its caller has given up counts until it is answered.</summary>
+    /// <summary>The most requests in flight. A request that its caller abandoned counts until its response arrives.</summary>
     public const int InFlightMax = 4_096;
 
     private readonly Stream _stream;
@@ -20,7 +20,7 @@ public sealed class PipelinedConnection : IAsyncDisposable
     private readonly TaskCompletionSource<CqlResult>?[] _awaited = new TaskCompletionSource<CqlResult>?[InFlightMax];
     private readonly Stack<short> _free = new(Enumerable.Range(0, InFlightMax).Reverse().Select(static stream => (short)stream));
 
-    /// <summary>What has not been given to the socket yet.</summary>
+    /// <summary>Frames not yet written to the socket.</summary>
     private readonly FrameWriter _unsent = new();
     private readonly ConcurrentDictionary<string, ReadOnlyMemory<byte>> _prepared = new(StringComparer.Ordinal);
     private readonly Task _receiving;
@@ -49,8 +49,8 @@ public sealed class PipelinedConnection : IAsyncDisposable
         }
     }
 
-    /// <param name="gathers">A request waits for a moment for those that come right behind it: they take less time together, each takes a little more.</param>
-    /// <exception cref="IOException">Nobody answers there, or what answers is not CQL.</exception>
+    /// <param name="gathers">Whether to delay each request briefly to coalesce writes, trading latency for throughput.</param>
+    /// <exception cref="IOException">The server is unreachable or does not speak CQL.</exception>
     public static async Task<PipelinedConnection> ConnectAsync(CqlServer server, CancellationToken cancellationToken, bool gathers = false)
     {
         var connection = new PipelinedConnection(await server.OpenAsync(cancellationToken), gathers);
@@ -66,23 +66,23 @@ public sealed class PipelinedConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>Prepares the statement here once.</summary>
-    /// <param name="timestamp">Microseconds: when it was written, by the client's clock.</param>
-    /// <exception cref="CqlErrorException">The server refused the statement or could not do it.</exception>
-    /// <exception cref="IOException">The connection broke; whether the statement was done is unknown.</exception>
+    /// <summary>Executes a statement, preparing it on first use on this connection.</summary>
+    /// <param name="timestamp">The client-side write timestamp, in microseconds.</param>
+    /// <exception cref="CqlErrorException">The server rejected the statement or failed to execute it.</exception>
+    /// <exception cref="IOException">The connection broke; the statement's outcome is unknown.</exception>
     public Task<CqlResult> ExecuteAsync(CqlStatement statement, ConsistencyLevel level, long timestamp) =>
         ExecuteAsync(statement.Text, id => Send((frame, stream) => RequestFrames.WriteExecute(frame, stream, id.Span, level, statement.Values, timestamp)));
 
-    /// <summary>The same with values that have the wire's form already: their count, then each as a [value], which may be null or not set.</summary>
-    /// <exception cref="CqlErrorException">The server refused the statement or could not do it.</exception>
-    /// <exception cref="IOException">The connection broke; whether the statement was done is unknown.</exception>
+    /// <summary>Executes a statement with serialized values: their count, then each [value], which may be null or unset.</summary>
+    /// <exception cref="CqlErrorException">The server rejected the statement or failed to execute it.</exception>
+    /// <exception cref="IOException">The connection broke; the statement's outcome is unknown.</exception>
     public Task<CqlResult> ExecuteAsync(string statement, ReadOnlyMemory<byte> values, ConsistencyLevel level, long timestamp) =>
         ExecuteAsync(statement, id => Send((frame, stream) => RequestFrames.WriteExecute(frame, stream, id.Span, level, values.Span, timestamp)));
 
-    /// <summary>Writes rows with one message: not as one, where they belong to several partitions.</summary>
-    /// <param name="statements">Each with its values, in the same form.</param>
-    /// <exception cref="CqlErrorException">The server refused the batch or could not do it.</exception>
-    /// <exception cref="IOException">The connection broke; whether the statements were done is unknown.</exception>
+    /// <summary>Executes the statements as one unlogged batch, which is not atomic across partitions.</summary>
+    /// <param name="statements">Each statement with its serialized values: their count, then each [value].</param>
+    /// <exception cref="CqlErrorException">The server rejected the batch or failed to execute it.</exception>
+    /// <exception cref="IOException">The connection broke; the batch's outcome is unknown.</exception>
     public async Task<CqlResult> ExecuteBatchAsync(IReadOnlyList<(string Statement, ReadOnlyMemory<byte> Values)> statements, ConsistencyLevel level, long timestamp)
     {
         try
@@ -126,7 +126,7 @@ public sealed class PipelinedConnection : IAsyncDisposable
         }
         catch (CqlErrorException e) when (e.Code == CqlErrorException.Unprepared)
         {
-            // The server keeps so many, and has put this one out.
+            // The server evicted the statement from its cache. Prepare it again.
             _prepared.TryRemove(text, out _);
             return await execute(await PreparedAsync(text));
         }
@@ -185,7 +185,7 @@ public sealed class PipelinedConnection : IAsyncDisposable
 
             _awaited[stream] = answer;
 
-            // The codec writes responses, which the first bit says.
+            // The codec marks every frame as a response. Clear that bit.
             _unsent.PatchInt(start, BinaryPrimitives.ReadInt32BigEndian(_unsent.Written[start..]) & int.MaxValue);
             if (_isSending)
             {
@@ -195,7 +195,7 @@ public sealed class PipelinedConnection : IAsyncDisposable
             _isSending = true;
         }
 
-        // What happens to it comes out of the answer: a connection that cannot be written to cannot be read from.
+        // Not awaited: a failed send breaks the connection, which fails the returned task.
         _ = SendUnsentAsync();
         return answer.Task;
     }

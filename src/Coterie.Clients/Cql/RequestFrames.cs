@@ -5,8 +5,8 @@ using Coterie.Protocol;
 
 namespace Coterie.Clients.Cql;
 
-/// <summary>The requests that the shell and the load generator send (native protocol v4 §4.1), with the server's own frame codec.</summary>
-/// <remarks>The codec marks every frame as a response; whoever sends these puts the version of a request into the first byte.</remarks>
+/// <summary>Writes the requests of the shell and the load generator (native protocol v4 §4.1), using the server's frame codec.</summary>
+/// <remarks>The codec marks every frame as a response, so the sender must put the request version in the first byte.</remarks>
 internal static class RequestFrames
 {
     private const byte Unlogged = 1;
@@ -33,9 +33,10 @@ internal static class RequestFrames
         frame.EndFrame(Opcode.Startup, stream);
     }
 
-    /// <param name="serialLevel">Null: SERIAL, by not being said.</param>
+    /// <param name="serialLevel">Null to omit the field, which means SERIAL.</param>
     public static void WriteQuery(
-        FrameWriter frame, short stream, string statement, ConsistencyLevel level, ConsistencyLevel? serialLevel, int pageSize, ReadOnlyMemory<byte>? pagingState, PayloadRequest payload = default)
+        FrameWriter frame, short stream, string statement, ConsistencyLevel level, ConsistencyLevel? serialLevel,
+        int pageSize, ReadOnlyMemory<byte>? pagingState, PayloadRequest payload = default)
     {
         BeginFrame(frame, payload);
         frame.WriteBytes(Encoding.UTF8.GetBytes(statement));
@@ -59,7 +60,7 @@ internal static class RequestFrames
         frame.EndFrame(Opcode.Query, stream);
     }
 
-    /// <summary>With what the payload asks for, if it asks for anything.</summary>
+    /// <summary>Begins a frame and writes the custom payload, if there is one.</summary>
     private static void BeginFrame(FrameWriter frame, PayloadRequest payload)
     {
         var keys = (payload.WantsVote ? 1 : 0) + (payload.Required > 0 ? 1 : 0);
@@ -91,8 +92,8 @@ internal static class RequestFrames
         frame.EndFrame(Opcode.Prepare, stream);
     }
 
-    /// <summary>EXECUTE with one value or two.</summary>
-    /// <param name="second">Empty: there is one.</param>
+    /// <summary>Writes an EXECUTE with one or two values.</summary>
+    /// <param name="second">Empty if there is only one value.</param>
     public static void WriteExecute(FrameWriter frame, short stream, ReadOnlySpan<byte> id, ConsistencyLevel level, ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
     {
         frame.BeginFrame(FrameFlags.None);
@@ -109,8 +110,8 @@ internal static class RequestFrames
         frame.EndFrame(Opcode.Execute, stream);
     }
 
-    /// <summary>EXECUTE with any values.</summary>
-    /// <param name="timestamp">Microseconds: when it was written, by the client's clock.</param>
+    /// <summary>Writes an EXECUTE with any number of values.</summary>
+    /// <param name="timestamp">The client-side write timestamp, in microseconds.</param>
     public static void WriteExecute(
         FrameWriter frame, short stream, ReadOnlySpan<byte> id, ConsistencyLevel level, IReadOnlyList<ReadOnlyMemory<byte>> values, long timestamp)
     {
@@ -132,8 +133,8 @@ internal static class RequestFrames
         frame.EndFrame(Opcode.Execute, stream);
     }
 
-    /// <summary>An unlogged BATCH of prepared statements, whose values have the wire's form already: their count, then each as a [value].</summary>
-    /// <param name="timestamp">Microseconds: when all were written, by the client's clock.</param>
+    /// <summary>Writes an unlogged BATCH of prepared statements with serialized values: their count, then each [value].</summary>
+    /// <param name="timestamp">The client-side write timestamp of all statements, in microseconds.</param>
     public static void WriteBatch(
         FrameWriter frame, short stream, IReadOnlyList<(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Values)> statements, ConsistencyLevel level, long timestamp)
     {
@@ -154,8 +155,8 @@ internal static class RequestFrames
         frame.EndFrame(Opcode.Batch, stream);
     }
 
-    /// <summary>EXECUTE with values that have the wire's form already: their count, then each as a [value].</summary>
-    /// <param name="timestamp">Microseconds: when it was written, by the client's clock.</param>
+    /// <summary>Writes an EXECUTE with serialized values: their count, then each [value].</summary>
+    /// <param name="timestamp">The client-side write timestamp, in microseconds.</param>
     public static void WriteExecute(
         FrameWriter frame, short stream, ReadOnlySpan<byte> id, ConsistencyLevel level, ReadOnlySpan<byte> values, long timestamp)
     {

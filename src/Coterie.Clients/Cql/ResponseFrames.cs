@@ -2,11 +2,11 @@ using Coterie.Protocol;
 
 namespace Coterie.Clients.Cql;
 
-/// <summary>Reads what a server answers (native protocol v4 §4.2).</summary>
+/// <summary>Parses server responses (native protocol v4 §4.2).</summary>
 internal static class ResponseFrames
 {
-    /// <exception cref="CqlErrorException">It is an ERROR.</exception>
-    /// <exception cref="Coterie.Model.MalformedDataException">It is not what the protocol says.</exception>
+    /// <exception cref="CqlErrorException">The response is an ERROR message.</exception>
+    /// <exception cref="Coterie.Model.MalformedDataException">The response violates the protocol.</exception>
     public static CqlResult Read(FrameHeader header, ReadOnlyMemory<byte> body)
     {
         var reader = new BodyReader(body);

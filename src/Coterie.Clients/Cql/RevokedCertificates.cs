@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Coterie.Clients.Cql;
 
-/// <summary>Certificates that are believed no more, though they have not ended: the SHA-256 fingerprints of the certificates or of their public keys, a line each. What follows a # is for people.</summary>
+/// <summary>Revoked certificates, listed as one SHA-256 certificate or public key fingerprint per line. # starts a comment.</summary>
 public sealed class RevokedCertificates
 {
     /// <summary>The orders of the curves P-256, P-384 and P-521 (FIPS 186-4, D.1.2).</summary>
@@ -22,13 +22,13 @@ public sealed class RevokedCertificates
 
     private RevokedCertificates(FrozenSet<string> fingerprints) => _fingerprints = fingerprints;
 
-    /// <exception cref="IOException">It cannot be read, or a line is no fingerprint: a certificate that somebody meant to revoke would be believed.</exception>
+    /// <exception cref="IOException">The file is unreadable or has a bad line, which could hide a revocation.</exception>
     public static RevokedCertificates Load(string file)
     {
         var fingerprints = new List<string>();
         foreach (var (index, line) in File.ReadLines(file).Index())
         {
-            // With the colons that other tools write, or without.
+            // Colons between the bytes, as other tools print them, are optional.
             var fingerprint = line.Split('#')[0].Replace(":", "", StringComparison.Ordinal).Trim();
             if (fingerprint.Length == 2 * SHA256.HashSizeInBytes && fingerprint.All(char.IsAsciiHexDigit))
             {
@@ -45,14 +45,15 @@ public sealed class RevokedCertificates
 
     public static string FingerprintOf(X509Certificate2 certificate) => certificate.GetCertHashString(HashAlgorithmName.SHA256);
 
-    /// <summary>Of its SubjectPublicKeyInfo, which nobody can change without the authority's key.</summary>
+    /// <summary>The SHA-256 hash of the SubjectPublicKeyInfo, which cannot be changed without the authority's key.</summary>
     public static string KeyFingerprintOf(X509Certificate2 certificate) => Convert.ToHexString(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
 
     public bool Has(X509Certificate2 certificate) =>
         _fingerprints.Count > 0 && (_fingerprints.Contains(KeyFingerprintOf(certificate)) || FormsOf(certificate).Any(form => _fingerprints.Contains(Convert.ToHexString(SHA256.HashData(form)))));
 
     /// <summary>
-    /// The certificate as it is, and as its authority may have written it. Anyone can change what lies outside the signed part: the encoding, and an ECDSA signature (r, s) into (r, n - s).
+    /// Returns the certificate as presented, and each encoding in which its authority may have issued it. Anyone can change the unsigned
+    /// part: the encoding, and an ECDSA signature (r, s) into (r, n - s).
     /// </summary>
     private static List<byte[]> FormsOf(X509Certificate2 certificate)
     {
@@ -88,7 +89,7 @@ public sealed class RevokedCertificates
         return writer.Encode();
     }
 
-    /// <summary>RFC 5280, 4.1. The algorithm is taken from the signed part, where it is the first sequence.</summary>
+    /// <summary>Encodes a certificate (RFC 5280, 4.1). The algorithm is copied from the signed part's first sequence.</summary>
     private static byte[] Encode(ReadOnlyMemory<byte> signed, byte[] signature)
     {
         var fields = new AsnReader(signed, AsnEncodingRules.BER).ReadSequence();

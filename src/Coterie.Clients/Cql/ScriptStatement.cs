@@ -1,11 +1,11 @@
 namespace Coterie.Clients.Cql;
 
-/// <summary>A statement of a script, and the line in which it begins: the server counts lines from there.</summary>
+/// <summary>A statement of a script and the line on which it starts. The server's line numbers are relative to that line.</summary>
 public readonly record struct ScriptStatement(string Text, int Line)
 {
     private const int ShownMax = 70;
 
-    /// <summary>Its beginning, in one line.</summary>
+    /// <summary>The start of the statement on a single line, for display.</summary>
     public string Shown
     {
         get

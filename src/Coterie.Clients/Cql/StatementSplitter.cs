@@ -4,16 +4,15 @@ using System.Text.RegularExpressions;
 namespace Coterie.Clients.Cql;
 
 /// <summary>
-/// Cuts what is typed or piped into statements at semicolons, but not at those inside strings, quoted names, <c>$$</c> texts or comments, nor at those between
-/// BEGIN BATCH and APPLY BATCH.
-/// Pure: text in, statements out. What is not ended yet waits for more.
+/// Splits typed or piped input into statements at semicolons, except inside strings, quoted names, <c>$$</c> strings and comments, and
+/// between BEGIN BATCH and APPLY BATCH. It does no I/O. An unterminated statement is buffered until more input arrives.
 /// </summary>
 public sealed partial class StatementSplitter
 {
     private readonly StringBuilder _pending = new();
     private int _line = 1;
 
-    /// <summary>Whether the beginning of a statement waits for its end.</summary>
+    /// <summary>Whether an unterminated statement is buffered.</summary>
     public bool HasPending => !IsBlank(_pending.ToString());
 
     /// <summary>Adds a line and returns the statements that are now complete, without their semicolons.</summary>
@@ -50,7 +49,7 @@ public sealed partial class StatementSplitter
         return complete;
     }
 
-    /// <summary>What is left at the end of the input: a last statement whose semicolon was left out, or null.</summary>
+    /// <summary>Ends the input. Returns the last statement if its semicolon was missing, otherwise null.</summary>
     public ScriptStatement? Finish()
     {
         var complete = new List<ScriptStatement>();
@@ -83,7 +82,7 @@ public sealed partial class StatementSplitter
         }
     }
 
-    /// <summary>Where the quoted text or comment that begins at <paramref name="i"/> ends; <paramref name="i"/> if none begins; −1 if it does not end.</summary>
+    /// <summary>The end of the quoted text or comment at <paramref name="i"/>; the same index if none; −1 if unterminated.</summary>
     private static int SkipQuoted(string text, int i) => text[i] switch
     {
         '\'' => After(text, "'", i + 1),
@@ -103,7 +102,7 @@ public sealed partial class StatementSplitter
         return at < 0 ? -1 : at + end.Length;
     }
 
-    /// <summary>Whether a batch has begun that is not applied yet.</summary>
+    /// <summary>Whether the text starts with BEGIN BATCH and does not yet end with APPLY BATCH.</summary>
     private static bool IsOpenBatch(string text) => BatchBegin().IsMatch(text.AsSpan(Begin(text))) && !BatchEnd().IsMatch(text);
 
     [GeneratedRegex(@"\ABEGIN\s+(?:(?:UNLOGGED|LOGGED|COUNTER)\s+)?BATCH\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
@@ -112,10 +111,10 @@ public sealed partial class StatementSplitter
     [GeneratedRegex(@"\bAPPLY\s+BATCH\s*\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex BatchEnd();
 
-    /// <summary>Nothing but space and comments.</summary>
+    /// <summary>Whether the text has only whitespace and comments.</summary>
     private static bool IsBlank(string text) => Begin(text) == text.Length;
 
-    /// <summary>Where a statement begins, behind space and comments; the length of the text if none does.</summary>
+    /// <summary>The index of the first character after leading whitespace and comments, or the text's length if none.</summary>
     private static int Begin(string text)
     {
         for (var i = 0; i < text.Length;)

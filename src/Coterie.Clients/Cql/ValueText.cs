@@ -9,8 +9,8 @@ using Coterie.Model.Types;
 namespace Coterie.Clients.Cql;
 
 /// <summary>
-/// Wire values as CQL literals for people to read (native protocol v4 §6). Control characters are escaped, so that stored data cannot steer the
-/// terminal it is shown on.
+/// Formats wire values as readable CQL literals (native protocol v4 §6). Control characters are escaped, so that stored data cannot control
+/// the terminal.
 /// </summary>
 public static class ValueText
 {
@@ -19,7 +19,7 @@ public static class ValueText
 
     public static string Format(WireType type, ReadOnlyMemory<byte>? value) => value is { } bytes ? FormatTop(type, bytes.Span) : "null";
 
-    /// <summary>Whether columns of this type are read most easily when their right ends are aligned.</summary>
+    /// <summary>Whether the type is numeric, so that its columns are best right-aligned.</summary>
     public static bool IsNumeric(WireType type) => type.Id is WireTypeId.Bigint or WireTypeId.Int or WireTypeId.Smallint or WireTypeId.Tinyint
         or WireTypeId.Varint or WireTypeId.Decimal or WireTypeId.Double or WireTypeId.Float or WireTypeId.Counter;
 
@@ -76,7 +76,7 @@ public static class ValueText
         }
     }
 
-    /// <exception cref="MalformedDataException">The bytes are no value of the type; or another exception of those that reading past an end has.</exception>
+    /// <exception cref="MalformedDataException">The value is invalid. Truncated input may throw range errors instead.</exception>
     internal static string FormatScalar(WireTypeId type, ReadOnlySpan<byte> value)
     {
         var culture = CultureInfo.InvariantCulture;
@@ -176,7 +176,7 @@ public static class ValueText
         return text.Append('}').ToString();
     }
 
-    /// <summary>Those that are missing at the end are null.</summary>
+    /// <summary>Formats the fields of a tuple or user-defined type. Missing trailing fields are shown as null.</summary>
     private static List<string> FormatFields(WireType type, ReadOnlySpan<byte> value)
     {
         var texts = new List<string>();

@@ -10,13 +10,13 @@ public sealed record WireType(WireTypeId Id, string? Custom, WireType? First, Wi
 {
     private const string Vector = "org.apache.cassandra.db.marshal.VectorType(";
 
-    /// <summary>Of a tuple or a user-defined type.</summary>
+    /// <summary>The fields of a tuple or user-defined type; null for other types.</summary>
     public IReadOnlyList<(string Name, WireType Type)>? Fields { get; init; }
 
-    /// <summary>Of a vector, whose elements are of the first type; 0: it is none.</summary>
+    /// <summary>The number of elements of a vector, whose element type is <c>First</c>. 0 for other types.</summary>
     public int Dimensions { get; init; }
 
-    /// <summary>Bytes that a value has inside a vector; 0: it may have any, and says how many.</summary>
+    /// <summary>The fixed size in bytes of a value inside a vector. 0 if the size varies and is given by a length prefix.</summary>
     public int LengthInVector => Id switch
     {
         WireTypeId.Boolean => 1,
@@ -62,7 +62,7 @@ public sealed record WireType(WireTypeId Id, string? Custom, WireType? First, Wi
         return fields;
     }
 
-    /// <summary>Version 4 of the protocol has no numbers for durations and vectors.</summary>
+    /// <summary>Parses a custom type's class name. Protocol v4 has no type ids for durations and vectors.</summary>
     private static WireType OfClass(string name)
     {
         if (MarshalNames.FindNative(name) is { } native)
@@ -71,13 +71,14 @@ public sealed record WireType(WireTypeId Id, string? Custom, WireType? First, Wi
         }
 
         var comma = name.LastIndexOf(',');
-        return comma > Vector.Length && name.StartsWith(Vector, StringComparison.Ordinal) && int.TryParse(name.AsSpan(comma + 1).Trim(" )"), NumberStyles.None, CultureInfo.InvariantCulture, out var dimensions)
+        return comma > Vector.Length && name.StartsWith(Vector, StringComparison.Ordinal)
+            && int.TryParse(name.AsSpan(comma + 1).Trim(" )"), NumberStyles.None, CultureInfo.InvariantCulture, out var dimensions)
             ? new WireType(WireTypeId.Custom, name, OfClass(name[Vector.Length..comma].Trim()), null) { Dimensions = dimensions }
             : new WireType(WireTypeId.Custom, name, null, null);
     }
 }
 
-/// <summary>The numbers of types on the wire.</summary>
+/// <summary>The protocol's type ids.</summary>
 public enum WireTypeId
 {
     Custom = 0x00,

@@ -2,11 +2,12 @@ using System.Buffers.Binary;
 
 namespace Coterie.Clients.Cql;
 
-/// <summary>Values as the wire has them, without knowing what they mean.</summary>
+/// <summary>Operations on serialized values that do not decode them.</summary>
 public static class WireValues
 {
     /// <summary>
-    /// The value without the nulls at the end of its tuples and user-defined types. A value that is older than a field lacks it, another server may write a null there, and both are the same.
+    /// Removes trailing null fields from the tuples and user-defined types in a value. A value written before a field was added omits that
+    /// field, while another server may write a null there; the two are equal.
     /// </summary>
     public static ReadOnlyMemory<byte> WithoutNullsAtEnd(WireType type, ReadOnlyMemory<byte> value)
     {
