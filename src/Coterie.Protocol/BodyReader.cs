@@ -5,8 +5,8 @@ using Coterie.Model;
 namespace Coterie.Protocol;
 
 /// <summary>
-/// Reads the notations of native protocol v4 §3 from one body. Every length is checked against what is left before anything is
-/// allocated; what is wrong is a <see cref="MalformedDataException"/> and nothing else. Bytes come out as slices of the body.
+/// Reads the notations of native protocol v4 §3 from a frame body. Every length is checked against the remaining bytes before anything is
+/// allocated. Bad input throws only <see cref="MalformedDataException"/>. Bytes are returned as slices of the body.
 /// </summary>
 public ref struct BodyReader
 {
@@ -40,7 +40,7 @@ public ref struct BodyReader
     /// <summary>[string]: its length as a short, then UTF-8.</summary>
     public string ReadString() => Decode(Take(ReadShort()));
 
-    /// <summary>[string] that is only compared: its bytes, not decoded.</summary>
+    /// <summary>Reads a [string] as raw bytes, for callers that only compare it.</summary>
     public ReadOnlyMemory<byte> ReadStringBytes() => Slice(ReadShort());
 
     /// <summary>[long string]: its length as an int, then UTF-8.</summary>
@@ -67,7 +67,7 @@ public ref struct BodyReader
     public ReadOnlyMemory<byte>? ReadBytes()
     {
         var length = ReadInt();
-        // The cast matters: a bare null would become an empty memory, by way of an array.
+        // The cast matters: a bare null would convert to a null array, and from there to an empty memory.
         return length < 0 ? (ReadOnlyMemory<byte>?)null : Slice(length);
     }
 
@@ -86,8 +86,8 @@ public ref struct BodyReader
     }
 
     /// <summary>
-    /// A count of things of at least <paramref name="bytesEach"/> bytes: refused at once if the rest of the body cannot hold so many,
-    /// so that a count can never make the reader reserve more than it was sent.
+    /// Reads a count of items of at least <paramref name="bytesEach"/> bytes each. Throws if the rest of the body cannot hold that many, so
+    /// that a count cannot cause an allocation larger than the data received.
     /// </summary>
     public int ReadCount(int bytesEach)
     {

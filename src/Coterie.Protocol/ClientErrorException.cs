@@ -1,6 +1,6 @@
 namespace Coterie.Protocol;
 
-/// <summary>A request that ends with an error of the server's own finding. Turned into an ERROR message by <c>CqlErrors</c>.</summary>
+/// <summary>An error in a request, detected by the server itself. <c>CqlErrors</c> turns it into an ERROR message.</summary>
 public sealed class ClientErrorException(ErrorCode code, string message) : Exception(message)
 {
     public ErrorCode Code { get; } = code;
@@ -10,13 +10,13 @@ public sealed class ClientErrorException(ErrorCode code, string message) : Excep
     public static ClientErrorException Protocol(string message) => new(ErrorCode.Protocol, message);
 }
 
-/// <summary>The id of an EXECUTE or of a statement in a BATCH is not known here: the client prepares again and goes on.</summary>
+/// <summary>The statement id in an EXECUTE or BATCH is unknown to this node. The client prepares it again and retries.</summary>
 public sealed class UnpreparedException(ReadOnlyMemory<byte> id) : Exception("A prepared statement is not known")
 {
     public ReadOnlyMemory<byte> Id { get; } = id;
 }
 
-/// <summary>A keyspace or table that was to be created exists.</summary>
+/// <summary>The keyspace or table to be created already exists.</summary>
 /// <param name="table">Empty for a keyspace.</param>
 public sealed class AlreadyExistsException(string message, string keyspace, string table) : Exception(message)
 {

@@ -6,7 +6,7 @@ namespace Coterie.Protocol;
 /// <summary>[consistency] of native protocol v4 §3.</summary>
 public static class Consistency
 {
-    /// <exception cref="MalformedDataException">A number that names no level.</exception>
+    /// <exception cref="MalformedDataException">The code is not a consistency level.</exception>
     public static ConsistencyLevel Read(ref BodyReader reader)
     {
         var value = reader.ReadShort();

@@ -7,7 +7,7 @@ public enum FrameFlags : byte
     None = 0,
     Compressed = 0x01,
 
-    /// <summary>Asks for a trace; in an answer: its id stands first, under which <c>system_traces</c> has it.</summary>
+    /// <summary>In a request, asks for a trace. In a response, the body starts with the trace's id in <c>system_traces</c>.</summary>
     Tracing = 0x02,
     CustomPayload = 0x04,
     Warning = 0x08,

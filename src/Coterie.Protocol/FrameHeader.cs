@@ -10,10 +10,10 @@ public readonly record struct FrameHeader(byte Version, FrameFlags Flags, short 
 {
     public const int Size = 9;
 
-    /// <summary>Of the frame that begins with these bytes.</summary>
+    /// <summary>Returns the opcode of the frame that starts with these bytes.</summary>
     public static Opcode OpcodeOf(ReadOnlySpan<byte> frame) => (Opcode)frame[4];
 
-    /// <summary>The stream of what the server sends unasked.</summary>
+    /// <summary>The stream id of events, which the server sends without a request.</summary>
     public const short EventStream = -1;
 
     public bool IsResponse => (Version & ProtocolVersions.ResponseBit) != 0;

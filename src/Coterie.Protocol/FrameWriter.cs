@@ -9,8 +9,8 @@ using Coterie.Model.Pooling;
 namespace Coterie.Protocol;
 
 /// <summary>
-/// Writes the frames of one response into one reusable buffer, with the notations of native protocol v4 §3. A frame begins with room for
-/// its header, which <see cref="EndFrame"/> fills in. Owned by one request at a time; a buffer that grew large goes back to the pool.
+/// Writes the frames of one response into a reusable buffer, using the notations of native protocol v4 §3. Each frame reserves space for
+/// its header, which <see cref="EndFrame"/> fills in. One request owns it at a time. A large buffer is returned to the pool.
 /// </summary>
 public sealed class FrameWriter : IBufferWriter<byte>
 {
@@ -23,12 +23,12 @@ public sealed class FrameWriter : IBufferWriter<byte>
 
     public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _written);
 
-    /// <summary>Called before the buffer grows, with the bytes that this adds beyond a large ordinary answer. It may throw.</summary>
+    /// <summary>Called before the buffer grows, with the growth beyond the allowance for a normal response. May throw.</summary>
     public Action<long>? Growing { get; init; }
 
     public int WrittenCount => _written;
 
-    /// <summary>The body of the frame that was begun last.</summary>
+    /// <summary>The body of the most recently started frame.</summary>
     public ReadOnlySpan<byte> Body => _buffer.AsSpan(_frameStart + FrameHeader.Size, _written - _frameStart - FrameHeader.Size);
 
     public void Advance(int count)
@@ -49,7 +49,7 @@ public sealed class FrameWriter : IBufferWriter<byte>
         return _buffer.AsSpan(_written);
     }
 
-    /// <summary>Forgets what was written, so that the next response can be.</summary>
+    /// <summary>Discards the written bytes, so that the writer can be reused.</summary>
     public void Clear()
     {
         if (_buffer.Length > KeptBytesMax)
@@ -70,7 +70,7 @@ public sealed class FrameWriter : IBufferWriter<byte>
         _written += FrameHeader.Size;
     }
 
-    /// <summary>Drops everything of the frame that was begun, for an answer that turned out to be an error.</summary>
+    /// <summary>Discards the current frame, for example to replace a partly written result with an error.</summary>
     public void AbandonFrame() => _written = _frameStart;
 
     public void EndFrame(Opcode opcode, short stream, byte version = ProtocolVersions.V4)
@@ -79,7 +79,7 @@ public sealed class FrameWriter : IBufferWriter<byte>
         new FrameHeader((byte)(version | ProtocolVersions.ResponseBit), _flags, stream, opcode, length).Write(_buffer.AsSpan(_frameStart));
     }
 
-    /// <summary>Puts other bytes in the place of the body: its compressed form.</summary>
+    /// <summary>Replaces the frame's body with its compressed form.</summary>
     public void ReplaceBody(ReadOnlySpan<byte> body, FrameFlags addedFlag)
     {
         _written = _frameStart + FrameHeader.Size;
@@ -115,7 +115,7 @@ public sealed class FrameWriter : IBufferWriter<byte>
         _written += 4;
     }
 
-    /// <summary>Leaves room for an [int] that is known later: <see cref="PatchInt"/>.</summary>
+    /// <summary>Reserves space for an [int] that <see cref="PatchInt"/> fills in later. Returns its offset.</summary>
     public int ReserveInt()
     {
         var at = _written;
@@ -125,7 +125,7 @@ public sealed class FrameWriter : IBufferWriter<byte>
 
     public void PatchInt(int at, int value) => BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(at), value);
 
-    /// <summary>[string]. What is longer than a short can say is cut at a character: only texts for people can be so long.</summary>
+    /// <summary>Writes a [string], truncated at a character if over 65,535 bytes. Only message texts can be that long.</summary>
     public void WriteString(string value)
     {
         var text = value.AsSpan();
@@ -161,14 +161,14 @@ public sealed class FrameWriter : IBufferWriter<byte>
         Write(value);
     }
 
-    /// <summary>[inet]: an [inetaddr], the port.</summary>
+    /// <summary>Writes an [inet]: an [inetaddr], then the port.</summary>
     public void WriteInet(IPEndPoint endPoint)
     {
         WriteAddress(endPoint.Address);
         WriteInt(endPoint.Port);
     }
 
-    /// <summary>[inetaddr]: the length of the address in a byte, the address.</summary>
+    /// <summary>Writes an [inetaddr]: one length byte, then the address.</summary>
     public void WriteAddress(IPAddress address)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -1,6 +1,6 @@
 namespace Coterie.Protocol;
 
-/// <summary>What a frame carries (native protocol v4 §2.4).</summary>
+/// <summary>The message type of a frame (native protocol v4 §2.4).</summary>
 public enum Opcode : byte
 {
     Error = 0x00,

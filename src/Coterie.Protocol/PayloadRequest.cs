@@ -5,32 +5,32 @@ using Coterie.Model;
 namespace Coterie.Protocol;
 
 /// <summary>
-/// What a request's custom payload asks of Coterie; other keys are ignored (native protocol v4 §2.2, flag 0x04).
-/// <c>coterie.required</c> is how many replicas must answer, whatever the consistency level says: four bytes, big endian, or ASCII digits.
-/// The two cannot be mixed up: a count is at most the number of nodes, so its first byte of four is zero, and no digit is.
-/// <c>coterie.id</c>, 16 bytes, says which increment of counters it is, so that it can be asked for again and counts once.
-/// <c>coterie.vote</c>, whatever its value, asks for the vote in the payload of the answer.
-/// <c>traceparent</c>, as W3C's Trace Context has it, says which trace of the client's the request belongs to.
+/// The options in a request's custom payload (native protocol v4 §2.2, flag 0x04). Other keys are ignored.
+/// <c>coterie.required</c>: how many replicas must reply, overriding the consistency level; four big-endian bytes or ASCII digits. These
+/// are unambiguous: the count is at most the number of nodes, so its first byte is zero, which is not an ASCII digit.
+/// <c>coterie.id</c>: a 16-byte idempotency key for a counter increment, so that a retry counts only once.
+/// <c>coterie.vote</c>, with any value: requests a replica report in the response's payload.
+/// <c>traceparent</c>: the client's trace that the request belongs to (W3C Trace Context).
 /// </summary>
-/// <param name="Required">0 if not asked for.</param>
+/// <param name="Required">0 if the payload does not specify it.</param>
 public readonly record struct PayloadRequest(int Required, bool WantsVote)
 {
     public const string VoteKey = "coterie.vote";
     public const string RequiredKey = "coterie.required";
     public const string IdKey = "coterie.id";
 
-    /// <summary>It has 55, and may have more in later versions.</summary>
+    /// <summary>A traceparent has 55 bytes; later versions of the standard may make it longer.</summary>
     private const int TraceParentBytesMax = 100;
 
-    /// <summary>Null if there is none.</summary>
+    /// <summary>The idempotency key of a counter increment. Null if the payload has none.</summary>
     public Guid? Id { get; init; }
 
-    /// <summary>As it came; null if there is none.</summary>
+    /// <summary>The W3C traceparent value as received. Null if the payload has none.</summary>
     public string? TraceParent { get; init; }
 
     /// <summary>Reads the [bytes map] at the front of a body.</summary>
-    /// <exception cref="MalformedDataException">The map is broken.</exception>
-    /// <exception cref="ClientErrorException">The count is not a number from 1 on: the message is well formed, and the connection lives.</exception>
+    /// <exception cref="MalformedDataException">The map is malformed.</exception>
+    /// <exception cref="ClientErrorException">A value is invalid. The message is well formed, so the connection stays open.</exception>
     public static PayloadRequest Read(ref BodyReader reader)
     {
         var required = 0;

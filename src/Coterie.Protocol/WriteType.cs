@@ -1,23 +1,23 @@
 namespace Coterie.Protocol;
 
-/// <summary>What kind of write failed or timed out: drivers decide by it whether to retry (native protocol v4 §9, 0x1100).</summary>
+/// <summary>The kind of write that failed or timed out, for drivers' retry policies (native protocol v4 §9, 0x1100).</summary>
 public enum WriteType : byte
 {
-    /// <summary>One mutation: it is applied whole or not at all on each replica, also if it came as a batch.</summary>
+    /// <summary>A single mutation, even if sent as a batch. Each replica applies it atomically.</summary>
     Simple = 0,
 
     /// <summary>A logged batch.</summary>
     Batch = 1,
 
-    /// <summary>Several mutations without a log.</summary>
+    /// <summary>Several mutations without a batch log.</summary>
     UnloggedBatch = 2,
 
-    /// <summary>Keeping a logged batch, before anything of it was sent.</summary>
+    /// <summary>Writing a logged batch to the batch log, before any of its mutations was sent.</summary>
     BatchLog = 3,
 
-    /// <summary>A write under a condition.</summary>
+    /// <summary>A conditional write.</summary>
     CompareAndSet = 4,
 
-    /// <summary>Of a table of counters.</summary>
+    /// <summary>A counter write.</summary>
     Counter = 5,
 }
