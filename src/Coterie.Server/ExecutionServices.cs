@@ -22,7 +22,7 @@ internal record ExecutionServices
 
     public TimeProvider Time => Cluster.Time;
 
-    /// <summary>The clock by which values expire if a request brings no time of its own. Null if that is <see cref="Time"/>.</summary>
+    /// <summary>The clock for evaluating TTLs if a request supplies no time. Null to use <see cref="Time"/>.</summary>
     public required TimeProvider? ExpiryTime { get; init; }
 
     public required string LocalDatacenter { get; init; }

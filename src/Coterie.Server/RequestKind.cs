@@ -1,12 +1,12 @@
 namespace Coterie.Server;
 
-/// <summary>What a client asked for, as far as times are kept apart.</summary>
+/// <summary>The category of a request, for latency statistics.</summary>
 public enum RequestKind
 {
-    /// <summary>Neither of the others: PREPARE, schema changes, and whatever could not be read.</summary>
+    /// <summary>Neither a read nor a write: PREPARE, schema changes and requests that could not be parsed.</summary>
     Other,
     Read,
 
-    /// <summary>Batches and conditional writes too.</summary>
+    /// <summary>A write, including batches and conditional writes.</summary>
     Write,
 }

@@ -3,10 +3,10 @@ using System.Numerics;
 namespace Coterie.Server;
 
 /// <summary>
-/// How long requests of one kind have taken since the node started, from the frame being complete to its answer being handed to the connection. Only counts up,
-/// so that whoever reads it twice knows what came between: fixed memory, one increment and one addition for each request.
+/// A latency histogram for one kind of request, measured from the complete frame to the queued response. It is cumulative since the node
+/// started, so readers subtract two samples to get an interval. It uses fixed memory, and one increment and one addition per request.
 /// </summary>
-/// <remarks>Two buckets for each octave, from 64 µs to about 25 s: an estimate from them is off by less than a third, and the text of a node stays short.</remarks>
+/// <remarks>Two buckets per doubling, from 64 µs to about 25 s. This keeps the error under a third and the output short.</remarks>
 public sealed class RequestLatencies
 {
     private const int FirstOctave = 6;
@@ -15,14 +15,14 @@ public sealed class RequestLatencies
     private readonly long[] _counts = new long[(2 * Octaves) + 1];
     private long _ticks;
 
-    /// <summary>Where each bucket ends, itself included; what is longer than the last is in one more.</summary>
+    /// <summary>The inclusive upper bound of each bucket. Longer requests go into one extra overflow bucket.</summary>
     public static IReadOnlyList<TimeSpan> Bounds { get; } =
         [.. Enumerable.Range(0, 2 * Octaves).Select(static i => TimeSpan.FromMicroseconds((2L + (i & 1)) << (FirstOctave - 1 + (i / 2))))];
 
-    /// <summary>All that was counted, together.</summary>
+    /// <summary>The sum of all recorded latencies.</summary>
     public TimeSpan Total => TimeSpan.FromTicks(Interlocked.Read(ref _ticks));
 
-    /// <summary>How many ended in each bucket, by <see cref="Bounds"/>, and one more for the rest.</summary>
+    /// <summary>The number of requests in each bucket of <see cref="Bounds"/>, followed by the overflow bucket.</summary>
     public IReadOnlyList<long> Counts() => [.. Enumerable.Range(0, _counts.Length).Select(i => Interlocked.Read(ref _counts[i]))];
 
     internal void Record(TimeSpan elapsed)
@@ -33,7 +33,7 @@ public sealed class RequestLatencies
 
     internal static int BucketOf(TimeSpan elapsed)
     {
-        // Rounded up: a bucket has its own end, and not its beginning.
+        // Round up, because a bucket includes its upper bound but not its lower bound.
         var before = (ulong)Math.Max(0, ((elapsed.Ticks + TimeSpan.TicksPerMicrosecond - 1) / TimeSpan.TicksPerMicrosecond) - 1);
         var octave = BitOperations.Log2(before | 1);
         if (octave < FirstOctave)

@@ -16,6 +16,6 @@ public sealed record RequestTimeouts
 
     public TimeSpan Range { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>A write of megabytes takes a disk, and a network, longer than others.</summary>
+    /// <summary>The timeout for a write of this size. Each megabyte adds time for the disk and the network.</summary>
     public TimeSpan WriteOf(int bytes) => Write + (PerMegabyte * (bytes >> 20));
 }

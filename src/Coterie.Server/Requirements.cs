@@ -3,10 +3,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Server;
 
-/// <summary>What each consistency level means in a keyspace, worked out once for a statement.</summary>
+/// <summary>Computes the replicas that each consistency level requires in a keyspace, once per statement.</summary>
 internal static class Requirements
 {
-    /// <summary>By the level's number. SERIAL and LOCAL_SERIAL are quorums: of those who agree.</summary>
+    /// <summary>The requirements, indexed by consistency level. SERIAL and LOCAL_SERIAL map to their Paxos quorums.</summary>
     public static ReplicaRequirement[] Of(KeyspaceSchema keyspace, string localDatacenter)
     {
         var counts = keyspace.Replication.FactorsSeenFrom(localDatacenter);
@@ -27,7 +27,7 @@ internal static class Requirements
         _ => ReplicaShare.Count,
     };
 
-    /// <summary>SimpleStrategy knows no data centres, so a replica anywhere is as local as any.</summary>
+    /// <summary>Maps a level to its effective level. SimpleStrategy ignores data centres, so every replica counts as local.</summary>
     private static ConsistencyLevel Meant(ConsistencyLevel level, ReplicationStrategy strategy) => (strategy, level) switch
     {
         (SimpleStrategy, ConsistencyLevel.LocalSerial) or (_, ConsistencyLevel.Serial) => ConsistencyLevel.Quorum,

@@ -2,43 +2,43 @@ using Coterie.Model;
 
 namespace Coterie.Server;
 
-/// <summary>What the CQL server counts. Written from any thread; read by whoever shows it.</summary>
+/// <summary>The server's metrics counters. Any thread may update or read them.</summary>
 public sealed class ServerCounters
 {
     private readonly RequestLatencies _reads = new();
     private readonly RequestLatencies _writes = new();
 
-    /// <summary>How long reads, or writes, have taken: answered with an error too.</summary>
+    /// <summary>The latency histogram of reads or of writes, including requests that failed.</summary>
     public RequestLatencies Latencies(RequestKind kind) => kind == RequestKind.Read ? _reads : _writes;
 
     public Counter ConnectionsOpen { get; } = new();
 
-    /// <summary>Closed at once because there were too many.</summary>
+    /// <summary>Connections closed immediately because the connection limit was reached.</summary>
     public Counter ConnectionsRefused { get; } = new();
 
-    /// <summary>Disconnected because they did not read, or did not begin in time.</summary>
+    /// <summary>Connections dropped because the client did not read its responses or missed a deadline.</summary>
     public Counter ConnectionsDropped { get; } = new();
 
     public Counter Logins { get; } = new();
 
-    /// <summary>A wrong name or password, or a role that may not connect.</summary>
+    /// <summary>Logins refused, for example for a wrong name or password, or a role that may not log in.</summary>
     public Counter LoginsRefused { get; } = new();
 
-    /// <summary>Requests of DynamoDB's API without a signature that holds.</summary>
+    /// <summary>DynamoDB requests refused for a missing or invalid signature.</summary>
     public Counter SignaturesRefused { get; } = new();
 
     public Counter Requests { get; } = new();
 
-    /// <summary>Error answers of both APIs, counted where they are sent. A condition that does not hold is no error.</summary>
+    /// <summary>Error responses of both APIs, counted when sent. A failed condition is not an error.</summary>
     public Counter Errors { get; } = new();
 
-    /// <summary>Reads and writes that took longer than the operator wants.</summary>
+    /// <summary>Reads and writes that exceeded the configured slow request threshold.</summary>
     public Counter Slow { get; } = new();
 
-    /// <summary>Requests refused for lack of room before they were looked at.</summary>
+    /// <summary>Requests rejected before parsing, for lack of memory or in-flight slots.</summary>
     public Counter Overloaded { get; } = new();
 
-    /// <summary>How often output was handed to the network; <see cref="Responses"/> over this is how well responses coalesce.</summary>
+    /// <summary>The number of flushes to the network. <see cref="Responses"/> divided by this shows how well they coalesce.</summary>
     public Counter Flushes { get; } = new();
 
     public Counter Responses { get; } = new();

@@ -10,13 +10,13 @@ using Coterie.Server.Cql.SystemTables;
 
 namespace Coterie.Server.Access;
 
-/// <summary>What each statement needs, and whether who asks has it. Where nobody logs in everybody may do everything.</summary>
+/// <summary>Checks that a session's role has the permissions a statement needs. Allows all if authentication is off.</summary>
 internal sealed class AccessControl(IMetadataView metadata)
 {
-    /// <summary>What drivers ask for before anything else.</summary>
+    /// <summary>The system tables that drivers query when they connect.</summary>
     private static readonly string[] OfDrivers = ["local", "peers", "peers_v2"];
 
-    /// <exception cref="ClientErrorException">It may not.</exception>
+    /// <exception cref="ClientErrorException">The role is not authorized.</exception>
     public void Check(Session session, Plan plan)
     {
         if (session.Login is { } login && login.AuthorityIn(metadata.Current) is { IsSuperuser: false } authority)
@@ -25,7 +25,7 @@ internal sealed class AccessControl(IMetadataView metadata)
         }
     }
 
-    /// <exception cref="ClientErrorException">It may not.</exception>
+    /// <exception cref="ClientErrorException">The role does not have the permission on the resource.</exception>
     public static void Demand(RoleAuthority authority, Permissions permission, Resource resource)
     {
         if (!authority.Has(permission, resource))
@@ -38,7 +38,7 @@ internal sealed class AccessControl(IMetadataView metadata)
 
     public static ClientErrorException Unauthorized(string message) => new(ErrorCode.Unauthorized, message);
 
-    /// <summary>What a change of the schema needs.</summary>
+    /// <summary>Returns the permission and resource that a schema change requires.</summary>
     public static (Permissions Permission, Resource Resource) NeedOf(MetadataChange change, ClusterMetadata metadata) => change switch
     {
         CreateKeyspace => (Permissions.Create, Resource.AllKeyspaces),
@@ -84,14 +84,14 @@ internal sealed class AccessControl(IMetadataView metadata)
             case UsePlan or DescribePlan or DescribeClusterPlan or NothingPlan:
                 break;
             case AccessPlan:
-                // Its executor asks: what it needs follows from the roles that are there.
+                // The executor checks these, because the required permissions depend on the existing roles.
                 break;
             default:
                 throw new BrokenRequestException($"nobody has said what a {plan.GetType().Name} needs");
         }
     }
 
-    /// <summary>A condition tells what is there.</summary>
+    /// <summary>A conditional write also needs SELECT, because its result reveals the existing data.</summary>
     private static void CheckModification(RoleAuthority authority, ModificationPlan plan)
     {
         var table = Resource.OfTable(plan.Table.Keyspace, plan.Table.Name);
@@ -102,7 +102,7 @@ internal sealed class AccessControl(IMetadataView metadata)
         }
     }
 
-    /// <summary>Whether everybody may read it who has logged in.</summary>
+    /// <summary>Whether every logged-in role may read the table.</summary>
     public static bool IsOpen(TableSchema table) => table.Keyspace is SystemTableDefinitions.Schema or SystemTableDefinitions.VirtualSchema
         || (table.Keyspace == SystemTableDefinitions.System && OfDrivers.Contains(table.Name));
 

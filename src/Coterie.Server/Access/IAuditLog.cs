@@ -2,30 +2,30 @@ using System.Net;
 
 namespace Coterie.Server.Access;
 
-/// <summary>What an auditor is told of.</summary>
+/// <summary>The kinds of event in the audit log.</summary>
 public enum AuditKind
 {
     Login,
     LoginRefused,
 
-    /// <summary>Something was asked for that the role may not do.</summary>
+    /// <summary>A request was denied because the role is not authorized.</summary>
     Refused,
 
     /// <summary>The schema, roles or permissions were changed.</summary>
     Changed,
 }
 
-/// <param name="Role">Null: nobody has logged in.</param>
-/// <param name="Text">The statement, without passwords, or why it was refused.</param>
+/// <param name="Role">Null if the client has not logged in.</param>
+/// <param name="Text">The statement with passwords masked, or the reason for the refusal.</param>
 public readonly record struct AuditEvent(AuditKind Kind, string? Role, IPEndPoint From, string Text);
 
-/// <summary>Keeps who has logged in, what was refused, and who has changed what. Must not keep whoever calls it waiting.</summary>
+/// <summary>Records logins, denied requests, and changes with the role that made them. Must not block the caller.</summary>
 public interface IAuditLog
 {
     void Note(in AuditEvent happened);
 }
 
-/// <summary>Where nobody wants to know.</summary>
+/// <summary>An audit log that discards all events.</summary>
 public sealed class NoAudit : IAuditLog
 {
     public static NoAudit Instance { get; } = new();

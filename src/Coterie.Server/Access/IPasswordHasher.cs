@@ -1,15 +1,15 @@
 namespace Coterie.Server.Access;
 
-/// <summary>Turns passwords into what is stored of them: slowly, so that who has the hashes cannot try many. Bounds how many are worked on at once.</summary>
+/// <summary>Hashes passwords with a deliberately slow function, to resist offline guessing. Limits concurrent hashing.</summary>
 public interface IPasswordHasher
 {
-    /// <exception cref="Protocol.ClientErrorException">Too many wait already.</exception>
+    /// <exception cref="Protocol.ClientErrorException">Too many hash operations are already queued.</exception>
     ValueTask<string> HashAsync(string password);
 
-    /// <summary>Whether the hash was made of the password.</summary>
-    /// <exception cref="Protocol.ClientErrorException">Too many wait already.</exception>
+    /// <summary>Whether the password matches the hash.</summary>
+    /// <exception cref="Protocol.ClientErrorException">Too many hash operations are already queued.</exception>
     ValueTask<bool> VerifyAsync(string password, string hash);
 
-    /// <summary>What is wrong with a hash that somebody else has made; null: nothing.</summary>
+    /// <summary>Validates a hash that was computed elsewhere. Returns the problem, or null if it is valid.</summary>
     string? Problem(string hash);
 }

@@ -4,15 +4,15 @@ using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Server.Access;
 
-/// <summary>Whom a connection belongs to: the role that logged in, and never the next one of its name.</summary>
-/// <param name="id">Of the role.</param>
+/// <summary>The role that a connection logged in as. A later role with the same name does not inherit the login.</summary>
+/// <param name="id">The role's unique id.</param>
 public sealed class Login(string role, Guid id)
 {
     private volatile Known? _known;
 
     public string Role => role;
 
-    /// <summary>What it may do now. Worked out when roles have changed.</summary>
+    /// <summary>The role's effective permissions in the given metadata. Cached until the roles change.</summary>
     public RoleAuthority AuthorityIn(ClusterMetadata metadata)
     {
         var known = _known;

@@ -4,7 +4,8 @@ using Coterie.Model.Threading;
 namespace Coterie.Server.Access;
 
 /// <summary>
-/// Whoever tries passwords has each looked at twice as long after the one before, however many connections are used and whether anybody waits for the answers. By address, so that nobody can keep others out by their names.
+/// Throttles password guessing: each failure doubles the delay between checks, however many connections are used and whether or not they
+/// wait for replies. Tracked by address, so that an attacker cannot lock out other users by name.
 /// </summary>
 internal sealed class LoginBrake(TimeProvider time)
 {
@@ -13,7 +14,7 @@ internal sealed class LoginBrake(TimeProvider time)
 
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Who would wait longer is told so instead.</summary>
+    /// <summary>The longest delay. An attempt that would wait longer is rejected.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(16);
 
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
@@ -24,7 +25,7 @@ internal sealed class LoginBrake(TimeProvider time)
 
     private TimeSpan Now => time.GetElapsedTime(_since);
 
-    /// <summary>After how long the next password from there may be looked at. Null: too many wait already.</summary>
+    /// <summary>Reserves the address's next password check and returns the delay until it. Null if too many are waiting.</summary>
     public TimeSpan? Take(IPAddress from)
     {
         using (_lock.Enter())
@@ -46,7 +47,7 @@ internal sealed class LoginBrake(TimeProvider time)
         }
     }
 
-    /// <summary>It was wrong.</summary>
+    /// <summary>Records a failed login from the address.</summary>
     public void Fail(IPAddress from)
     {
         using (_lock.Enter())
@@ -70,8 +71,8 @@ internal sealed class LoginBrake(TimeProvider time)
         }
     }
 
-    /// <param name="Last">When a password from there was wrong.</param>
-    /// <param name="Next">When another one may be looked at.</param>
+    /// <param name="Last">The time of the address's last wrong password.</param>
+    /// <param name="Next">The earliest time for its next password check.</param>
     private readonly record struct Guesser(int Failures, TimeSpan Last, TimeSpan Next)
     {
         public TimeSpan Pause => Shortest * (1 << Failures);

@@ -9,16 +9,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Access;
 
-/// <summary>Lets clients in by name and password (SASL's PLAIN, as drivers send it for Cassandra's <c>PasswordAuthenticator</c>), by what this node knows of the roles: it needs no other.</summary>
+/// <summary>
+/// Authenticates clients by name and password (SASL PLAIN, as drivers send it for Cassandra's <c>PasswordAuthenticator</c>). It uses this
+/// node's copy of the roles, so it needs no other node.
+/// </summary>
 public sealed partial class Logins
 {
-    /// <summary>By which drivers know what to send.</summary>
+    /// <summary>The authenticator class name, from which drivers know which credentials to send.</summary>
     public const string Authenticator = "org.apache.cassandra.auth.PasswordAuthenticator";
 
     private const int NotedMax = 10_000;
     private static readonly TimeSpan BetweenNotes = TimeSpan.FromHours(1);
 
-    /// <summary>Longer than looking at a password does.</summary>
+    /// <summary>The minimum duration of a failed login. It is longer than a password check takes.</summary>
     private static readonly TimeSpan WrongTakes = TimeSpan.FromMilliseconds(250);
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -39,8 +42,8 @@ public sealed partial class Logins
         _passwords = new VerifiedPasswords(hasher, ids, LookAsync);
     }
 
-    /// <param name="withEachRequest">Whether the password is shown many times by one who is there: an auditor hears of that once an hour.</param>
-    /// <exception cref="ClientErrorException">Who it is was not shown; told after a while.</exception>
+    /// <param name="withEachRequest">True if every request carries the password. Such logins are audited once an hour.</param>
+    /// <exception cref="ClientErrorException">Authentication failed. Thrown after a delay.</exception>
     public async ValueTask<Login> LogInAsync(IPEndPoint from, ReadOnlyMemory<byte> token, bool withEachRequest = false)
     {
         var (name, password, problem) = Read(token.Span);
@@ -70,14 +73,16 @@ public sealed partial class Logins
             : $"Provided username {name} and/or password are incorrect"));
     }
 
-    /// <summary>Nothing, or whom it stands for; the name; the password: parted by zeros (RFC 4616).</summary>
+    /// <summary>Parses a SASL PLAIN token: optional authorization id, name and password, separated by NUL (RFC 4616).</summary>
     private static (string Name, string Password, string? Problem) Read(ReadOnlySpan<byte> token)
     {
         var first = token.IndexOf((byte)0);
         var second = first < 0 ? -1 : token[(first + 1)..].IndexOf((byte)0);
         if (second < 0 || token.Length > Limits.CredentialBytesMax)
         {
-            return ("", "", token.Length > Limits.CredentialBytesMax ? $"A name and a password of {token.Length} bytes: at most {Limits.CredentialBytesMax} are allowed" : "A name and a password are expected");
+            return ("", "", token.Length > Limits.CredentialBytesMax
+                ? $"A name and a password of {token.Length} bytes: at most {Limits.CredentialBytesMax} are allowed"
+                : "A name and a password are expected");
         }
 
         try
@@ -90,7 +95,7 @@ public sealed partial class Logins
         }
     }
 
-    /// <summary>Has a password looked at when those from there may be. What is wrong takes as long as any other, so that nobody can tell from it whether there is such a name.</summary>
+    /// <summary>Runs a throttled password check. All failures take equally long, so timing does not reveal which names exist.</summary>
     private async Task<bool> LookAsync(IPAddress from, Func<Task<bool>> look)
     {
         if (_brake.Take(from) is not { } wait)

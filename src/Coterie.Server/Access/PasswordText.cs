@@ -2,7 +2,7 @@ using Coterie.Cql.Plans;
 
 namespace Coterie.Server.Access;
 
-/// <summary>Statements for traces and logs: those about roles without what may be a password.</summary>
+/// <summary>Masks passwords in role statements, for traces and logs.</summary>
 internal static class PasswordText
 {
     private const string Word = "password";

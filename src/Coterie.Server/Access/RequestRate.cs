@@ -1,20 +1,21 @@
 namespace Coterie.Server.Access;
 
-/// <summary>So many requests a second: after a pause those of a second may begin at once, then each has its moment. Knows no clock.</summary>
+/// <summary>A rate limiter that spaces requests evenly, with a burst of one second's worth. The caller passes the time.</summary>
 /// <remarks>
-/// It keeps one number, up to when moments are taken. In time and not in requests, so that another rate counts from the next request on, whatever there was before.
+/// Its only state is the time up to which slots are reserved. Because that is a time and not a count, a new rate applies from the next
+/// request, whatever the previous rate was.
 /// </remarks>
 internal sealed class RequestRate
 {
     private const long Second = 1_000_000_000;
 
-    /// <summary>In nanoseconds.</summary>
+    /// <summary>The end of the last reserved slot, in nanoseconds.</summary>
     private long _takenUntil = long.MinValue;
 
-    /// <summary>Takes the next moment.</summary>
-    /// <param name="now">Since whenever, but never less than before.</param>
-    /// <param name="waitMax">If it is further away it is not taken.</param>
-    /// <returns>How long it is until then; null: too long.</returns>
+    /// <summary>Reserves the next slot.</summary>
+    /// <param name="now">Monotonic time, from any origin.</param>
+    /// <param name="waitMax">A slot that is further away than this is not reserved.</param>
+    /// <returns>The delay until the slot, or null if it would be too long.</returns>
     public TimeSpan? TryTake(TimeSpan now, int perSecond, TimeSpan waitMax)
     {
         var present = now.Ticks * TimeSpan.NanosecondsPerTick;

@@ -6,19 +6,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Access;
 
-/// <summary>Keeps each role that has limits within them. Roles without any cost nothing, and are not known here.</summary>
+/// <summary>Holds a request limiter for each role that has limits. Roles without limits are not tracked and cost nothing.</summary>
 internal sealed class RoleShares(IMetadataView metadata, TimeProvider time, ILogger log)
 {
     private readonly ConcurrentDictionary<Guid, RoleTurns> _roles = [];
 
-    /// <summary>Those that have limits and have asked for something.</summary>
+    /// <summary>The limiters of the roles that have limits and have sent a request.</summary>
     public IEnumerable<RoleTurns> All => _roles.Values;
 
-    /// <summary>Where requests of a client get their turns. Null: they need none.</summary>
+    /// <summary>The limiter for a client's role, or null if its requests are not limited.</summary>
     public RoleTurns? Of(Login? login) =>
         login is not null && login.AuthorityIn(metadata.Current).Roles is [{ } role, ..] && role.RequestLimits != RoleLimits.None ? Of(role) : null;
 
-    /// <summary>Reads and writes of tables. What drivers ask to find their way they may always ask.</summary>
+    /// <summary>Whether the plan counts toward the limits: table reads and writes do, drivers' metadata queries do not.</summary>
     public static bool Counts(Plan plan) => plan is ModificationPlan or BatchPlan || (plan is SelectPlan select && !AccessControl.IsOpen(select.Table));
 
     private RoleTurns Of(Role role)
@@ -33,7 +33,7 @@ internal sealed class RoleShares(IMetadataView metadata, TimeProvider time, ILog
         return turns;
     }
 
-    /// <summary>Those that were dropped, or have no limits any more.</summary>
+    /// <summary>Removes the limiters of roles that were dropped or have no limits.</summary>
     private void Forget()
     {
         var limited = metadata.Current.Roles.Values.Where(static role => role.RequestLimits != RoleLimits.None).Select(static role => role.Id).ToHashSet();

@@ -6,14 +6,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Access;
 
-/// <summary>The reads and writes of one role, over all of its connections with this node: what is over its limits waits for a short while, and is then refused.</summary>
+/// <summary>Limits a role's reads and writes across its connections to this node. Excess requests wait briefly, then fail.</summary>
 /// <remarks>
-/// Each request waits for itself. A connection that was not read from meanwhile would hold up what drivers ask to see whether the node is alive, and they would take it for dead.
-/// Who is refused has waited, too: else a client that asks again at once would do nothing else.
+/// Requests wait individually: pausing the whole connection would block the driver's heartbeats, and it would mark the node down. Rejected
+/// requests are delayed too, so that a client that retries immediately does not spin.
 /// </remarks>
 internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger log)
 {
-    /// <summary>Less than any driver waits for an answer.</summary>
+    /// <summary>The longest that a request waits. It is shorter than any driver's request timeout.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan BetweenLines = TimeSpan.FromMinutes(1);
@@ -31,10 +31,10 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
 
     public string Role => _role.Name;
 
-    /// <summary>Requests that were over the limits, and those among them that were refused in the end.</summary>
+    /// <summary>How many requests exceeded the limits, and how many of those were rejected.</summary>
     public (long Delayed, long Refused) Counts => (Volatile.Read(ref _delayed), Volatile.Read(ref _refused));
 
-    /// <summary>The role as it is now.</summary>
+    /// <summary>Applies the role's current limits.</summary>
     public void Follow(Role role)
     {
         if (!ReferenceEquals(_role, role))
@@ -48,8 +48,8 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
     }
 
     /// <summary>Completes when a request may begin.</summary>
-    /// <returns>Its turn, to be disposed when it has been answered.</returns>
-    /// <exception cref="ClientErrorException">It may not.</exception>
+    /// <returns>A permit, to be disposed when the request has been answered.</returns>
+    /// <exception cref="ClientErrorException">The role is over its limits, and the request is rejected.</exception>
     public ValueTask<Turn> BeginAsync()
     {
         TimeSpan? wait;
@@ -122,7 +122,7 @@ internal sealed partial class RoleTurns(Role role, TimeProvider time, ILogger lo
         {
             using (_gate.Enter())
             {
-                // Not there any more: it was let in at the same moment.
+                // The waiter has left the queue: it was admitted just as it timed out.
                 if (place.List is null)
                 {
                     return true;

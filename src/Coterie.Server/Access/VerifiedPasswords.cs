@@ -10,12 +10,12 @@ using Coterie.Protocol;
 namespace Coterie.Server.Access;
 
 /// <summary>
-/// Passwords that were right, so that a thousand clients that come back at once cost one hash and not a thousand. Of each a code is kept, made with a key that nobody outside this process has; and
-/// whoever brings the same while it is looked at waits for the same answer.
+/// Caches verified passwords, so that a thousand clients reconnecting at once cost one hash. It stores only an HMAC of each, with a key
+/// private to this process. Concurrent logins with the same password share one check.
 /// </summary>
 internal sealed class VerifiedPasswords
 {
-    /// <summary>Different ones, from one address: others do not wait long for those that somebody tries.</summary>
+    /// <summary>The most distinct passwords in progress per address, so that one guesser cannot delay others for long.</summary>
     private const int AtOnceMax = 64;
 
     private readonly byte[] _key;
@@ -25,14 +25,14 @@ internal sealed class VerifiedPasswords
     private readonly ConcurrentDictionary<(string Hash, UInt128 Code), Lazy<Task<bool>>> _checking = new();
     private readonly ConcurrentDictionary<IPAddress, int> _of = new();
 
-    /// <param name="look">Has a password looked at when it is its turn.</param>
+    /// <param name="look">Runs a password check when the login throttle allows it.</param>
     public VerifiedPasswords(IPasswordHasher hasher, IdSource ids, Func<IPAddress, Func<Task<bool>>, Task<bool>> look)
     {
         (_hasher, _look) = (hasher, look);
         _key = [.. ids.NextGuid().ToByteArray(), .. ids.NextGuid().ToByteArray()];
     }
 
-    /// <exception cref="ClientErrorException">Too many wait already.</exception>
+    /// <exception cref="ClientErrorException">Too many password checks are already waiting.</exception>
     public async ValueTask<bool> IsRightAsync(IPAddress from, Role role, string password)
     {
         var checkedNow = (Hash: role.PasswordHash!, Code: CodeOf(password));
@@ -41,7 +41,7 @@ internal sealed class VerifiedPasswords
 
     private bool IsKnown(Role role, (string Hash, UInt128 Code) one) => _right.TryGetValue(role.Name, out var known) && known == one;
 
-    /// <summary>A right password is remembered before its check is forgotten, so a login at any moment finds one of the two.</summary>
+    /// <summary>Caches a correct password before removing its pending check, so a concurrent login always finds one of them.</summary>
     private async Task<bool> CheckAsync(IPAddress from, Role role, (string Hash, UInt128 Code) one, string password)
     {
         var ofAddress = _of.AddOrUpdate(from, 1, static (_, count) => count + 1);
@@ -72,7 +72,7 @@ internal sealed class VerifiedPasswords
         var left = _of.AddOrUpdate(from, 0, static (_, count) => count - 1);
         if (left == 0)
         {
-            // Only if nobody else has come meanwhile.
+            // Removes the entry only if its count is still zero.
             _of.TryRemove(KeyValuePair.Create(from, 0));
         }
     }

@@ -13,18 +13,18 @@ using Coterie.Server.Dynamo.Items;
 
 namespace Coterie.Server.Dynamo;
 
-/// <summary>A request of DynamoDB's API, without the HTTP that brought it.</summary>
-/// <param name="Operation">Without the API's version before it: <c>PutItem</c>.</param>
-/// <param name="Body">It stays as it is until the request is answered.</param>
-/// <param name="Login">Who has signed it; null where nobody logs in.</param>
-/// <param name="Endpoint">The host and port that the client has reached.</param>
-/// <param name="Region">The one that it was signed for; null if it names none.</param>
+/// <summary>A DynamoDB API request, independent of its HTTP transport.</summary>
+/// <param name="Operation">The operation name without the API version prefix, such as <c>PutItem</c>.</param>
+/// <param name="Body">The request body. It must not change until the request is answered.</param>
+/// <param name="Login">The role that signed the request. Null if authentication is off.</param>
+/// <param name="Endpoint">The host and port that the client connected to.</param>
+/// <param name="Region">The region in the request's signature, or null if it has none.</param>
 public readonly record struct DynamoRequest(string Operation, ReadOnlyMemory<byte> Body, Login? Login, IPEndPoint From, string Endpoint, string? Region = null);
 
-/// <summary>What DynamoDB's clients see of this node: compiles a request, checks that its role may do it, and gives the plan to its executor.</summary>
+/// <summary>The entry point of the DynamoDB API. It compiles a request, checks its role's permissions and runs the plan.</summary>
 public sealed class DynamoFrontend
 {
-    /// <summary>How often a request is compiled again because its table has changed under it.</summary>
+    /// <summary>The most times that a request is compiled, if concurrent changes to its table force retries.</summary>
     private const int AttemptsMax = 16;
 
     private readonly ExecutionServices _services;
@@ -35,7 +35,7 @@ public sealed class DynamoFrontend
     internal DynamoFrontend(ExecutionServices services, ItemParts parts, TableMode defaultMode, Func<TableSchema, (long, long)> sizeOf) =>
         (_services, _parts, _defaultMode, _sizeOf) = (services, parts, defaultMode, sizeOf);
 
-    /// <summary>Never throws: every failure is an answer.</summary>
+    /// <summary>Executes a request. Never throws: a failure is returned as an error response.</summary>
     public async Task<DynamoAnswer> AnswerAsync(DynamoRequest request)
     {
         var (began, kind) = (_services.Time.GetTimestamp(), RequestKind.Other);
@@ -64,7 +64,7 @@ public sealed class DynamoFrontend
         }
     }
 
-    /// <summary>Before it says that there is no such table, this node asks whether it has missed one.</summary>
+    /// <summary>Compiles the request. Before reporting a table as missing, it refreshes the metadata and tries again.</summary>
     private async ValueTask<DynamoPlan> CompileAsync(DynamoRequest request)
     {
         var scope = ScopeOf(request);
@@ -84,7 +84,7 @@ public sealed class DynamoFrontend
         }
     }
 
-    /// <summary>Replicas refuse a table that has just been deleted, perhaps before this node knows of it. Returns the error for that; null if the request's tables still exist.</summary>
+    /// <summary>A not-found error if a table was deleted, else null. Replicas may know of a deletion before this node does.</summary>
     private async Task<DynamoException?> DeletedTableAsync(DynamoRequest request)
     {
         try
@@ -140,7 +140,7 @@ public sealed class DynamoFrontend
         }
     }
 
-    /// <summary>Null: another change of the table came first, and this one is to be compiled again.</summary>
+    /// <summary>Runs a table operation. Returns null if a concurrent change won and the request must be compiled again.</summary>
     private async Task<DynamoAnswer?> ChangeAsync(DynamoRequest request, DynamoPlan plan)
     {
         if (plan is AnsweredPlan answered)

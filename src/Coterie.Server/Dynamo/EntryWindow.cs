@@ -4,12 +4,15 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Server.Dynamo;
 
-/// <summary>The part of a local index that one read of its entries has covered. Items that have moved within it since that read are put where they belong now.</summary>
-/// <param name="after">Where it begins; null: where <paramref name="read"/> does.</param>
-/// <param name="last">Its last entry; null: it ends where <paramref name="read"/> does.</param>
+/// <summary>
+/// The range of a local index covered by one read of its entries. Items that have moved within the range since that read are sorted into
+/// their current position.
+/// </summary>
+/// <param name="after">The window starts after this point. Null if it starts where <paramref name="read"/> does.</param>
+/// <param name="last">The window's last entry. Null if it ends where <paramref name="read"/> does.</param>
 internal sealed class EntryWindow(DynamoIndex index, ReadCommand read, ResumePoint? after, RowKey? last)
 {
-    /// <param name="items">In the order of their partitions.</param>
+    /// <param name="items">The items, in partition order.</param>
     public IEnumerable<(ItemKey Key, Item Item)> Arrange(IEnumerable<(ItemKey Key, Item Item)> items) => items.Where(one => Has(one.Item))
         .GroupBy(static one => one.Key.Row, RowKey.ByPartition)
         .SelectMany(partition => partition.OrderBy(one => FirstOf(one.Item)!.Entry, Comparer<ReadOnlyMemory<byte>>.Create(Compare)));
@@ -19,7 +22,7 @@ internal sealed class EntryWindow(DynamoIndex index, ReadCommand read, ResumePoi
         && (after is not { } start || !start.PartitionKey.Span.SequenceEqual(first.Partition.Span) || Compare(LastOf(item)!.Entry, start.EntryKey) > 0)
         && (last is null || !last.IsInPartitionOf(first) || Compare(first.Entry, last.Entry) <= 0);
 
-    /// <summary>Of the entries that the item may have, which differ in their basis.</summary>
+    /// <summary>The first, in read order, of the item's possible index entries, which differ only in their basis.</summary>
     private RowKey? FirstOf(Item item) => index.EntryOf(item, read.Reversed ? long.MaxValue : long.MinValue);
 
     private RowKey? LastOf(Item item) => index.EntryOf(item, read.Reversed ? long.MinValue : long.MaxValue);

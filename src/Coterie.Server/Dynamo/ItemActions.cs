@@ -10,8 +10,8 @@ namespace Coterie.Server.Dynamo;
 /// <summary>Executes a put, an update or a delete of one item.</summary>
 internal sealed class ItemActions(ItemWriter writer, ItemHolds holds)
 {
-    /// <returns>The item before, as far as anybody has looked, and after.</returns>
-    /// <exception cref="DynamoException">Also if a transaction holds the item and the action depends on what is there.</exception>
+    /// <returns>The item before the action (null for a blind write) and after it.</returns>
+    /// <exception cref="DynamoException">The action failed, for example because it depends on an item that has a write intent.</exception>
     public async Task<(Item? Before, Item? After)> ApplyAsync(ItemAction action)
     {
         if (action.IsBlind)

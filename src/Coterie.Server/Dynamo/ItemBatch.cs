@@ -4,7 +4,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Server.Dynamo;
 
-/// <summary>Runs the parts of a batch side by side. Those that fail for now are left to the client, as in DynamoDB; only if all do, the batch fails.</summary>
+/// <summary>Runs a batch's parts in parallel. As in DynamoDB, transient failures are left unprocessed unless all parts fail.</summary>
 internal static class ItemBatch
 {
     public static async Task<BatchPart[]> RunAsync<T>(IEnumerable<T> parts, Func<T, Task<Item?>> run)

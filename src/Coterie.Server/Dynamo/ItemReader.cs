@@ -9,7 +9,7 @@ namespace Coterie.Server.Dynamo;
 /// <summary>Reads single items, and pages of tables and of indexes.</summary>
 internal sealed class ItemReader(ItemRows rows, ItemHolds holds, EntrySweeper sweeper)
 {
-    /// <summary>Each entry of an index costs a read of its item.</summary>
+    /// <summary>The most index entries to read at a time, because each one costs a read of its item.</summary>
     private const int EntriesAtOnce = 128;
 
     public async Task<Item?> GetAsync(ItemRead read) => await ItemOfAsync(read.Table, await rows.ReadAsync(read.Table, read.Key, read.IsConsistent), read.IsConsistent);
@@ -33,7 +33,7 @@ internal sealed class ItemReader(ItemRows rows, ItemHolds holds, EntrySweeper sw
         return page;
     }
 
-    /// <summary>An item that moves ahead of the reader is met again, and is still in the page once.</summary>
+    /// <summary>Fills a page from an index. An item that moves ahead of the cursor is seen again, but is added only once.</summary>
     private async Task<Page> FillFromIndexAsync(PagePlan plan, DynamoIndex index)
     {
         var (page, cursor) = (new Page(plan), new RowCursor(rows, plan.Table, index.Entries, plan.Read, plan.IsConsistent));
@@ -76,7 +76,7 @@ internal sealed class ItemReader(ItemRows rows, ItemHolds holds, EntrySweeper sw
         return items;
     }
 
-    /// <summary>A read that may be old ignores a transaction that is under way.</summary>
+    /// <summary>Returns the row's item. Only a consistent read resolves a write intent; other reads ignore it.</summary>
     private ValueTask<Item?> ItemOfAsync(DynamoTable table, ItemRow row, bool isConsistent) =>
         isConsistent && row.Stored.Hold is not null ? new(holds.ResolveAsync(table, row)) : new(row.Stored.Item);
 }

@@ -9,8 +9,8 @@ using Coterie.Server.Cql.Tracing;
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>
-/// One request of a client, from its frame to its answer. Pooled: the frame's bytes, the parsed parameters, the mutations and the response
-/// live in it and are used again by the next request. It has one owner at a time: the connection that read it, then whoever answers it.
+/// A client request, from its frame to its response. Instances are pooled, and the next request reuses the frame buffer, parameters,
+/// mutations and response. It has one owner at a time: the connection that read it, then the handler that answers it.
 /// </summary>
 public sealed class ClientRequest
 {
@@ -39,22 +39,22 @@ public sealed class ClientRequest
 
     public Session Session => Connection.Session;
 
-    /// <summary>In which its statement's names are looked up: its own, or the connection's.</summary>
+    /// <summary>The keyspace for unqualified names: the request's own, or else the connection's.</summary>
     public string? Keyspace => Parameters.Keyspace ?? Session.Keyspace;
 
     public FrameWriter Response { get; } = new();
 
-    /// <summary>Rows while they are read; what stands before them in the answer is known only after.</summary>
+    /// <summary>Buffers rows during a read, because the metadata that precedes them in the response is known only afterwards.</summary>
     public FrameWriter Rows { get; }
 
     public QueryParameters Parameters { get; } = new();
 
     public BoundValues Values { get; } = new();
 
-    /// <summary>For values that must be put in another order than they came in, or split among the statements of a batch.</summary>
+    /// <summary>Scratch space for values that must be reordered, or split among the statements of a batch.</summary>
     public BoundValues OwnValues { get; } = new();
 
-    /// <summary>Those of one statement of a batch.</summary>
+    /// <summary>The values of one statement of a batch.</summary>
     public BoundValues PartValues { get; } = new();
 
     public MutationSet Mutations { get; }
@@ -63,30 +63,30 @@ public sealed class ClientRequest
 
     public PayloadRequest Payload { get; set; }
 
-    /// <summary>Sent with the answer.</summary>
+    /// <summary>The warnings to send with the response.</summary>
     public string[] Warnings { get; set; } = [];
 
-    /// <summary>What somebody wants to know of how it went; null: nothing.</summary>
+    /// <summary>The request's trace. Null if it is not traced.</summary>
     internal Trace? Trace { get; set; }
 
-    /// <summary>Whether the coordinator is to keep who answered when: for the client, or for the trace.</summary>
+    /// <summary>Whether the coordinator must record a replica report, for the client or for the trace.</summary>
     public bool WantsVote => Payload.WantsVote || Trace is not null;
 
-    /// <summary>Whether the message was well formed: from then on what is wrong is the statement or the server.</summary>
+    /// <summary>Whether the message was parsed. Later errors are due to the statement or the server, not the protocol.</summary>
     public bool IsParsed { get; set; }
 
-    /// <summary>What it executes; null for a batch that the protocol puts together, and before it is known.</summary>
+    /// <summary>The statement being executed. Null for a BATCH message, and until the statement is known.</summary>
     internal StatementContext? Statement { get; set; }
 
-    /// <summary>Known when its statement is.</summary>
+    /// <summary>The kind of request. Set once its statement is known.</summary>
     public RequestKind Kind { get; set; }
 
-    /// <summary>A <c>TimeProvider.GetTimestamp</c> of when the frame was complete, or, if the role had to wait for its turn, of when it had it.</summary>
+    /// <summary>The <c>TimeProvider</c> timestamp at which the frame was complete or, if throttled, the request was admitted.</summary>
     public long ArrivedAt { get; set; }
 
     internal CqlConnection Connection => _connection!;
 
-    /// <summary>Takes the frame in: copies its body into memory of the request's own, so that the connection can go on reading.</summary>
+    /// <summary>Copies the frame's body into the request's own buffer, so that the connection can continue reading.</summary>
     internal void Load(CqlConnection connection, in FrameHeader header, in ReadOnlySequence<byte> body, long charged, long arrivedAt)
     {
         _connection = connection;
@@ -98,7 +98,7 @@ public sealed class ClientRequest
     }
 
     /// <summary>Replaces a compressed body by its plain form.</summary>
-    /// <exception cref="Model.MalformedDataException">It is not what it claims to be.</exception>
+    /// <exception cref="Model.MalformedDataException">The body is not valid LZ4 data of the declared length.</exception>
     internal void Decompress()
     {
         var compressed = _body;
@@ -117,11 +117,11 @@ public sealed class ClientRequest
         }
     }
 
-    /// <summary>Answers the request. The connection hears of it by <see cref="CqlConnection.Answered"/>, at once or later.</summary>
+    /// <summary>Dispatches the request, and calls <see cref="CqlConnection.Answered"/> when done, possibly synchronously.</summary>
     internal void Start(IRequestDispatcher dispatcher)
     {
-        // The one place that keeps a ValueTask: a task and a closure for each request would cost more than the request.
-        // It is awaited exactly once: its result is taken in Finish, after it has completed.
+        // This is the only place that stores a ValueTask: allocating a task and a closure would cost more than the request.
+        // It is consumed exactly once: Finish takes its result after it has completed.
 #pragma warning disable CA2012
         _answering = dispatcher.AnswerAsync(this);
         var awaiter = _answering.GetAwaiter();
@@ -136,7 +136,7 @@ public sealed class ClientRequest
         }
     }
 
-    /// <summary>Gives everything back. Nothing may use the request after it.</summary>
+    /// <summary>Returns the request and its memory charge to the pool. The request must not be used afterwards.</summary>
     internal void Release()
     {
         _connection = null;
@@ -150,7 +150,7 @@ public sealed class ClientRequest
         _pool.Return(this, _charged);
     }
 
-    /// <summary>Forgets all but the frame: as it was before anybody looked at it.</summary>
+    /// <summary>Resets everything except the frame, so that the request can be processed from the start.</summary>
     internal void Rewind()
     {
         Statement = null;
@@ -171,7 +171,7 @@ public sealed class ClientRequest
 
     private const int KeptBodyBytesMax = 16 * 1024;
 
-    /// <summary>Takes memory that the request needs beyond its frame from the node's budget, until it is answered.</summary>
+    /// <summary>Charges memory beyond the frame's size to the node's budget, until the request is answered.</summary>
     /// <exception cref="ClientErrorException">The budget is used up.</exception>
     internal void Charge(long bytes)
     {
@@ -183,7 +183,7 @@ public sealed class ClientRequest
         _charged += Math.Max(0, bytes);
     }
 
-    /// <summary>Gives back a part of what was charged.</summary>
+    /// <summary>Returns part of the charged memory to the budget.</summary>
     internal void Refund(long bytes)
     {
         _pool.Budget.Return(bytes);
@@ -192,7 +192,7 @@ public sealed class ClientRequest
 
     private void Finish()
     {
-#pragma warning disable CA2012 // It has completed: Start looked, or the awaiter has called.
+#pragma warning disable CA2012 // The task has completed: either Start checked that, or the awaiter called back.
         _answering.GetAwaiter().GetResult();
 #pragma warning restore CA2012
         Connection.Answered(this);
@@ -213,6 +213,6 @@ public sealed class ClientRequest
 /// <summary>Answers requests: writes exactly one frame into <see cref="ClientRequest.Response"/>, for every request and whatever happens.</summary>
 public interface IRequestDispatcher
 {
-    /// <summary>Never throws: what goes wrong is the answer.</summary>
+    /// <summary>Never throws: an error is written as the response.</summary>
     ValueTask AnswerAsync(ClientRequest request);
 }

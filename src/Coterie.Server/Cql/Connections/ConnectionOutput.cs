@@ -7,14 +7,14 @@ using Coterie.Model.Threading;
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>
-/// What a connection has to say, and the one flusher that says it. Responses of many requests are appended to one buffer, from any thread;
-/// the flusher takes all of it at once, so a flush carries whatever came while the last one was on its way, and costs one system call.
+/// A connection's output buffer and its single flusher. Any thread can append responses. The flusher takes the whole buffer at once, so
+/// everything that arrived during the previous flush costs one system call.
 /// </summary>
 /// <remarks>
-/// Invariant: bytes are appended whole frames at a time, under the gate. What the client does not read is bounded: from
-/// <see cref="Limits.CqlUnreadBytesPause"/> on the connection reads nothing more from it, over <see cref="Limits.CqlUnreadBytesMax"/> it is
-/// dropped, and a flush that stands still for too long drops it too (<see cref="StalledFor"/>). An idle connection holds no buffer.
-/// Tried and rejected: flushing by whoever appends, which makes one system call of each response under concurrency.
+/// Invariant: only whole frames are appended, under the lock. Unsent output is bounded: above <see cref="Limits.CqlUnreadBytesPause"/> the
+/// connection stops reading requests; above <see cref="Limits.CqlUnreadBytesMax"/>, or if a flush stalls too long
+/// (<see cref="StalledFor"/>), it is dropped. An idle connection holds no buffer. Flushing on the appending thread would cost one system
+/// call per response under concurrency.
 /// </remarks>
 internal sealed class ConnectionOutput : IValueTaskSource<bool>
 {
@@ -49,11 +49,11 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
         /// <summary>The connection is closed: the response is dropped.</summary>
         Closed,
 
-        /// <summary>The client does not read: the connection must be broken.</summary>
+        /// <summary>The client is not reading its responses, so the connection must be aborted.</summary>
         OverLimit,
     }
 
-    /// <summary>Whether the client has read enough for it to be worth reading more from it.</summary>
+    /// <summary>Whether the unsent output is small enough for the connection to read more requests.</summary>
     public bool HasRoom => _closed || Volatile.Read(ref _filled) <= Limits.CqlUnreadBytesPause;
 
     public AppendResult Append(ReadOnlySpan<byte> frames)
@@ -86,7 +86,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
         return AppendResult.Appended;
     }
 
-    /// <summary>Completes when the client has read enough for it to be worth reading more from it.</summary>
+    /// <summary>Completes when the unsent output is small enough for the connection to read more requests.</summary>
     public ValueTask WaitForRoomAsync()
     {
         using (_gate.Enter())
@@ -108,7 +108,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
         return began == 0 ? TimeSpan.Zero : _time.GetElapsedTime(began);
     }
 
-    /// <summary>Lets the flusher write what is there and end.</summary>
+    /// <summary>Tells the flusher to write the remaining output and stop.</summary>
     public void Finish()
     {
         bool wakes;
@@ -134,8 +134,8 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
             {
                 if (await NextAsync())
                 {
-                    // It slept. What woke it is often the first of many answers that are ready on the same thread; behind them in the queue
-                    // of the pool it finds them all.
+                    // The flusher was idle. The response that woke it is often the first of many that are ready on the same thread.
+                    // Yielding queues it behind them in the thread pool, so that one flush sends them all.
                     await Task.Yield();
                 }
 
@@ -176,7 +176,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
     void IValueTaskSource<bool>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _wake.OnCompleted(continuation, state, token, flags);
 
-    /// <summary>Completes when there is something to flush, or nothing more will come. True if that had to be waited for.</summary>
+    /// <summary>Completes when there is output to flush or the output is finished. Returns true if it had to wait.</summary>
     private ValueTask<bool> NextAsync()
     {
         using (_gate.Enter())
@@ -192,10 +192,10 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
         }
     }
 
-    /// <summary>To be asked between frames. From when the answer to STARTUP is written, and before it can be sent.</summary>
+    /// <summary>Null until segments are on, which happens just before STARTUP's response is queued. Call between frames.</summary>
     private SegmentWriter? SegmentsOfNow() => _session.UsesSegments ? _segments ??= new SegmentWriter(_session.Compresses) : null;
 
-    /// <summary>Gives the connection what goes at once.</summary>
+    /// <summary>Writes at most one flush's worth of bytes to the pipe, and returns the count.</summary>
     private int Write(ReadOnlySpan<byte> frames)
     {
         var length = Math.Min(frames.Length, Limits.FlushedBytesMax);

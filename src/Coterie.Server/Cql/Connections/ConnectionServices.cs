@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>What all connections of a node share.</summary>
+/// <summary>The services shared by all connections of a node.</summary>
 internal sealed record ConnectionServices(
     IRequestDispatcher Dispatcher,
     RequestPool Pool,
@@ -11,7 +11,7 @@ internal sealed record ConnectionServices(
     ServerCounters Counters,
     ILogger Log)
 {
-    /// <summary>Null: nobody asks how long they take.</summary>
+    /// <summary>Null if slow requests are not tracked.</summary>
     public SlowRequests? Slow { get; init; }
 
     public RefusalLog Refusals { get; } = new(Time, Log);

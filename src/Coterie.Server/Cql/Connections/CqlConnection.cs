@@ -8,15 +8,12 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>
-/// One client's connection: takes frames out of the stream as they become complete, has each answered by itself, and puts the answers
-/// together for the flusher.
-/// </summary>
+/// <summary>A client connection: decodes frames, dispatches each request independently, and queues responses for flushing.</summary>
 /// <remarks>
-/// Invariants. Every frame is answered exactly once.
-/// A stream is free again before its answer can be read. The connection ends only after its last request has: requests hold memory and
-/// places that are the connection's to give back. State: OPTIONS or STARTUP first (<see cref="Session.IsReady"/>), then everything but
-/// a second STARTUP; which message may come when is decided by the dispatcher, what may come at all here.
+/// Invariants: every frame is answered exactly once. A stream id is freed before the client can read its response. The connection ends only
+/// after its last request, because requests hold memory and in-flight slots that it must release. OPTIONS or STARTUP comes first
+/// (<see cref="Session.IsReady"/>), then anything but a second STARTUP. The dispatcher checks the order of messages; this class checks the
+/// frames.
 /// </remarks>
 internal sealed class CqlConnection
 {
@@ -49,14 +46,14 @@ internal sealed class CqlConnection
 
     public long OpenedAt { get; }
 
-    /// <summary>Broken off, and about to end.</summary>
+    /// <summary>Whether the connection was aborted and is about to end.</summary>
     public bool IsDropped => Volatile.Read(ref _dropped);
 
     public IPEndPoint RemoteEndPoint => _transport.RemoteEndPoint;
 
     public bool IsEncrypted => _transport.IsEncrypted;
 
-    /// <summary>Requests that have come, with those that are being answered.</summary>
+    /// <summary>The number of requests received, including those in flight.</summary>
     public long RequestCount => Volatile.Read(ref _requestCount);
 
     public TimeSpan StalledFor => _output.StalledFor();
@@ -71,7 +68,7 @@ internal sealed class CqlConnection
         }
     }
 
-    /// <summary>Runs until the client is gone, is refused, or <see cref="Stop"/> is called. Never throws for what the client does.</summary>
+    /// <summary>Runs until the client disconnects or is refused, or <see cref="Stop"/> is called. Client errors never throw.</summary>
     public async Task RunAsync()
     {
         var flusher = _output.RunAsync();
@@ -98,7 +95,7 @@ internal sealed class CqlConnection
         }
     }
 
-    /// <summary>Stops reading: what is in flight is answered, then the connection closes.</summary>
+    /// <summary>Stops reading. The requests in flight are answered, then the connection closes.</summary>
     public void Stop()
     {
         _stopReading = true;
@@ -107,7 +104,7 @@ internal sealed class CqlConnection
 
     public void Abort() => _transport.Abort();
 
-    /// <summary>Breaks it off for what its client does. It counts once, however long it then takes to end.</summary>
+    /// <summary>Aborts the connection because the client misbehaved. Repeated calls count as one drop.</summary>
     public void Drop()
     {
         if (!Interlocked.Exchange(ref _dropped, true))
@@ -117,10 +114,10 @@ internal sealed class CqlConnection
         }
     }
 
-    /// <summary>Sends frames that answer nothing: events.</summary>
+    /// <summary>Sends event frames, which are not responses to a request.</summary>
     public void Push(ReadOnlySpan<byte> frames) => Send(frames);
 
-    /// <summary>The request's answer is written: it goes out, and the request goes back to its pool.</summary>
+    /// <summary>Sends a request's finished response and returns the request to its pool.</summary>
     public void Answered(ClientRequest request)
     {
         var elapsed = _services.Time.GetElapsedTime(request.ArrivedAt);
@@ -128,7 +125,7 @@ internal sealed class CqlConnection
         _services.Slow?.Look(request, elapsed);
         _requests.FreeStream(request.Header.Stream);
 
-        // Between these two the client may already use the stream again; the request still counts, so the connection cannot end.
+        // The client may reuse the stream id from here on. The request counts as in flight until End, so the connection stays open.
         var answer = request.Response.Written;
         var bytes = answer.Length;
         Send(answer);
@@ -145,7 +142,7 @@ internal sealed class CqlConnection
             var buffer = result.Buffer;
             while (!TakeFrames(ref buffer))
             {
-                // The time of a frame that is arriving begins anew: the wait is this node's fault, not the client's.
+                // Reset the partial frame's deadline: this node causes the wait, not the client.
                 ReturnPartial();
                 Volatile.Write(ref _partialSince, 0);
                 await WaitForRoomAsync();
@@ -153,7 +150,7 @@ internal sealed class CqlConnection
 
             if (Session.UsesSegments && !_readsSegments)
             {
-                // What has come after STARTUP is looked at anew.
+                // Read the bytes that followed STARTUP again, as segments.
                 _input.AdvanceTo(buffer.Start);
                 _input = new SegmentReader(_input, Session.Compresses);
                 _readsSegments = true;
@@ -169,14 +166,14 @@ internal sealed class CqlConnection
         }
     }
 
-    /// <summary>Completes when there is room for another answer.</summary>
+    /// <summary>Completes when there is room for another response.</summary>
     private async ValueTask WaitForRoomAsync()
     {
         await _output.WaitForRoomAsync();
         await _requests.WaitForRoomAsync();
     }
 
-    /// <summary>Takes the frames that have come. False: more may stand there, and there is no room for their answers.</summary>
+    /// <summary>Handles the complete frames in the buffer. Returns false if it stopped because there is no room for responses.</summary>
     private bool TakeFrames(ref ReadOnlySequence<byte> buffer)
     {
         while (!_closing && !_stopReading)
@@ -257,7 +254,7 @@ internal sealed class CqlConnection
         Answered(request);
     }
 
-    /// <summary>Takes the stream, a place in flight and the bytes; or answers why not.</summary>
+    /// <summary>Reserves the stream id, an in-flight slot and memory. On failure, sends an error and returns false.</summary>
     private bool TryBegin(in FrameHeader header, out long charged)
     {
         charged = FrameHeader.Size + header.Length;
@@ -318,8 +315,8 @@ internal sealed class CqlConnection
     }
 
     /// <summary>
-    /// Counts what has arrived of a frame that is not complete, so that many half-sent frames cannot fill the memory: over the budget the
-    /// frame is refused and the rest of it skipped.
+    /// Charges an incomplete frame to the memory budget, so that many half-sent frames cannot exhaust memory. If the budget is exceeded,
+    /// the frame is rejected and the rest of it is skipped.
     /// </summary>
     private void ChargePartial(ref ReadOnlySequence<byte> buffer)
     {
@@ -345,7 +342,7 @@ internal sealed class CqlConnection
         Refuse(_frames.Skip(ref buffer), ErrorCode.Overloaded, RequestBudget.Refusal, closes: false);
     }
 
-    /// <summary>A frame that has arrived up to here is not charged: it is no more than a socket's buffer.</summary>
+    /// <summary>Incomplete frames up to this size are not charged, because a socket buffer holds as much.</summary>
     private const int PartialBytesFree = 64 * 1024;
 
     private void ReleaseInput()

@@ -5,23 +5,21 @@ using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>
-/// Takes frames out of a client's bytes. Each is judged by its header before anything is kept of its body; the body of one that is refused is skipped as it comes.
-/// </summary>
+/// <summary>Decodes a client's frames. It checks each header before buffering the body, and skips rejected frames' bodies.</summary>
 internal sealed class CqlFrameDecoder(Session session)
 {
-    /// <summary>Of the specification. Nothing well-meant is larger, so nothing larger is worth skipping through.</summary>
+    /// <summary>The specification's frame size limit. A larger frame closes the connection instead of being skipped.</summary>
     private const int ProtocolFrameBytesMax = 256 * 1024 * 1024;
 
-    /// <summary>Version, flags and stream: what an answer needs, and what the shortest frame of any version has.</summary>
+    /// <summary>Version, flags and stream id: enough to send an error, and present in the shortest frame of any version.</summary>
     private const int VersionAndStreamBytes = 4;
 
-    /// <summary>With which TLS begins (RFC 8446, 5.1).</summary>
+    /// <summary>The first byte of a TLS handshake (RFC 8446, 5.1).</summary>
     private const byte TlsHandshake = 0x16;
 
     private long _skip;
 
-    /// <summary>Takes what stands at the front of the bytes. False: that is not complete.</summary>
+    /// <summary>Takes the first frame from the buffer. Returns false if it is incomplete.</summary>
     public bool TryTake(ref ReadOnlySequence<byte> buffer, out DecodedFrame frame)
     {
         frame = default;
@@ -62,8 +60,8 @@ internal sealed class CqlFrameDecoder(Session session)
         return true;
     }
 
-    /// <summary>Skips the frame at the front, of which only a part has come.</summary>
-    /// <returns>Its stream.</returns>
+    /// <summary>Skips the first frame in the buffer, which has only partly arrived.</summary>
+    /// <returns>The frame's stream id.</returns>
     public short Skip(ref ReadOnlySequence<byte> buffer)
     {
         Span<byte> start = stackalloc byte[FrameHeader.Size];
@@ -87,7 +85,7 @@ internal sealed class CqlFrameDecoder(Session session)
         return _skip == 0;
     }
 
-    /// <summary>Until STARTUP has been answered a client may go on to another version.</summary>
+    /// <summary>Sets the session's protocol version. A client may switch versions until STARTUP has been answered.</summary>
     private bool TryChoose(byte version, out string problem)
     {
         var isSpoken = ProtocolVersions.IsSpoken(version);
@@ -103,7 +101,7 @@ internal sealed class CqlFrameDecoder(Session session)
 
     private static FrameRefusal OfVersion(ReadOnlySpan<byte> start, string problem)
     {
-        // In v1 and v2, which no driver begins with, the stream is one byte and stands elsewhere.
+        // In v1 and v2, which no driver starts with, the stream id is a single byte.
         var version = start[0] & ~ProtocolVersions.ResponseBit;
         var stream = version is 1 or 2 ? (sbyte)start[2] : BinaryPrimitives.ReadInt16BigEndian(start[2..]);
         return new FrameRefusal(stream, ErrorCode.Protocol, problem, Closes: true);
@@ -125,14 +123,14 @@ internal sealed class CqlFrameDecoder(Session session)
     }
 }
 
-/// <param name="Body">Good until the connection reads on.</param>
-/// <param name="Refusal">Not null: nothing is done with it.</param>
+/// <param name="Body">Valid until the connection's next read.</param>
+/// <param name="Refusal">If not null, the frame is rejected and must not be processed.</param>
 internal readonly record struct DecodedFrame(FrameHeader Header, ReadOnlySequence<byte> Body, FrameRefusal? Refusal);
 
-/// <param name="Stream">On which the error goes out.</param>
-/// <param name="Closes">What comes after it cannot be understood, or is not worth waiting for.</param>
+/// <param name="Stream">The stream id for the error response.</param>
+/// <param name="Closes">Whether to close the connection, because the following bytes cannot be parsed or are not worth reading.</param>
 internal sealed record FrameRefusal(short Stream, ErrorCode Code, string Message, bool Closes)
 {
-    /// <summary>The client has begun with TLS, and cannot read the error.</summary>
+    /// <summary>Whether the client started a TLS handshake, and so cannot read the error.</summary>
     public bool IsTls { get; init; }
 }

@@ -7,8 +7,8 @@ using Coterie.Model.Time;
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>
-/// Accepts clients, knows all connections, and looks after them in one sweep a second: one timer for ten thousand idle connections, not
-/// ten thousand timers. Ends those that do not begin in time and those that do not read.
+/// Accepts and tracks client connections, and drops those that miss the handshake deadline or do not read their responses. One scan per
+/// second checks them all, so ten thousand idle connections need only one timer.
 /// </summary>
 internal sealed class CqlListener(ConnectionServices services, ListenerOptions options) : IAsyncDisposable
 {
@@ -29,10 +29,10 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
         services.Log.Listening(address);
     }
 
-    /// <summary>The connections that there are now.</summary>
+    /// <summary>A snapshot of the open connections.</summary>
     public IReadOnlyList<CqlConnection> Connections => Snapshot();
 
-    /// <summary>Sends an event's frame to every connection that asked for events of its type.</summary>
+    /// <summary>Sends an event frame to every connection that registered for its type.</summary>
     public void Publish(Server.Cql.Messages.EventTypes type, ReadOnlySpan<byte> frame)
     {
         var own = frame.ToArray();
@@ -49,7 +49,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
         }
     }
 
-    /// <summary>Takes no more clients, lets what is in flight be answered for a while, then breaks what is left.</summary>
+    /// <summary>Stops accepting clients, waits up to the drain timeout for requests in flight, then aborts the rest.</summary>
     public async ValueTask DisposeAsync()
     {
         using (_gate.Enter())
@@ -142,7 +142,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
         empty?.TrySetResult();
     }
 
-    /// <summary>A task of its own for <c>WaitAsync</c>: a source that continues asynchronously hands combinators to the thread pool.</summary>
+    /// <summary>Wraps the task, because <c>WaitAsync</c> on a source with asynchronous continuations runs on the thread pool.</summary>
     private async Task StoppedAsync() => await StopConnections();
 
     private Task StopConnections()
@@ -198,7 +198,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
         }
         catch (OperationCanceledException)
         {
-            // The listener stops.
+            // The listener is stopping.
         }
     }
 
@@ -230,21 +230,21 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
     }
 }
 
-/// <summary>The limits in time and number of a node's CQL connections.</summary>
+/// <summary>The timeouts and connection limit of a node's CQL listener.</summary>
 public sealed record ListenerOptions
 {
     public int ConnectionsMax { get; init; } = Limits.CqlConnectionsMax;
 
-    /// <summary>From the connection to READY.</summary>
+    /// <summary>The longest time allowed from accepting a connection to sending READY.</summary>
     public TimeSpan HandshakeDeadline { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a flush may wait for a client that does not read.</summary>
     public TimeSpan UnreadDeadline { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a large frame may take to arrive: it holds memory that others need.</summary>
+    /// <summary>How long a large frame may take to arrive. It holds shared memory in the meantime.</summary>
     public TimeSpan FrameDeadline { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long requests in flight are waited for when the node stops. Longer than the longest request takes.</summary>
+    /// <summary>How long shutdown waits for requests in flight. It is longer than the slowest request.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(12);
 
     public TimeSpan SweepPeriod { get; init; } = TimeSpan.FromSeconds(1);

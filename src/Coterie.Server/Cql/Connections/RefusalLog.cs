@@ -7,16 +7,17 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>
-/// Says whose connection was refused and why, and stays readable where that happens a thousand times: who is refused is named at once, and what else is refused for the same reason is counted and told in one line a minute.
+/// Logs refused connections without flooding the log. The first refusals for each reason are logged at once with their addresses; further
+/// ones are counted and summarized once a minute.
 /// </summary>
 public sealed partial class RefusalLog(TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan BetweenLines = TimeSpan.FromMinutes(1);
 
-    /// <summary>So many addresses are named for one reason, each once, until it has not come up for a minute.</summary>
+    /// <summary>The most addresses logged per reason, each once. Resets when the reason has not occurred for a minute.</summary>
     private const int NamedMax = 5;
 
-    /// <summary>A reason may quote what a stranger has sent, so there can be any number of them.</summary>
+    /// <summary>The most distinct reasons tracked. A reason may quote untrusted input, so their number is unbounded.</summary>
     private const int ReasonsMax = 20;
 
     private const string OtherReasons = "for other reasons than these";
@@ -68,7 +69,7 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
         while (TellCounts());
     }
 
-    /// <returns>Whether there may be more to tell in a minute.</returns>
+    /// <returns>Whether there may be more counts to log in a minute.</returns>
     private bool TellCounts()
     {
         using (_gate.Enter())

@@ -2,7 +2,7 @@ using Coterie.Model;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>The bytes of all requests of a node that are being answered or have arrived in part. Over the limit requests are refused.</summary>
+/// <summary>A node's memory budget for requests that are in flight or partly received. Requests over it are rejected.</summary>
 public sealed class RequestBudget(long bytesMax)
 {
     internal const string Refusal = "Too many bytes of requests are being answered by this node";

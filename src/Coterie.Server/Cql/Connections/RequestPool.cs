@@ -2,7 +2,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>The requests of a node that are not in use, and the budget of those that are.</summary>
+/// <summary>A node's pool of reusable request objects, and the memory budget for those in use.</summary>
 internal sealed class RequestPool(RequestBudget budget)
 {
     private const int KeptMax = 2_048;

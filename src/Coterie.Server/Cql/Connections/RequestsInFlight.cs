@@ -3,19 +3,18 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>
-/// The requests of one connection that are being answered: their streams, how many they are, and how many more may begin. Safe from any thread.
-/// </summary>
+/// <summary>Tracks a connection's requests in flight and their stream ids, and decides if more may start. Thread-safe.</summary>
 /// <remarks>
-/// A client that sends faster than it is answered, and does not read, would have all of its answers in memory at once, before what it has not read
-/// is known to be much. So no more requests begin than have answers of <see cref="Limits.CqlAnswerBytesAhead"/> bytes together, if these are as long as the last
-/// ones were; before there are any, a few hundred begin. At least one always does. The rest waits in the client's socket, which is what it would see of a slow node.
+/// This provides backpressure: a client that pipelines requests and does not read could otherwise fill memory with responses before the
+/// unsent-output limit notices. Requests start only while their expected responses, estimated from recent ones, fit in
+/// <see cref="Limits.CqlAnswerBytesAhead"/>. Initially a few hundred may start, and one always may. The others wait in the socket, so the
+/// client just sees a slow node.
 /// </remarks>
 internal sealed class RequestsInFlight
 {
     private const int FirstMax = 256;
 
-    /// <summary>How much one answer changes what is expected of the next: an eighth of the difference, as TCP smooths its round trips.</summary>
+    /// <summary>Each response moves the size estimate by an eighth of the difference, as in TCP's smoothed round-trip time.</summary>
     private const int Smoothing = 8;
 
     private readonly TrackedLock _gate = new();
@@ -32,11 +31,11 @@ internal sealed class RequestsInFlight
         /// <summary>A request on the stream has not been answered.</summary>
         StreamInUse,
 
-        /// <summary><see cref="Limits.CqlRequestsPerConnectionMax"/> are being answered.</summary>
+        /// <summary><see cref="Limits.CqlRequestsPerConnectionMax"/> requests are already in flight.</summary>
         TooMany,
     }
 
-    /// <summary>Whether another may begin. Only whoever begins them is sure to find it so still.</summary>
+    /// <summary>Whether another request may start. Only the thread that starts requests can rely on the result.</summary>
     public bool HasRoom
     {
         get
@@ -66,14 +65,14 @@ internal sealed class RequestsInFlight
         }
     }
 
-    /// <summary>It does not begin after all.</summary>
+    /// <summary>Undoes <c>Begin</c> for a request that will not run.</summary>
     public void Withdraw(short stream)
     {
         FreeStream(stream);
         Leave();
     }
 
-    /// <summary>Before its answer can be read, and the client may use the stream again.</summary>
+    /// <summary>Frees a stream id. Call this before sending the response, since the client may then reuse the id.</summary>
     public void FreeStream(short stream)
     {
         using (_gate.Enter())
@@ -82,16 +81,16 @@ internal sealed class RequestsInFlight
         }
     }
 
-    /// <summary>Its answer has been given to the connection.</summary>
+    /// <summary>Ends a request whose response has been queued, and updates the response size estimate.</summary>
     public void End(int answerBytes)
     {
-        // Readers on other threads see the old or the new: either is an estimate.
+        // Other threads may see the old or the new value; both are only estimates.
         var expected = Volatile.Read(ref _expected);
         Volatile.Write(ref _expected, expected + ((answerBytes - expected) / Smoothing));
         Leave();
     }
 
-    /// <summary>Completes when another may begin.</summary>
+    /// <summary>Completes when another request may start.</summary>
     public ValueTask WaitForRoomAsync()
     {
         if (HasRoom)
@@ -111,7 +110,7 @@ internal sealed class RequestsInFlight
         }
     }
 
-    /// <summary>Completes when none is in flight.</summary>
+    /// <summary>Completes when no request is in flight.</summary>
     public Task WaitForNoneAsync()
     {
         using (_gate.Enter())

@@ -11,11 +11,12 @@ using K4os.Compression.LZ4;
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>
-/// What a client of protocol v5 sends, without the segments around it (native protocol v5 §2): whoever reads it sees frames, one after the other, as in v4. A read fails with a
-/// <see cref="MalformedDataException"/> when a checksum is wrong: nothing after it can be trusted.
+/// Unwraps protocol v5 segments (native protocol v5 §2), so that the caller sees a plain stream of frames, as in v4. A wrong checksum fails
+/// the read with a <see cref="MalformedDataException"/>, because nothing after it can be trusted.
 /// </summary>
 /// <remarks>
-/// Invariant: of what has come no more is taken out of its segments than <see cref="PlainBytesAhead"/> and the last of them, whatever it decompresses to. An idle connection holds no buffer.
+/// Invariant: one read unwraps at most <see cref="PlainBytesAhead"/> bytes plus one segment, however well the input was compressed. An idle
+/// connection holds no buffer.
 /// </remarks>
 internal sealed class SegmentReader(PipeReader source, bool compresses) : PipeReader
 {
@@ -27,7 +28,7 @@ internal sealed class SegmentReader(PipeReader source, bool compresses) : PipeRe
     private int _length;
     private bool _hasUnexamined;
 
-    /// <summary>Of a frame that is sent in parts: what is still to come.</summary>
+    /// <summary>The bytes still to come of a frame that spans several segments.</summary>
     private long _leftOfLarge;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -50,7 +51,7 @@ internal sealed class SegmentReader(PipeReader source, bool compresses) : PipeRe
             }
             finally
             {
-                // What is looked at but not taken is waited for: only if it is not a whole segment.
+                // Wait for more input only if the remainder holds no complete segment.
                 source.AdvanceTo(buffer.Start, tookAll ? buffer.End : buffer.Start);
             }
 
@@ -87,7 +88,7 @@ internal sealed class SegmentReader(PipeReader source, bool compresses) : PipeRe
 
     public override bool TryRead(out ReadResult result) => throw new NotSupportedException();
 
-    /// <summary>False: another whole segment may stand there, and enough have been taken.</summary>
+    /// <summary>Unwraps complete segments. Returns false if it stopped at the read-ahead limit, so more may remain.</summary>
     private bool TakeSegments(ref ReadOnlySequence<byte> buffer)
     {
         Span<byte> start = stackalloc byte[_headerSize];
@@ -163,7 +164,7 @@ internal sealed class SegmentReader(PipeReader source, bool compresses) : PipeRe
         }
     }
 
-    /// <summary>Frames are whole in a segment that says so; and one that is sent in parts ends before another begins.</summary>
+    /// <summary>Checks that a self-contained segment has only whole frames, and that a split frame ends before the next.</summary>
     private void CheckBounds(ReadOnlySpan<byte> plain, bool isSelfContained)
     {
         var isWhole = !isSelfContained || _leftOfLarge == 0;

@@ -7,21 +7,21 @@ using K4os.Compression.LZ4;
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>
-/// Puts the answers of a connection of protocol v5 into segments: as many whole ones as one holds, and what is larger in parts. Up to the answer to STARTUP they go as they are
-/// (native protocol v5 §2.3.1).
+/// Packs responses into protocol v5 segments: as many whole frames as fit, with larger frames split. Frames up to and including the
+/// response to STARTUP are sent unwrapped (native protocol v5 §2.3.1).
 /// </summary>
 /// <param name="isStarted">STARTUP has been answered.</param>
 internal sealed class SegmentWriter(bool compresses, bool isStarted = false)
 {
-    /// <summary>Smaller payloads are not worth the time.</summary>
+    /// <summary>Smaller payloads are not worth compressing.</summary>
     private const int CompressedBytesMin = 512;
 
     private readonly SegmentChecksum _checksum = new();
     private bool _isStarted = isStarted;
     private int _leftOfLarge;
 
-    /// <param name="frames">Whole frames; or what is left of those that it was given last.</param>
-    /// <returns>How many bytes of them have been written.</returns>
+    /// <param name="frames">Whole frames, or the unwritten remainder from the previous call.</param>
+    /// <returns>The number of input bytes consumed.</returns>
     public int Write(IBufferWriter<byte> destination, ReadOnlySpan<byte> frames)
     {
         if (!_isStarted)
@@ -46,7 +46,7 @@ internal sealed class SegmentWriter(bool compresses, bool isStarted = false)
         return part;
     }
 
-    /// <summary>The bytes of the first frames that fit into one segment together; 0: not even the first does.</summary>
+    /// <summary>The total size of the leading frames that fit in one segment. 0 if the first frame does not fit.</summary>
     private static int WholeIn(ReadOnlySpan<byte> frames)
     {
         var length = 0;
@@ -72,7 +72,7 @@ internal sealed class SegmentWriter(bool compresses, bool isStarted = false)
         var segment = destination.GetSpan(headerSize + plain.Length + SegmentHeader.TrailerSize);
         var payload = segment.Slice(headerSize, plain.Length);
 
-        // What would not become smaller does not fit, and is sent as it is.
+        // The target is one byte shorter than the input, so incompressible data fails to encode and is sent uncompressed.
         var length = compresses && plain.Length >= CompressedBytesMin ? LZ4Codec.Encode(plain, payload[..^1]) : -1;
         var isCompressed = length > 0;
         if (!isCompressed)

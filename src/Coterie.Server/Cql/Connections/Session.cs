@@ -5,7 +5,7 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>What one connection has agreed on and chosen. Written by its requests, which may run at the same time: each field stands alone.</summary>
+/// <summary>A connection's negotiated settings and state. Concurrent requests may write it, so each field is independent.</summary>
 public sealed class Session
 {
     private volatile string? _keyspace;
@@ -13,31 +13,31 @@ public sealed class Session
     private volatile bool _isReady;
     private int _isLoggingIn;
 
-    /// <summary>Of the protocol: that of the client's last message, and from STARTUP on of all. 0: it has sent none.</summary>
+    /// <summary>The protocol version of the client's last message, fixed from STARTUP on. 0 before the first message.</summary>
     public byte Version { get; set; }
 
     /// <summary>True after STARTUP was answered.</summary>
     public bool IsStarted { get; private set; }
 
-    /// <summary>True when STARTUP was answered with READY, or the client has shown who it is; only then are statements taken.</summary>
-    /// <remarks>Whoever sees it sees <see cref="Login"/> too.</remarks>
+    /// <summary>True once STARTUP was answered with READY or the client has logged in. Only then are statements accepted.</summary>
+    /// <remarks>A thread that sees this as true also sees <see cref="Login"/>.</remarks>
     public bool IsReady => _isReady;
 
-    /// <summary>Whose it is; null where nobody is asked.</summary>
+    /// <summary>The logged-in role. Null before login, or if authentication is off.</summary>
     public Login? Login { get; private set; }
 
-    /// <summary>Whether what comes after the answer to STARTUP is in segments: from protocol v5 on.</summary>
+    /// <summary>Whether traffic after the response to STARTUP is wrapped in segments (protocol v5 and later).</summary>
     public bool UsesSegments { get; private set; }
 
-    /// <summary>True if LZ4 was agreed on: for bodies or, where there are segments, for these.</summary>
+    /// <summary>Whether LZ4 was negotiated. It applies to segments if they are used, otherwise to frame bodies.</summary>
     public bool Compresses { get; private set; }
 
     public bool CompressesBodies => Compresses && !UsesSegments;
 
-    /// <summary>What the client said of itself at STARTUP, such as its driver's name.</summary>
+    /// <summary>The options that the client sent in STARTUP, such as its driver's name.</summary>
     public IReadOnlyDictionary<string, string> StartupOptions { get; private set; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>What USE has chosen; null before.</summary>
+    /// <summary>The keyspace selected by USE, or null if none.</summary>
     public string? Keyspace
     {
         get => _keyspace;
@@ -50,7 +50,7 @@ public sealed class Session
         set => _events = (int)value;
     }
 
-    /// <param name="needsLogin">It is ready only after <see cref="Admit"/>.</param>
+    /// <param name="needsLogin">If true, the session is ready only after <see cref="Admit"/>.</param>
     public void Start(bool compresses, IReadOnlyDictionary<string, string> options, bool needsLogin)
     {
         Compresses = compresses;
@@ -66,7 +66,7 @@ public sealed class Session
         _isReady = true;
     }
 
-    /// <summary>One password at a time is looked at for a connection.</summary>
+    /// <summary>Returns false if a login is already in progress: a connection checks one password at a time.</summary>
     public bool TryBeginLogin() => Interlocked.CompareExchange(ref _isLoggingIn, 1, 0) == 0;
 
     public void EndLogin() => Volatile.Write(ref _isLoggingIn, 0);

@@ -1,14 +1,14 @@
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>
-/// The stream ids of one connection that are in flight: a bit each, with room only up to the largest id that the client has used, so that
-/// an idle connection costs nothing. Not thread-safe: its connection guards it.
+/// A bit set of a connection's stream ids in flight. It grows only to the largest id used, so an idle connection costs nothing. Not
+/// thread-safe: the connection synchronizes access.
 /// </summary>
 internal sealed class StreamSet
 {
     private ulong[] _words = [];
 
-    /// <summary>False: the stream is in flight already.</summary>
+    /// <summary>Returns false if the stream id is already in use.</summary>
     public bool TryAdd(short stream)
     {
         var word = stream >> 6;

@@ -3,7 +3,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Server.Cql.Events;
 
-/// <summary>The peers of which this node's clients may know: <see cref="EventPublisher"/> has told of them, and <c>system.peers</c> lists them. Changed by one at a time, read by anybody.</summary>
+/// <summary>The peers announced to this node's clients and listed in <c>system.peers</c>. Single writer, many readers.</summary>
 internal sealed class AnnouncedNodes
 {
     private volatile ImmutableSortedSet<NodeId> _nodes = [];

@@ -12,20 +12,20 @@ using Coterie.Server.Cql.Messages;
 namespace Coterie.Server.Cql.Events;
 
 /// <summary>
-/// Tells clients what changes: nodes up and down, new nodes and those that have left, the schema. Each node tells its own clients, from its own metadata and its own
-/// opinion. A peer is called up only when it takes CQL connections: it answers heartbeats before that, and a driver that came too early
-/// would take it for down again. Of a node that joins nothing is told before it has tokens: it serves nobody yet.
+/// Pushes status, topology and schema change events to clients. Each node notifies its own clients, based on its own metadata and failure
+/// detector. A peer is reported up only once it accepts CQL connections: it answers heartbeats earlier, and a driver that connected too
+/// soon would mark it down again. A joining node is not announced until it has tokens, because it serves no clients before that.
 /// </summary>
 /// <remarks>
-/// Nodes that join at once are announced one after the other, as Cassandra's come. Python's driver opens a second pool to a node that it finds while it still connects to another, closes the
-/// first with its requests in flight, and sends these again: an increment counts twice.
+/// Nodes that join together are announced one at a time, as in Cassandra. If the Python driver finds a node while it is still connecting to
+/// another, it opens a second pool, closes the first and resends its requests in flight, so a counter increment is applied twice.
 /// </remarks>
 internal sealed class EventPublisher : IAsyncDisposable
 {
     private static readonly TimeSpan ProbePause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Python's driver looks at the peers up to two seconds after an event, then prepares its statements there and connects.</summary>
+    /// <summary>The Python driver takes up to two seconds to refresh its peers, then prepares statements and connects.</summary>
     private static readonly TimeSpan AnnouncementPause = TimeSpan.FromSeconds(5);
 
     private readonly CqlListener _listener;
@@ -91,13 +91,13 @@ internal sealed class EventPublisher : IAsyncDisposable
             {
                 if (_announced.Contains(node.Id) && !node.Tokens.IsEmpty && Serving(before, node.Id)?.CqlAddress is { } known && !node.CqlAddress.Equals(known))
                 {
-                    // To a driver a node at another address is a new one, and nobody is at the old one any more.
+                    // Drivers treat a node with a new address as a new node, so report the old address as down.
                     Publish(EventTypes.StatusChange, frame => NodeEventMessage.WriteStatus(frame, isUp: false, known));
                     Announce(node);
                 }
             }
 
-            // This node's own clients are told of it, too: they go to others before it ends.
+            // A leaving node also notifies its own clients, so that they move to other nodes before it stops.
             foreach (var node in before.Nodes.Values.Where(node => !node.Tokens.IsEmpty && Serving(after, node.Id) is null))
             {
                 OnGone(node, after);
@@ -111,12 +111,12 @@ internal sealed class EventPublisher : IAsyncDisposable
         }
     }
 
-    /// <summary>Null: the node is no member, or has no tokens yet.</summary>
+    /// <summary>Returns the node, or null if it is not a member or has no tokens yet.</summary>
     private static NodeInfo? Serving(ClusterMetadata metadata, NodeId id) => metadata.Nodes.GetValueOrDefault(id) is { Tokens.IsEmpty: false } node ? node : null;
 
     private List<NodeInfo> Unannounced() => [.. _metadata.Current.Nodes.Values.Where(node => node.Id != _self.Id && !node.Tokens.IsEmpty && !_announced.Contains(node.Id))];
 
-    /// <summary>Under the gate. Where drivers would know of nobody in a data centre any more, those that are new there do not wait for their turns.</summary>
+    /// <summary>Announces a removal; hold the lock. If drivers would know no node in its data centre, announces new ones first.</summary>
     private void OnGone(NodeInfo gone, ClusterMetadata after)
     {
         var left = after.Nodes.Values.Where(node => !node.Tokens.IsEmpty && string.Equals(node.Datacenter, gone.Datacenter, StringComparison.Ordinal)).ToList();
@@ -129,7 +129,7 @@ internal sealed class EventPublisher : IAsyncDisposable
         Publish(EventTypes.TopologyChange, frame => NodeEventMessage.WriteRemovedNode(frame, gone.CqlAddress));
     }
 
-    /// <summary>Under the gate.</summary>
+    /// <summary>Announces a new node. The caller must hold the lock.</summary>
     private void Announce(NodeInfo node)
     {
         _announced.Add(node.Id);
@@ -140,12 +140,12 @@ internal sealed class EventPublisher : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends when all have been announced. One that takes no connections for long is announced all the same: it has tokens, and others wait behind it.</summary>
+    /// <summary>Announces new nodes one by one. A node that stays unreachable is announced anyway, so as not to block others.</summary>
     private async Task AnnounceInTurnAsync()
     {
         try
         {
-            // Elsewhere than in the metadata's call, and not under the gate.
+            // Leave the metadata callback and the lock first.
             await Task.Yield();
             while (NextInTurn() is { } next)
             {
@@ -168,11 +168,11 @@ internal sealed class EventPublisher : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
-    /// <summary>By their ids, so that all nodes announce them in one order. Null: the turns have ended.</summary>
+    /// <summary>The next node to announce, in id order so that all nodes use the same order. Null if none is left.</summary>
     private NodeInfo? NextInTurn()
     {
         using (_gate.Enter())
@@ -205,14 +205,14 @@ internal sealed class EventPublisher : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the peer takes CQL connections, then says that it is up; unless it is down again before that.</summary>
+    /// <summary>Reports the peer as up once it accepts CQL connections, unless it goes down again first.</summary>
     private async Task AnnounceUpAsync(NodeId node)
     {
         try
         {
-            // Elsewhere than in the failure detector's call, and not under the gate.
+            // Leave the failure detector's callback and the lock first.
             await Task.Yield();
-            // One that has moved answers heartbeats before the metadata has its new address.
+            // A peer that changed its address answers heartbeats before the metadata has the new address.
             while (Serving(_metadata.Current, node) is { CqlAddress: var address } && _liveness.IsAlive(node))
             {
                 if (await AcceptsAsync(address))
@@ -230,7 +230,7 @@ internal sealed class EventPublisher : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 

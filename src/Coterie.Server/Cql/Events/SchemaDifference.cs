@@ -7,8 +7,8 @@ using Coterie.Server.Cql.Messages;
 namespace Coterie.Server.Cql.Events;
 
 /// <summary>
-/// What clients must hear of a new epoch's schema. Pure. A dropped keyspace is one event, not one for each of its tables; a created one is
-/// followed by its tables, since one that was dropped and created again may be both in one step. TRUNCATE changes no schema.
+/// Computes the schema change events between two versions of the metadata. A dropped keyspace yields one event, not one per table. A
+/// created keyspace is followed by its tables, since a drop and re-create may happen in one step. TRUNCATE yields no event.
 /// </summary>
 internal static class SchemaDifference
 {
@@ -43,7 +43,7 @@ internal static class SchemaDifference
             yield return new SchemaChangeMessage("UPDATED", current.Name, null);
         }
 
-        // Tables are made of types: who hears of both asks for the types first.
+        // Type events come first, because tables depend on types and drivers should fetch the types first.
         var oldTypes = old?.Types ?? current.Types.Clear();
         foreach (var name in oldTypes.Keys.Union(current.Types.Keys).Order(StringComparer.Ordinal))
         {

@@ -9,10 +9,10 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Executes what changes roles and permissions, by agreement like every other change of the metadata.</summary>
+/// <summary>Executes role and permission statements. Changes go through Paxos, like all metadata changes.</summary>
 internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hasher)
 {
-    /// <summary>As in Cassandra, where it keeps clients from making a node compute.</summary>
+    /// <summary>The minimum time between password changes. As in Cassandra, it stops clients from loading a node with hashing.</summary>
     private static readonly TimeSpan BetweenPasswords = TimeSpan.FromSeconds(5);
 
     public async ValueTask ExecuteAsync(ClientRequest request, AccessPlan plan)
@@ -20,7 +20,8 @@ internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hash
         var metadata = services.Metadata.Current;
         if (request.Session.Login is not { } login)
         {
-            throw plan.Request is CreateRoleRequest { Options: { Password: not null } or { HashedPassword: not null } } or AlterRoleRequest { Options: { Password: not null } or { HashedPassword: not null } }
+            throw plan.Request is CreateRoleRequest { Options: { Password: not null } or { HashedPassword: not null } }
+                or AlterRoleRequest { Options: { Password: not null } or { HashedPassword: not null } }
                 ? ClientErrorException.Invalid("This node does not ask for passwords: see Authentication:Enabled in its configuration")
                 : AccessControl.Unauthorized("You have to be logged in and not anonymous to perform this request");
         }
@@ -101,7 +102,7 @@ internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hash
         return new AlterRole(alter.Name, await SettingsAsync(alter.Options), alter.IfExists);
     }
 
-    /// <summary>Superusers may do all but take their own status; others may change their own password, and of other roles what they have ALTER on.</summary>
+    /// <summary>Superusers may alter all but their own status; others only their own password and roles they have ALTER on.</summary>
     private static void CheckAlter(RoleAuthority authority, AlterRoleRequest alter)
     {
         if (alter.Options.IsSuperuser is not null && authority.Roles.Any(role => role.Name == alter.Name))
@@ -138,7 +139,7 @@ internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hash
         }
     }
 
-    /// <summary>One hands on only what one has.</summary>
+    /// <summary>A role can grant or revoke only permissions that it has itself.</summary>
     private static void CheckHas(RoleAuthority authority, PermissionRequest request)
     {
         for (var permission = Permissions.Create; permission < Permissions.All; permission = (Permissions)((int)permission << 1))

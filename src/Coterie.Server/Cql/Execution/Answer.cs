@@ -7,17 +7,17 @@ using Coterie.Server.Cql.Messages;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Begins and ends the one frame that answers a request: what stands before the body (native protocol v4 §2.2: a trace's id, warnings, the
-/// custom payload) must be known when it begins.
+/// Begins and ends a request's response frame. The fields that precede the body (trace id, warnings and custom payload; native protocol v4
+/// §2.2) must be known when the frame begins.
 /// </summary>
 internal static class Answer
 {
-    /// <summary>Smaller bodies are not worth the time.</summary>
+    /// <summary>Smaller bodies are not worth compressing.</summary>
     private const int CompressedBytesMin = 512;
 
     public static void Begin(ClientRequest request) => Begin(request, null, null);
 
-    /// <summary>Begins an answer that carries the vote, if there is one, and the request's warnings.</summary>
+    /// <summary>Begins a response that carries the replica report, if any, and the request's warnings.</summary>
     public static void Begin(ClientRequest request, Vote? vote, ClusterMetadata? metadata)
     {
         if (vote is not null)
@@ -85,7 +85,7 @@ internal static class Answer
         End(request, Opcode.Error);
     }
 
-    /// <summary>Answers with an error, whatever of another answer was written before.</summary>
+    /// <summary>Writes an error response, discarding any partly written response.</summary>
     public static void Error(ClientRequest request, Exception error)
     {
         request.Response.Clear();
@@ -96,5 +96,5 @@ internal static class Answer
     }
 }
 
-/// <summary>A write that did not succeed, and what kind of write it was.</summary>
+/// <summary>The outcome and type of a failed write.</summary>
 internal readonly record struct WriteFailure(RequestOutcome Outcome, WriteType Type, Vote? Vote);

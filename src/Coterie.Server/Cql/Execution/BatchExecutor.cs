@@ -11,13 +11,13 @@ using Coterie.Server.Cql.Prepared;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Executes batches, those of the BATCH message and those written as text. What goes to one partition becomes one mutation, which is applied
-/// whole or not at all on each replica; so a logged batch within one partition needs no log. One over several partitions is kept by two nodes until all
-/// of it has been applied. One with conditions is of one partition.
+/// Executes BATCH messages and CQL BATCH statements. The writes to one partition become one mutation, which each replica applies
+/// atomically, so a single-partition logged batch needs no batch log. A multi-partition logged batch is stored on two nodes until it is
+/// fully applied. A conditional batch covers a single partition.
 /// </summary>
 internal sealed class BatchExecutor(CqlServices services, ModificationExecutor modifications, ConditionalExecutor conditional, MutationSender sender, LeaderBatches leaderBatches)
 {
-    /// <summary>A larger batch over several partitions gets a warning. The same as Cassandra's default.</summary>
+    /// <summary>A multi-partition batch larger than this gets a warning. This matches Cassandra's default.</summary>
     private const int WarnAboveBytes = 5 * 1024;
 
     public async ValueTask ExecuteMessageAsync(ClientRequest request, BatchKind kind)
@@ -86,7 +86,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
         await WriteAsync(request, batch.Kind, statement.Compiled);
     }
 
-    /// <summary>From the first statement again: those before the first condition are part of it too.</summary>
+    /// <summary>Restarts the batch as a conditional one, including the statements before the first condition.</summary>
     private ValueTask ExecuteConditionalAsync(ClientRequest request, CompiledStatement compiled)
     {
         var statements = request.Statements.ConvertAll(statement =>
@@ -114,7 +114,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
         return compiled;
     }
 
-    /// <summary>All statements of a batch that say nothing else have one stamp, so that they are all newer or all older than another write.</summary>
+    /// <summary>Statements without their own timestamp share one, so that all are newer or all are older than another write.</summary>
     private StampContext StampOf(ClientRequest request, ModificationPlan plan, BoundValues values, ref WriteTimestamp? shared)
     {
         var givesTimestamp = plan.GivesTimestamp(values);
@@ -157,7 +157,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
 
     private async Task WriteLeaderBasedAsync(ClientRequest request, CompiledStatement compiled)
     {
-        // Refuses a level that is none of writes; any other means a majority here.
+        // Rejects a consistency level that is invalid for writes. Any valid level means a majority here.
         Consistencies.OfWrite(request, Requirements.Of(ModificationExecutor.KeyspaceOf(services.Metadata.Current, request.Mutations.Table(0).Keyspace), services.LocalDatacenter));
         if (await leaderBatches.WriteAsync(request.Mutations) is { } type)
         {

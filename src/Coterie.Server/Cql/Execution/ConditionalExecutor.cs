@@ -14,15 +14,15 @@ using Coterie.Server.Cql.Prepared;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Executes writes under conditions, and answers with rows: whether it was applied and, if not, what is there. Always with their metadata, since
-/// which columns there are depends on how it ended; so no client is told of any when it prepares.
+/// Executes conditional writes. The result rows say whether the write was applied and, if not, hold the current values. They always include
+/// column metadata, because the columns depend on the outcome; for the same reason PREPARE reports no result columns.
 /// </summary>
 internal sealed class ConditionalExecutor(CqlServices services)
 {
     private static readonly byte[] Applied = [0, 0, 0, 1, 1];
     private static readonly byte[] NotApplied = [0, 0, 0, 1, 0];
 
-    /// <param name="statements">Each with values that stay as they are meanwhile.</param>
+    /// <param name="statements">The statements with their bound values, which must not change during execution.</param>
     public async ValueTask ExecuteAsync(
         ClientRequest request, CompiledStatement compiled, IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch)
     {
@@ -60,7 +60,8 @@ internal sealed class ConditionalExecutor(CqlServices services)
         IReadOnlyList<PartitionRows> beside = [];
         if (!outcome.IsApplied && write.ShownBeside is { } command)
         {
-            var read = await services.Coordinators.Reads.ReadAsync(new ReadRequest(keyspace, write.Table, command, requirements[(int)ConsistencyLevel.Quorum], services.Timeouts.Read, WantVote: false));
+            var read = await services.Coordinators.Reads.ReadAsync(new ReadRequest(
+                keyspace, write.Table, command, requirements[(int)ConsistencyLevel.Quorum], services.Timeouts.Read, WantVote: false));
             if (!read.Outcome.IsSuccess)
             {
                 Answer.FailedRead(request, read.Outcome, null, compiled.Metadata);
@@ -82,8 +83,8 @@ internal sealed class ConditionalExecutor(CqlServices services)
         }
     }
 
-    /// <summary>Null: the condition does not hold.</summary>
-    /// <param name="timestamp">Until who puts the write in order gives it another.</param>
+    /// <summary>Evaluates the condition against the rows. Returns the encoded mutation, or null if the condition fails.</summary>
+    /// <param name="timestamp">A placeholder: the leader or Paxos proposer assigns the final timestamp.</param>
     private ReadOnlyMemory<byte>? Decide(ClientRequest request, ConditionalWrite write, WriteTimestamp timestamp, IReadOnlyList<PartitionRows> rows)
     {
         request.Mutations.Clear();
@@ -109,7 +110,7 @@ internal sealed class ConditionalExecutor(CqlServices services)
         Answer.End(request, Opcode.Result);
     }
 
-    /// <summary>What the client bound is wrong in its own way: that is Invalid, not a broken protocol.</summary>
+    /// <summary>Reports a malformed bound value as an Invalid error instead of a protocol error.</summary>
     private static T Invalid<T>(Func<T> evaluate)
     {
         try

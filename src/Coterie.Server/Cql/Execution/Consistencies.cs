@@ -4,7 +4,7 @@ using Coterie.Server.Cql.Connections;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Which levels a request may use, and how many replicas it needs: the level's count, or the payload's own.</summary>
+/// <summary>Validates a request's consistency level, and derives the replicas it needs from the level or the payload.</summary>
 internal static class Consistencies
 {
     public static ReplicaRequirement OfWrite(ClientRequest request, ReplicaRequirement[] requirements)
@@ -12,7 +12,9 @@ internal static class Consistencies
         var level = request.Parameters.Consistency;
         if (level is ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial)
         {
-            throw ClientErrorException.Invalid($"{ConsistencyLevelNames.Format(level)} is not a consistency level of writes: it applies to reads and to the consensus on conditional writes. Use QUORUM or LOCAL_QUORUM");
+            throw ClientErrorException.Invalid(
+                $"{ConsistencyLevelNames.Format(level)} is not a consistency level of writes: "
+                + "it applies to reads and to the consensus on conditional writes. Use QUORUM or LOCAL_QUORUM");
         }
 
         return Required(request, requirements);
@@ -29,7 +31,7 @@ internal static class Consistencies
         return Required(request, requirements);
     }
 
-    /// <summary>Which replicas have to agree on a conditional write.</summary>
+    /// <summary>The Paxos quorum for a conditional write, from the request's serial consistency level.</summary>
     public static ReplicaRequirement OfAgreement(ClientRequest request, ReplicaRequirement[] requirements) =>
         request.Parameters.SerialConsistency is var level && level is null or ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial
             ? requirements[(int)(level ?? ConsistencyLevel.Serial)]
@@ -37,7 +39,7 @@ internal static class Consistencies
 
     public static bool IsSerial(ClientRequest request) => request.Payload.Required == 0 && request.Parameters.Consistency is ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial;
 
-    /// <summary>Whether the client asks for one replica by name, and not for a quorum, which of one replica is one.</summary>
+    /// <summary>Whether the client explicitly asked for one replica. A quorum that happens to be one replica does not count.</summary>
     public static bool IsOne(ClientRequest request) =>
         request.Payload.Required is var required && required == 0 ? request.Parameters.Consistency is ConsistencyLevel.One or ConsistencyLevel.LocalOne : required == 1;
 

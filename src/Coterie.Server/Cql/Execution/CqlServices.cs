@@ -6,13 +6,13 @@ using Coterie.Server.Cql.Tracing;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Adds the parts that only CQL needs.</summary>
+/// <summary>Extends the execution services with those that only CQL needs.</summary>
 internal sealed record CqlServices(
     StatementCompiler Compiler, PreparedStatements Prepared, SystemTableReader SystemTables, TraceReader Traces, IBatchCoordinator Batches)
     : ExecutionServices
 {
     public LargeRequests Large { get; } = new();
 
-    /// <summary>The time by which values expire for this request. Null if that is the node's own clock.</summary>
+    /// <summary>The time, in seconds, against which this request evaluates TTLs. Null to use the node's clock.</summary>
     public int? NowSecondsOf(QueryParameters parameters) => parameters.NowInSeconds ?? (int?)ExpiryTime?.GetUtcNow().ToUnixTimeSeconds();
 }

@@ -11,10 +11,10 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Executes DESCRIBE: answers from the metadata alone.</summary>
+/// <summary>Executes DESCRIBE statements, using only the cluster metadata.</summary>
 internal sealed class DescribeExecutor(CqlServices services)
 {
-    /// <summary>What Cassandra calls it when each node's configuration says in which data centre and rack it is.</summary>
+    /// <summary>Cassandra's name for the snitch that reads each node's data centre and rack from its own configuration.</summary>
     private const string Snitch = "GossipingPropertyFileSnitch";
 
     private static readonly MapType Ownership = new(NativeType.Text, new ListType(NativeType.Text, frozen: true), frozen: true);
@@ -37,13 +37,13 @@ internal sealed class DescribeExecutor(CqlServices services)
         AnswerRows(request, columns, 1);
     }
 
-    /// <summary>The addresses of the replicas of the range that ends at each token.</summary>
+    /// <summary>Builds a map from each token to the addresses of the replicas of the range that ends there.</summary>
     private static byte[] OwnershipOf(string name, ClusterMetadata metadata)
     {
         var map = new CollectionWriter(2);
         if (metadata.Keyspaces.TryGetValue(name, out var keyspace))
         {
-            // What goes over the end of the ring belongs to its first token.
+            // The range that wraps around the end of the ring belongs to the first token.
             var ranges = PlacedRange.AllOf(metadata, keyspace).Where(static range => range.End.Value != long.MaxValue);
             foreach (var (token, replicas) in ranges.Select(static range => (Text: range.End.ToString(), range.Present)).OrderBy(static one => one.Text, StringComparer.Ordinal))
             {

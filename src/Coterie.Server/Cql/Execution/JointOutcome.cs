@@ -5,17 +5,17 @@ using Coterie.Model.Time;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>What a client is told of the writes of several partitions, which together are no atom: the first failure, with one exception. Pure.</summary>
+/// <summary>Combines the outcomes of a non-atomic write to several partitions. Normally the first failure is reported.</summary>
 /// <remarks>
-/// "Unavailable" promises that nothing was applied. Where one partition's replicas were too few but another's were sent their write, that is
-/// not so: then the client is told that it timed out, which promises nothing.
+/// Unavailable guarantees that nothing was applied. If one partition had too few replicas but another's write was sent, that would be
+/// false, so the client gets a timeout instead, which guarantees nothing.
 /// </remarks>
 internal static class JointOutcome
 {
-    /// <summary>A statement that writes nothing, as a deletion of an empty range, has succeeded.</summary>
+    /// <summary>The successful outcome of a statement that writes nothing, such as the deletion of an empty range.</summary>
     private static readonly WriteOutcome Nothing = new(new RequestOutcome(RequestResult.Success, 0, 0, 0, DataPresent: false), null);
 
-    /// <param name="outcomes">Of each partition.</param>
+    /// <param name="outcomes">The outcome for each partition.</param>
     public static WriteOutcome Of(IReadOnlyList<WriteOutcome> outcomes)
     {
         if (outcomes.Count == 0)
@@ -46,7 +46,7 @@ internal static class JointOutcome
             : failed.WithoutPromise;
     }
 
-    /// <summary>Few ask for a vote: without one none is put together.</summary>
+    /// <summary>Merges successful outcomes. Replica reports are merged only if requested, which is rare.</summary>
     private static WriteOutcome Joined(IReadOnlyList<WriteOutcome> outcomes)
     {
         WriteTimestamp? newer = null;

@@ -7,16 +7,16 @@ using Coterie.Server.Cql.Prepared;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Requests that move megabytes take turns, in the order in which they came. Side by side twenty of them would be so slow that all time out; one that waits is not late, since its time begins with its turn. How much
-/// a read brings is known from the last answer to the same statement.
+/// Admits requests that transfer megabytes in FIFO order, since twenty of them in parallel would all time out. A request's timeout starts
+/// only when it is admitted. A read's size is estimated from the last response to the same statement.
 /// </summary>
-/// <remarks>Invariant: of what is under way no more than the limit, or a single request.</remarks>
+/// <remarks>Invariant: the admitted requests total at most the byte limit, unless there is only one.</remarks>
 internal sealed class LargeRequests(long bytesAtOnceMax)
 {
-    /// <summary>What is smaller never waits.</summary>
+    /// <summary>Smaller requests never wait.</summary>
     private const int BytesMin = 1024 * 1024;
 
-    /// <summary>Statements whose answers are large; of more nothing is known.</summary>
+    /// <summary>The most statements whose large response size is remembered.</summary>
     private const int StatementsMax = 1_000;
 
     private readonly TrackedLock _gate = new();
@@ -29,7 +29,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
     {
     }
 
-    /// <returns>The turn, to be disposed when the request has been answered.</returns>
+    /// <returns>A permit, to be disposed when the request has been answered.</returns>
     public ValueTask<Turn> TakeAsync(long bytes)
     {
         if (bytes < BytesMin)
@@ -53,10 +53,10 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
         return AfterAsync(turn.Task, bytes);
     }
 
-    /// <summary>The turn of a read for what it brings. One that is large itself has a turn already, and would wait for itself.</summary>
+    /// <summary>Takes a permit for a read's expected response. A large request already has one and would wait for itself.</summary>
     public ValueTask<Turn> TakeForAnswerAsync(ClientRequest request, in StatementContext statement) => request.Body.Length >= BytesMin ? default : TakeAsync(ExpectedOf(statement));
 
-    /// <summary>How many bytes the statement brings, if they are many; 0: few, or it is not known yet.</summary>
+    /// <summary>The statement's expected response size in bytes. 0 if it is small or not yet known.</summary>
     public int ExpectedOf(in StatementContext statement) => !_answers.IsEmpty && _answers.TryGetValue(statement.Id, out var bytes) ? bytes : 0;
 
     public void Answered(in StatementContext statement, int bytes)
@@ -96,7 +96,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
         }
     }
 
-    /// <summary>The default one is that of a request that is not large.</summary>
+    /// <summary>A permit for a large request. The default value stands for a small request, which needs none.</summary>
     public readonly struct Turn(LargeRequests owner, long bytes) : IDisposable
     {
         public bool IsNone => owner is null;

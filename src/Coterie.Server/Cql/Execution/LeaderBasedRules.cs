@@ -6,7 +6,7 @@ using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>What a client may not ask of a leader-based keyspace: its log gives writes their order, and a log is that of one group of replicas.</summary>
+/// <summary>The restrictions of leader-based keyspaces, whose writes are ordered by the log of a single Raft group.</summary>
 internal static class LeaderBasedRules
 {
     private const string Timestamps = "USING TIMESTAMP is not possible in leader-based keyspace {0}: its writes are ordered by their leader";
@@ -27,8 +27,8 @@ internal static class LeaderBasedRules
         }
     }
 
-    /// <summary>Whether a batch writes several leader-based partitions (<see cref="LeaderBatches"/>).</summary>
-    /// <exception cref="ClientErrorException">It may not: only a logged one may, and only in keyspaces of one kind.</exception>
+    /// <summary>Whether a batch needs write intents, because it spans leader-based partitions (<see cref="LeaderBatches"/>).</summary>
+    /// <exception cref="ClientErrorException">It mixes keyspace kinds, or needs intents but is unlogged or too large.</exception>
     public static bool NeedsHolds(ClusterMetadata metadata, MutationSet mutations, bool isLogged)
     {
         var leaderBased = 0;

@@ -10,15 +10,16 @@ using Coterie.Server.Dynamo.Transactions;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Writes a logged batch over several partitions of leader-based keyspaces, in the steps of a transaction of items: a record, holds, a check of the holds, the commit, the writes. CQL has no error for a
-/// conflict, so a batch waits for another. It waits only while it holds nothing later in the order of keys, so no two wait for each other.
+/// Writes a logged batch across leader-based partitions with the item transaction protocol: write a record, take write intents, verify
+/// them, commit, apply. CQL has no conflict error, so a batch waits for a conflicting one. To avoid deadlock, it waits only while it has no
+/// intent on a later key.
 /// </summary>
 internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(32);
 
-    /// <returns>Null: all is written. <see cref="WriteType.Batch"/>: it has committed, and will be written. <see cref="WriteType.BatchLog"/>: it is not known to have committed.</returns>
+    /// <returns>Null on success, <c>Batch</c> if committed but unfinished, <c>BatchLog</c> if not known to have committed.</returns>
     public async Task<WriteType?> WriteAsync(MutationSet mutations)
     {
         var (began, attempt, failure) = (services.Time.GetTimestamp(), services.Cluster.Ids.NextGuid(), WriteType.BatchLog);
@@ -35,7 +36,8 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
                 items.Rows.NowSeconds + (long)Math.Ceiling(2 * patience.TotalSeconds),
                 [.. parts.Select(static part => (part.Partition.Table.StorageId, TransactionRecord.KeyOfPartition(part.Partition.Key)))]);
             await items.Writer.PutAsync(records, TransactionRecord.KeyOf(records, record.Name), record.ToItem());
-            if (!await TryHoldAsync(parts, () => services.Time.GetElapsedTime(began) < patience) || await items.Holds.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
+            if (!await TryHoldAsync(parts, () => services.Time.GetElapsedTime(began) < patience)
+                || await items.Holds.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
             {
                 await items.Holds.FinishAsync(records, record with { State = TransactionState.Aborted });
                 return failure;
@@ -51,7 +53,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         }
         catch (Exception e) when (e is DynamoException or MetadataUnavailableException)
         {
-            // Whoever finds the record due ends the batch.
+            // Any node that finds the record overdue will finish the batch.
             return failure;
         }
     }
@@ -68,7 +70,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         return parts;
     }
 
-    /// <summary>True: at one moment it held them all. A plain DELETE of a partition takes a hold along, so it looks once more, and takes again what it has lost.</summary>
+    /// <summary>Takes all intents; true if all were held at once. Retakes any that a plain partition DELETE has removed.</summary>
     private async Task<bool> TryHoldAsync(List<Part> parts, Func<bool> hasTime)
     {
         try
@@ -86,7 +88,9 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
                     return true;
                 }
 
-                await Task.WhenAll(parts.Skip(held).Zip(holders).Skip(first).Where(one => IsOwn(one.Second)).Select(one => items.Partitions.ReleaseAsync(one.First.Partition, one.First.Hold.Attempt, hasCommitted: false)));
+                await Task.WhenAll(parts.Skip(held).Zip(holders).Skip(first)
+                    .Where(one => IsOwn(one.Second))
+                    .Select(one => items.Partitions.ReleaseAsync(one.First.Partition, one.First.Hold.Attempt, hasCommitted: false)));
                 held += first;
                 held += await WaitForAsync(parts[held], hasTime) ? 1 : 0;
             }
@@ -100,7 +104,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         bool IsOwn(PartitionHold? holder) => holder?.Attempt == parts[0].Hold.Attempt;
     }
 
-    /// <summary>Takes one partition as soon as its holder is done, decided or overdue. False: the time is up.</summary>
+    /// <summary>Takes a partition's intent once its holder has finished, is decided or is overdue. Returns false on timeout.</summary>
     private async Task<bool> WaitForAsync(Part part, Func<bool> hasTime)
     {
         for (var pause = FirstPause; hasTime(); pause = pause < PauseMax ? 2 * pause : pause)
@@ -117,7 +121,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         return false;
     }
 
-    /// <summary>Null: it is under way.</summary>
+    /// <summary>Whether the intent's transaction committed. Null if it is still in progress.</summary>
     private async Task<bool?> OutcomeAsync(PartitionHold holder)
     {
         try
@@ -126,7 +130,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         }
         catch (DynamoException e) when (e.Type == DynamoException.NotFoundType)
         {
-            // Its record went with its keyspace.
+            // The transaction record was dropped with its keyspace.
             return false;
         }
     }

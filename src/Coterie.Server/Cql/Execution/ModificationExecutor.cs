@@ -11,7 +11,7 @@ using Coterie.Server.Cql.Prepared;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Executes INSERT, UPDATE and DELETE: stamps them, reads first where CQL forces it, and makes one mutation for each partition.</summary>
+/// <summary>Executes INSERT, UPDATE and DELETE: assigns timestamps, reads first if needed, builds a mutation per partition.</summary>
 internal sealed class ModificationExecutor(CqlServices services, ConditionalExecutor conditional, MutationSender sender)
 {
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
@@ -32,7 +32,7 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
         }
     }
 
-    /// <summary>Adds what a statement writes to the request's mutations. False: the read before it failed, and the request is answered.</summary>
+    /// <summary>Adds a statement's writes to the request. Returns false, having sent the error, if a prior read failed.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<bool> AppendAsync(ClientRequest request, CompiledStatement compiled, BoundValues values, StampContext stamp)
     {
@@ -60,8 +60,8 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
     }
 
     /// <summary>
-    /// The stamp of what the request writes: the client's, if it gave one and the table goes by clients' clocks; else this node's. Statements that
-    /// say USING TIMESTAMP need none, so none is taken from the clock for them.
+    /// Chooses the write timestamp: the client's, if it sent one and the table uses client timestamps, otherwise this node's. A statement
+    /// with USING TIMESTAMP takes none from the clock.
     /// </summary>
     public StampContext StampOf(ClientRequest request, TableSchema? table, bool hasTimestamp)
     {

@@ -10,14 +10,15 @@ using Coterie.Server.Cql.Prepared;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Writes the mutations that a request has put together, and answers it. What this node's clock has stamped, while a replica had a greater stamp of a node's clock, is stamped again
-/// above that and written once more before the client hears of it: of two writes at QUORUM the later one wins, whatever the clocks say.
+/// Sends a request's mutations to the replicas and answers the client. If this node assigned the timestamp and a replica has a newer
+/// node-assigned one, the write is repeated above that before the response is sent. So of two QUORUM writes the later one wins, regardless
+/// of clock skew.
 /// </summary>
 internal sealed class MutationSender(CqlServices services)
 {
     private const int ReadsAtOnce = 128;
 
-    /// <summary>Writes every mutation of the request, all at once, and answers when each has been or has failed.</summary>
+    /// <summary>Writes all of the request's mutations in parallel, and responds when each has succeeded or failed.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask WriteAsync(ClientRequest request, CompiledStatement compiled)
     {
@@ -27,7 +28,8 @@ internal sealed class MutationSender(CqlServices services)
     }
 
     /// <summary>
-    /// Counts what the request adds to counters, and then deletes what it deletes, which is later and stands. What was added is not sent again, whatever becomes of the rest.
+    /// Applies the request's counter increments, then its deletions, which are later and take precedence. Increments are never resent, even
+    /// if the deletions fail or are repeated.
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask WriteCountersAsync(ClientRequest request, CompiledStatement compiled)
@@ -50,7 +52,7 @@ internal sealed class MutationSender(CqlServices services)
         Finish(request, outcome, WriteType.Counter, compiled);
     }
 
-    /// <summary>Writes the mutations of a logged batch, all of which will be applied if any is.</summary>
+    /// <summary>Writes a logged batch: if any of its mutations is applied, all eventually are.</summary>
     public async ValueTask WriteLoggedAsync(ClientRequest request, CompiledStatement compiled)
     {
         var (outcome, type) = await TryWriteLoggedAsync(request, compiled);
@@ -70,7 +72,7 @@ internal sealed class MutationSender(CqlServices services)
     private async ValueTask<WriteOutcome> WriteAllAsync(ClientRequest request, CompiledStatement compiled) =>
         JointOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(RequestsOf(request, compiled)));
 
-    /// <summary>Those that add to counters, or the others.</summary>
+    /// <summary>Writes either only the counter increments or only the other mutations.</summary>
     private async ValueTask<WriteOutcome> WriteSomeAsync(ClientRequest request, CompiledStatement compiled, bool increments)
     {
         var some = new List<WriteRequest>(1);
@@ -91,10 +93,11 @@ internal sealed class MutationSender(CqlServices services)
         first.NewerStamp is not { } newer ? first : await StampAboveAsync(newer, first, request, compiled) ?? (await write(this, request, compiled)).WithoutPromise;
 
     /// <summary>
-    /// Shifts all mutations by the same amount, so that the request stays newer or older than another write as a whole. Only a timestamp that is far ahead stays in the partitions that have it.
+    /// Raises all mutations' timestamps by the same amount, so that the request as a whole stays newer or older than any other write. The
+    /// exception is a far-future timestamp, which affects only the partitions that have it.
     /// </summary>
-    /// <param name="first">The outcome of the write with its first timestamp, which has been applied.</param>
-    /// <returns>Null: the mutations must be written again. Otherwise the request's outcome.</returns>
+    /// <param name="first">The outcome of the first attempt, which has been applied with its original timestamp.</param>
+    /// <returns>Null if the mutations must be written again, otherwise the request's outcome.</returns>
     private async Task<WriteOutcome?> StampAboveAsync(WriteTimestamp bound, WriteOutcome first, ClientRequest request, CompiledStatement compiled)
     {
         var (stored, stamp, writes) = (new StoredTimestamps(services.Coordinators.Reads, services.Time), request.Mutations.ClockStamp!.Value, RequestsOf(request, compiled));
@@ -110,7 +113,7 @@ internal sealed class MutationSender(CqlServices services)
             }
         }
 
-        // What was read includes this write itself.
+        // The timestamps that were read include this write's own.
         var newer = newest.ConvertAll(one => one == bound || one!.Value.CompareTo(stamp) > 0 ? one : null);
         var common = newer.Where(one => one is { } near && !stored.IsFarAhead(near)).Max();
         for (var i = 0; i < writes.Length; i++)

@@ -4,23 +4,23 @@ using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Where a page ended.</summary>
-/// <param name="Command">Which of the statement's reads goes on (of an IN: which partition).</param>
-/// <param name="Left">How many rows the statement's LIMIT leaves.</param>
-/// <param name="After">The last entry that was read; null: the read begins.</param>
+/// <summary>The position at which a result page ended and the next one starts.</summary>
+/// <param name="Command">The index of the statement's read to continue; for an IN, this selects the partition.</param>
+/// <param name="Left">The number of rows remaining under the statement's LIMIT.</param>
+/// <param name="After">The last entry read, or null to start the read from its beginning.</param>
 internal readonly record struct PagePosition(int Command, int Left, ResumePoint? After)
 {
-    /// <summary>Rows that were taken of the partition in which the point lies, where PER PARTITION LIMIT counts them; else 0.</summary>
+    /// <summary>The rows already returned from the current partition if there is a PER PARTITION LIMIT, otherwise 0.</summary>
     public int Taken { get; init; }
 
-    /// <summary>It was given for another statement on the same table, or for other values.</summary>
+    /// <summary>Whether the position came from another statement on the same table, or from other bound values.</summary>
     public bool IsForeign { get; init; }
 
     /// <summary>
-    /// The same position among a statement's reads. It only chooses where they continue, so no row outside the statement's restrictions is returned.
-    /// The reads of one statement can differ between pages too, if its keys depend on the time.
+    /// Maps this position onto a statement's reads. It only chooses where they resume, so no row outside the statement's restrictions is
+    /// returned. Even one statement's reads can differ between pages, if its keys depend on the time.
     /// </summary>
-    /// <exception cref="ClientErrorException">The position lies in none of the reads, or could lie within a group.</exception>
+    /// <exception cref="ClientErrorException">The position is in none of the reads, or might be inside a GROUP BY group.</exception>
     public PagePosition Within(SelectPlan plan, BoundValues values, IReadOnlyList<ReadCommand> reads)
     {
         if (!IsForeign && (After is not { } own || (Command < reads.Count && Holds(reads[Command], own))))

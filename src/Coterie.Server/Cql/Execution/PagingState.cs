@@ -11,18 +11,19 @@ using Coterie.Server.Cql.Prepared;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// The paging state: opaque to clients, and valid at any node of the cluster. A MAC, keyed by the cluster's id, covers it and the table's id. So a state that is forged,
-/// truncated, from a dropped table or from another cluster is refused before any of it is used. Bytes: version (1), command (4), left (4), has a point (1), token (8),
-/// lengths of partition and entry key (2 + 4), both keys, rows taken (4), a MAC of the statement and its values (16), the MAC (16); numbers are big endian.
+/// Encodes the paging state, which is opaque to clients and valid on any node. A MAC keyed by the cluster id covers it and the table id, so
+/// a state that is forged, truncated, or from a dropped table or another cluster is rejected before use. Layout (big endian): version (1),
+/// read index (4), rows left (4), has resume point (1), token (8), partition and entry key lengths (2 + 4), both keys, rows taken (4), a
+/// MAC that also covers the statement and its values (16), the MAC (16).
 /// </summary>
 internal sealed class PagingState
 {
     private const byte Version = 4;
 
-    /// <summary>Written below level 9. It ends with the first MAC, so no other statement can use it.</summary>
+    /// <summary>The version written below format level 9. It has only the first MAC, so no other statement can use it.</summary>
     private const byte VersionOfOneStatement = 3;
 
-    /// <summary>The same without the rows taken, if there are none.</summary>
+    /// <summary>Like version 3, but without the rows-taken field. Written when that count is 0.</summary>
     private const byte VersionWithoutTaken = 2;
     private const int MacBytes = 16;
     private const int FixedBytes = 1 + 4 + 4 + 1 + 8 + 2 + 4;
@@ -35,8 +36,8 @@ internal sealed class PagingState
     public PagingState(ClusterId cluster) =>
         _key = HMACSHA256.HashData(cluster.Value.ToByteArray(bigEndian: true), "coterie paging state"u8);
 
-    /// <param name="table">The table's id, which a table of the same name that is made later does not have.</param>
-    /// <param name="level">What the members of the cluster read.</param>
+    /// <param name="table">The table's id, which differs for a later table with the same name.</param>
+    /// <param name="level">The cluster's format level, which decides the version that all members can read.</param>
     public byte[] Write(in PagePosition position, PreparedId statement, BoundValues values, Guid table, FormatLevel level)
     {
         var after = position.After.GetValueOrDefault();
@@ -68,7 +69,7 @@ internal sealed class PagingState
         return state;
     }
 
-    /// <exception cref="ClientErrorException">The state is not one that a node of this cluster gave for this table.</exception>
+    /// <exception cref="ClientErrorException">The state was not issued by this cluster for this table.</exception>
     public PagePosition Read(ReadOnlySpan<byte> state, PreparedId statement, BoundValues values, Guid table)
     {
         var end = state.Length - MacsBytes(state[0]);

@@ -12,8 +12,8 @@ using Coterie.Server.Cql.Tracing;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// From a request to its answer: which message it is, whether it may come now, and who executes it. The edge at which everything that goes
-/// wrong in a request becomes its answer.
+/// Routes each request to its executor, after checking that the message is allowed in the connection's current state. Any exception from a
+/// request is caught here and becomes its error response.
 /// </summary>
 internal sealed class RequestDispatcher : IRequestDispatcher
 {
@@ -56,7 +56,10 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         }
     }
 
-    /// <summary>Another node may have made what this one has not heard of yet. Statements are compiled before anything is done, so this one can begin again: once.</summary>
+    /// <summary>
+    /// Refreshes the metadata and retries once, since another node may just have created the unknown object. This is safe because
+    /// statements are compiled before anything is executed.
+    /// </summary>
     private async ValueTask AnswerAfterNewsAsync(ClientRequest request, CqlInvalidException unknown)
     {
         try
@@ -161,7 +164,11 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         var kind = BatchMessage.Read(ref body, request.Statements, request.Values, request.Parameters, request.Header.Version);
         request.IsParsed = true;
         request.Kind = RequestKind.Write;
-        request.Trace?.Execute("Execute batch of CQL3 queries", $"The batch has {request.Statements.Count} statements", new TraceSubject("BATCH", request.Keyspace, null, null), TraceParameters.Of(request));
+        request.Trace?.Execute(
+            "Execute batch of CQL3 queries",
+            $"The batch has {request.Statements.Count} statements",
+            new TraceSubject("BATCH", request.Keyspace, null, null),
+            TraceParameters.Of(request));
         return _services.Access.Shares.Of(request.Session.Login) is { } turns ? RunBatchInTurnAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
     }
 
@@ -191,7 +198,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         await _batches.ExecuteMessageAsync(request, kind);
     }
 
-    /// <summary>How long a role with limits waits for them says nothing of how slow the node is.</summary>
+    /// <summary>Waits for the role's permit, then resets the arrival time so that throttling does not count as latency.</summary>
     private async ValueTask<RoleTurns.Turn> TakeTurnAsync(RoleTurns turns, ClientRequest request)
     {
         try
@@ -240,7 +247,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         }
     }
 
-    /// <summary>What has been changed an auditor hears of.</summary>
+    /// <summary>Awaits the change, then records it in the audit log.</summary>
     private ValueTask ChangeAsync(ClientRequest request, in StatementContext statement, ValueTask change)
     {
         return NoteAsync(PasswordText.Hide(statement.Text, statement.Compiled.Plan));
@@ -268,7 +275,9 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         id.Write(idBytes);
         var prepared = _services.Prepared.Add(new PreparedStatement(id, keyspace, text, fresh));
         var compiled = prepared.ForPreparation(_services.Compiler);
-        request.Trace?.Execute("Preparing CQL3 query", "The statement is compiled", new TraceSubject("PREPARE", keyspace, null, null), new SortedDictionary<string, string> { ["query"] = TraceParameters.Cut(PasswordText.Hide(text, compiled.Plan)) });
+        request.Trace?.Execute(
+            "Preparing CQL3 query", "The statement is compiled", new TraceSubject("PREPARE", keyspace, null, null),
+            new SortedDictionary<string, string> { ["query"] = TraceParameters.Cut(PasswordText.Hide(text, compiled.Plan)) });
         Answer.Begin(request);
         PreparedMessage.Write(request.Response, idBytes, compiled.Markers, compiled.Plan.PartitionKeyMarkers.AsSpan(), compiled.Columns, request.Header.Version);
         Answer.End(request, Opcode.Result);
@@ -334,7 +343,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     {
         if (e is MalformedDataException && request.IsParsed)
         {
-            // The message was well formed, so the damage is here and not the client's.
+            // The message parsed correctly, so the corrupt data is on the server's side.
             e = new BrokenRequestException(e.Message);
         }
 

@@ -7,16 +7,14 @@ using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>
-/// One page while it is filled: which read is next, how many rows it may bring, and where the page ends. No I/O: the executor reads. Pooled.
-/// </summary>
+/// <summary>Builds one result page: chooses the next read and its row limit, and where the page ends. Pooled; does no I/O.</summary>
 /// <remarks>
-/// Invariant: a read is never asked for more rows than the page has room for, so a page always ends at the end of what was read, and the
-/// place to go on from is the last entry that came, dead or alive. The projector may return fewer rows than it was given; then reading goes on.
+/// Invariant: a read never requests more rows than the page has room for, so a page ends where reading ended, and resumes after the last
+/// entry received, live or dead. If the projector returns fewer rows than it was given, reading continues.
 /// </remarks>
 internal sealed class ResultPage
 {
-    /// <summary>Replicas stop after much that is not wanted, or after some rows that an index has named: so often for one page.</summary>
+    /// <summary>How often replicas may stop early per page, after many non-matching rows or a batch of index matches.</summary>
     private const int StopsOfPage = 16;
 
     private IReadOnlyList<ReadCommand> _reads = [];
@@ -31,21 +29,21 @@ internal sealed class ResultPage
     private int _partitionLimit;
     private PagePosition? _restOfGroups;
 
-    /// <summary>Rows that were taken of the partition in which the read goes on, where only so many are wanted of each.</summary>
+    /// <summary>The rows already returned from the current partition, if there is a PER PARTITION LIMIT.</summary>
     private int _taken;
 
-    /// <summary>The rows of the answer.</summary>
+    /// <summary>The number of rows in the page.</summary>
     public int Count { get; private set; }
 
     public Vote? Vote { get; set; }
 
-    /// <summary>Where the next page begins; null if there is none. As in Cassandra, a full page always has a next one, which may be empty, unless the LIMIT is reached.</summary>
+    /// <summary>The next page's start, or null. As in Cassandra, a full page below the LIMIT always has one, maybe empty.</summary>
     public PagePosition? Rest => _restOfGroups ?? (IsFull && _limitLeft > 0 ? new PagePosition(_command, _limitLeft, _after) { Taken = _taken } : null);
 
     private bool IsFull => _pageLeft == 0;
 
-    /// <param name="partitionLimit">Rows that are wanted of each partition.</param>
-    /// <param name="pageSize">0: everything in one answer, as Cassandra does for clients that do not page.</param>
+    /// <param name="partitionLimit">The most rows to return per partition.</param>
+    /// <param name="pageSize">0 to return everything in one page, as Cassandra does for clients that do not page.</param>
     public void Begin(IReadOnlyList<ReadCommand> reads, IRowProjector projector, in PagePosition position, int partitionLimit, int pageSize, bool isAggregate, FrameWriter rows)
     {
         _reads = reads;
@@ -63,7 +61,7 @@ internal sealed class ResultPage
         Count = _filtered = 0;
     }
 
-    /// <summary>Lets go of what it was filled from, so that it can be kept for another.</summary>
+    /// <summary>Releases the references to the current request, so that the page can be pooled.</summary>
     public void Clear()
     {
         _reads = [];
@@ -93,7 +91,7 @@ internal sealed class ResultPage
         return _after is null && command.Limit <= limit ? command : command.With(_after, Math.Min(command.Limit, limit));
     }
 
-    /// <summary>Projects what was read and moves on.</summary>
+    /// <summary>Projects the rows of a read into the page and advances the position.</summary>
     public void Take(in ReadOutcome outcome)
     {
         var isRest = _taken > 0;
@@ -124,14 +122,14 @@ internal sealed class ResultPage
         GoOn(outcome, isRest);
     }
 
-    /// <summary>Null: the statement's LIMIT is reached. What was read last may be of a partition that no group was made of yet.</summary>
+    /// <summary>The position after the last complete group, or null at the LIMIT. The last partition read may be unused.</summary>
     private PagePosition? RestAfter(in GroupPosition end)
     {
         var isOfThis = _reads[_command].PartitionKey is not { } key || key.Span.SequenceEqual(end.After.GetValueOrDefault().PartitionKey.Span);
         return end.Left == 0 ? null : isOfThis ? new PagePosition(_command, end.Left, end.After) { Taken = end.Taken } : new PagePosition(_command, end.Left, null);
     }
 
-    /// <param name="isRest">Only the rest of one partition was read.</param>
+    /// <param name="isRest">Whether the read covered only the remainder of one partition.</param>
     private void GoOn(in ReadOutcome outcome, bool isRest)
     {
         if (outcome.StoppedAfter is { } stop)
@@ -145,7 +143,7 @@ internal sealed class ResultPage
         var isOver = outcome.Exhausted || outcome.Partitions.Count == 0;
         if (isRest && _reads[_command].PartitionKey is null && (isOver || _taken == _partitionLimit))
         {
-            // The partition is done with; the others are not.
+            // This partition is finished; continue the range with the next one.
             (_after, _taken) = (_after!.Value with { EntryKey = default }, 0);
         }
         else if (isOver && (!IsFull || outcome.Partitions.Count == 0))
@@ -162,8 +160,8 @@ internal sealed class ResultPage
         }
     }
 
-    /// <summary>More was read than there is room for, or so much in vain that the client should hear something.</summary>
-    /// <returns>False: the page has ended before the end of what was read, and the next one goes on there.</returns>
+    /// <summary>Ends a filtered page if it is full, or if so many rows were scanned that the client should get a response.</summary>
+    /// <returns>False if the page ended before the end of the rows read; the next page resumes there.</returns>
     private bool EndFiltered(IReadOnlyList<PartitionRows> partitions, int index)
     {
         var partition = partitions[index];
@@ -175,12 +173,14 @@ internal sealed class ResultPage
             return true;
         }
 
-        _after = isWhole ? new ResumePoint(partition.Token, partition.PartitionKey, default) : new ResumePoint(partition.Token, partition.PartitionKey, partition.Rows[_projector.LookedAt - 1].EntryKey);
+        _after = isWhole
+            ? new ResumePoint(partition.Token, partition.PartitionKey, default)
+            : new ResumePoint(partition.Token, partition.PartitionKey, partition.Rows[_projector.LookedAt - 1].EntryKey);
         _taken = isWhole ? 0 : _taken;
         return false;
     }
 
-    /// <param name="rows">That were looked at, here or by replicas.</param>
+    /// <param name="rows">The number of rows just scanned, here or by replicas.</param>
     private void EndIfLong(int rows)
     {
         _filtered += rows;
@@ -189,7 +189,7 @@ internal sealed class ResultPage
             return;
         }
 
-        // Stock drivers take an empty page for the end, whatever it says of more.
+        // Standard drivers treat an empty page as the end of the result, even if it has a paging state.
         if (Count > 0)
         {
             _pageLeft = 0;

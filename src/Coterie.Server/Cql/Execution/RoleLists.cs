@@ -11,14 +11,16 @@ using Coterie.Server.Cql.SystemTables;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Answers LIST: superusers see everything, all others themselves and the roles that were granted to them.</summary>
+/// <summary>Executes LIST statements. Superusers see everything; other roles see themselves and the roles granted to them.</summary>
 internal static class RoleLists
 {
     private const string AllDatacenters = "ALL";
 
     private static readonly MapType Texts = new(NativeType.Text, NativeType.Text, frozen: false);
 
-    private static readonly ColumnSpecs RoleColumns = Specs(("role", NativeType.Text), ("super", NativeType.Boolean), ("login", NativeType.Boolean), ("options", Texts), ("datacenters", NativeType.Text));
+    private static readonly ColumnSpecs RoleColumns = Specs(
+        ("role", NativeType.Text), ("super", NativeType.Boolean), ("login", NativeType.Boolean),
+        ("options", Texts), ("datacenters", NativeType.Text));
 
     private static readonly ColumnSpecs UserColumns = Specs(("name", NativeType.Text), ("super", NativeType.Boolean), ("datacenters", NativeType.Text));
 
@@ -94,7 +96,7 @@ internal static class RoleLists
         }
     }
 
-    /// <summary>The resource and, unless that is not wanted, what stands for it; null: all there are.</summary>
+    /// <summary>The resource and, if the listing is recursive, its parents. Null means all resources.</summary>
     private static List<Resource>? Chain(ListPermissionsRequest list)
     {
         if (list.On is not { } resource)

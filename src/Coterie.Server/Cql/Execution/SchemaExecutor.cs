@@ -8,7 +8,7 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Executes what changes the metadata (CREATE, ALTER, DROP, TRUNCATE) by agreement, and USE.</summary>
+/// <summary>Executes USE, and the schema changes (CREATE, ALTER, DROP, TRUNCATE), which go through Paxos.</summary>
 internal sealed class SchemaExecutor(CqlServices services)
 {
     public async ValueTask ChangeAsync(ClientRequest request, SchemaPlan plan)

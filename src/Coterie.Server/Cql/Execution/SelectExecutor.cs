@@ -14,8 +14,8 @@ using Coterie.Server.Cql.SystemTables;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Executes SELECT: reads one page, one read after the other, projects the rows as they come, and says where the next page begins.
-/// Aggregates read all pages and answer with one row. System tables are read here too; only where the rows come from differs.
+/// Executes SELECT. It fills one page with sequential reads, projects rows as they arrive, and returns the paging state. Aggregates read
+/// all pages and return one row. System tables take the same path with another row source.
 /// </summary>
 internal sealed class SelectExecutor(CqlServices services)
 {
@@ -36,7 +36,7 @@ internal sealed class SelectExecutor(CqlServices services)
                 var outcome = await ReadAsync(request, statement, command, requirement);
                 if (outcome.Outcome.Result == RequestResult.Timeout && turn.IsNone && services.Large.ExpectedOf(statement) > 0)
                 {
-                    // It was one of many such that began before one of them was answered, and showed how large they are.
+                    // Many such reads started before any response showed that they are large. Retry with a permit.
                     turn = await services.Large.TakeForAnswerAsync(request, statement);
                     outcome = await ReadAsync(request, statement, command, requirement);
                 }
@@ -64,7 +64,7 @@ internal sealed class SelectExecutor(CqlServices services)
     private static ReplicaRequirement RequirementOf(ClientRequest request, in StatementContext statement) =>
         statement.Compiled.Keyspace is null ? default : Consistencies.OfRead(request, statement.Compiled.Requirements);
 
-    /// <summary>What the client bound is wrong in its own way: that is Invalid, not a broken protocol.</summary>
+    /// <summary>Starts the page. A malformed bound value is reported as an Invalid error instead of a protocol error.</summary>
     private void Begin(ResultPage page, ClientRequest request, in StatementContext statement)
     {
         var plan = (SelectPlan)statement.Compiled.Plan;
@@ -76,7 +76,9 @@ internal sealed class SelectExecutor(CqlServices services)
             var limit = plan.Limit(statement.Values);
             if (plan.IsOrdered && request.Parameters.PageSize > 0 && limit > request.Parameters.PageSize)
             {
-                throw ClientErrorException.Invalid("Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
+                throw ClientErrorException.Invalid(
+                    "Cannot page queries with both ORDER BY and a IN restriction on the partition key; "
+                    + "you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
             }
 
             var reads = plan.Reads(statement.Values, now);
@@ -139,6 +141,6 @@ internal sealed class SelectExecutor(CqlServices services)
         services.Large.Answered(statement, request.Rows.WrittenCount);
     }
 
-    /// <summary>The cluster's id is known when the first statement comes, not when the node is put together.</summary>
+    /// <summary>Created lazily, because the cluster id is not yet known when the node is constructed.</summary>
     private PagingState Paging() => _paging ??= new PagingState(services.Metadata.Current.ClusterId);
 }

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Counts reads and writes that took long, and says in the log what they were and for which partition: one line a second at most.</summary>
-/// <param name="after">So long.</param>
+/// <summary>Counts slow reads and writes, and logs their statement and partition, at most one line per second.</summary>
+/// <param name="after">The duration from which a request counts as slow.</param>
 internal sealed partial class SlowRequests(TimeSpan after, TimeProvider time, ServerCounters counters, ILogger log)
 {
     private static readonly TimeSpan BetweenLines = TimeSpan.FromSeconds(1);
@@ -13,7 +13,7 @@ internal sealed partial class SlowRequests(TimeSpan after, TimeProvider time, Se
     private long _lastLine;
     private int _untold;
 
-    /// <summary>Called for each answer, before the request is given back.</summary>
+    /// <summary>Checks whether a request was slow. Called for each response, before the request returns to its pool.</summary>
     public void Look(ClientRequest request, TimeSpan elapsed)
     {
         if (elapsed < after || request.Kind == RequestKind.Other)

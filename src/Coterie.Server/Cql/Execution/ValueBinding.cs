@@ -6,10 +6,10 @@ using Coterie.Server.Cql.Connections;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>Brings the values of a request into the order of a statement's markers.</summary>
+/// <summary>Arranges a request's bound values in the order of a statement's bind markers.</summary>
 internal static class ValueBinding
 {
-    /// <summary>The request's values in marker order: as they came, or sorted by the names they came with.</summary>
+    /// <summary>The request's values in marker order. Positional values are returned as is; named ones are reordered.</summary>
     public static BoundValues InOrder(ClientRequest request, ImmutableArray<BindMarker> markers)
     {
         var names = request.Parameters.Names;
@@ -42,7 +42,7 @@ internal static class ValueBinding
         return part;
     }
 
-    /// <summary>The values of one statement of a batch, to keep while others are looked at.</summary>
+    /// <summary>Copies one batch statement's values, so that they stay valid while other statements are processed.</summary>
     public static BoundValues OwnPart(BoundValues all, int first, int count)
     {
         var part = new BoundValues();

@@ -5,7 +5,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>The vote as clients get it: UTF-8 JSON, in the custom payload of the answer to a request that asked for it. Documented in docs/compatibility.md.</summary>
+/// <summary>Writes the replica report as UTF-8 JSON for a response's custom payload (see docs/compatibility.md).</summary>
 internal static class VoteJson
 {
     public static ReadOnlySpan<byte> Of(Vote vote, ClusterMetadata? metadata)

@@ -4,14 +4,14 @@ using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Messages;
 
-/// <summary>One statement of a BATCH message: a text, or the id of a prepared one; and which of the batch's values are its own.</summary>
+/// <summary>A statement in a BATCH message: its text or prepared id, and its slice of the batch's values.</summary>
 public readonly record struct BatchStatement(string? Text, ReadOnlyMemory<byte> PreparedId, int FirstValue, int ValueCount);
 
 /// <summary>BATCH (native protocol v4 and v5 §4.1.7).</summary>
 public static class BatchMessage
 {
-    /// <summary>Reads the statements and all their values, one after the other, and the parameters.</summary>
-    /// <exception cref="MalformedDataException">It is not what the protocol says.</exception>
+    /// <summary>Reads the statements, their values (appended to one list) and the batch's parameters.</summary>
+    /// <exception cref="MalformedDataException">The message violates the protocol.</exception>
     public static BatchKind Read(ref BodyReader reader, List<BatchStatement> statements, BoundValues values, QueryParameters parameters, byte version)
     {
         var kind = reader.ReadByte();

@@ -5,8 +5,8 @@ using Coterie.Protocol;
 namespace Coterie.Server.Cql.Messages;
 
 /// <summary>
-/// The specifications of columns or markers, encoded once when a statement is compiled: where all are of one table, its name is said once
-/// (native protocol v4 §4.2.5.2, Global_tables_spec).
+/// The column or bind marker specifications of a statement, encoded once at compile time. If all belong to one table, its name is written
+/// only once (native protocol v4 §4.2.5.2, Global_tables_spec).
 /// </summary>
 public sealed class ColumnSpecs
 {
@@ -50,13 +50,13 @@ public sealed class ColumnSpecs
 
     public ReadOnlySpan<byte> Encoded => _encoded;
 
-    /// <summary>The same for the same columns on every node: by it clients of protocol v5 say which they know. Worked out when it is first asked for.</summary>
+    /// <summary>The result metadata id of protocol v5: a hash of the columns, the same on every node. Computed on first use.</summary>
     public ReadOnlySpan<byte> Id => _id ??= SHA256.HashData(_encoded)[..IdBytes];
 
     public static ColumnSpecs Of(IReadOnlyList<ResultColumn> columns) => new([.. columns.Select(c => (c.Keyspace, c.Table, c.Name, c.Type))]);
 
     public static ColumnSpecs Of(IReadOnlyList<BindMarker> markers) => new([.. markers.Select(m => (m.Keyspace, m.Table, m.Name, m.Type))]);
 
-    /// <summary>Whether a client that has been told one of them reads and writes values right by the other.</summary>
+    /// <summary>Whether both encode identically, so that a client that knows one handles the other's values correctly.</summary>
     public bool SameAs(ColumnSpecs other) => Count == other.Count && _encoded.AsSpan().SequenceEqual(other._encoded);
 }

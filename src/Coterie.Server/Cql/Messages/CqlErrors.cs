@@ -11,12 +11,12 @@ using Coterie.Protocol;
 namespace Coterie.Server.Cql.Messages;
 
 /// <summary>
-/// The one place where what went wrong becomes an ERROR body (native protocol v4 §9, v5 §8): exceptions and outcomes in, code, text and fields out.
-/// The texts that drivers and people know are worded as they know them.
+/// Converts exceptions and failed outcomes into ERROR bodies (native protocol v4 §9, v5 §8). Messages that drivers and users know from
+/// Cassandra keep Cassandra's wording.
 /// </summary>
 public static class CqlErrors
 {
-    /// <summary>The code by which the exception is told, for counting; <see cref="ErrorCode.Server"/> for what nobody expected.</summary>
+    /// <summary>The error code for an exception. <see cref="ErrorCode.Server"/> if the exception is unexpected.</summary>
     public static ErrorCode CodeOf(Exception exception) => exception switch
     {
         ClientErrorException client => client.Code,
@@ -31,12 +31,12 @@ public static class CqlErrors
         MalformedDataException => ErrorCode.Protocol,
         OperationCanceledException or OutOfMemoryException => ErrorCode.Overloaded,
 
-        // It may be decided later. Of a server error drivers believe that the node is broken, and go on to the next.
+        // The change may still commit. A server error would make drivers assume that the node is broken and try the next one.
         MetadataUnavailableException => ErrorCode.WriteTimeout,
         _ => ErrorCode.Server,
     };
 
-    /// <summary>Whether the exception is a defect or damage here, which an operator must hear of, rather than a client's mistake or a state of the cluster.</summary>
+    /// <summary>Whether the exception is a bug or corruption to be logged, rather than a client error or a cluster state.</summary>
     public static bool IsUnexpected(Exception exception) =>
         CodeOf(exception) == ErrorCode.Server && exception is not ClientErrorException;
 
@@ -71,11 +71,11 @@ public static class CqlErrors
         }
     }
 
-    /// <summary>An error that has a code and a text and nothing else.</summary>
+    /// <summary>Writes an error that has only a code and a message.</summary>
     public static void Write(FrameWriter frame, ErrorCode code, string message) => WriteHead(frame, code, message);
 
-    /// <param name="isCounted">The replicas were counted by the payload, and not by the level.</param>
-    /// <param name="metadata">Has the addresses of those that failed, which protocol v5 tells.</param>
+    /// <param name="isCounted">Whether the replica count came from the custom payload instead of the consistency level.</param>
+    /// <param name="metadata">Supplies the addresses of the failed replicas, which protocol v5 reports.</param>
     public static ErrorCode WriteOfWrite(
         FrameWriter frame, in RequestOutcome outcome, ConsistencyLevel level, bool isCounted, WriteType type, byte version = ProtocolVersions.V4, ClusterMetadata? metadata = null)
     {
@@ -123,7 +123,7 @@ public static class CqlErrors
         frame.WriteString(NameOf(type));
         if (code == ErrorCode.WriteTimeout && type == WriteType.CompareAndSet && version >= ProtocolVersions.V5)
         {
-            // How often it has met others: a leader lets one write after the other through.
+            // The contention count. It is reported as 0, because a leader serializes the writes.
             frame.WriteShort(0);
         }
     }
@@ -175,7 +175,7 @@ public static class CqlErrors
         }
     }
 
-    /// <summary>Where it failed, and why; of the reasons there are codes for, none is known to be one of those here.</summary>
+    /// <summary>Writes the v5 map of failed replicas. The reason is always Unknown: no specific code is known to apply.</summary>
     private static void WriteReasons(FrameWriter frame, in RequestOutcome outcome, ClusterMetadata? metadata)
     {
         const int Unknown = 0;

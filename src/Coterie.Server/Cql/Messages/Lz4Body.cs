@@ -7,9 +7,9 @@ using K4os.Compression.LZ4;
 namespace Coterie.Server.Cql.Messages;
 
 /// <summary>
-/// LZ4 as protocol v4 has it: the length of the plain body in four bytes, big endian, then one block. The claimed length is checked
-/// against the frame limit before anything is rented, and what comes out must be exactly as long: a rented buffer is not cleared, and a
-/// server that trusted the claim would hand out other requests' bytes (as in CVE-2022-29240).
+/// LZ4 frame bodies in protocol v4: the uncompressed length (four bytes, big endian), then one block. The declared length is checked
+/// against the frame limit before a buffer is rented, and the output must match it exactly. Rented buffers are not cleared, so trusting the
+/// length would leak other requests' bytes (as in CVE-2022-29240).
 /// </summary>
 public static class Lz4Body
 {
@@ -17,9 +17,9 @@ public static class Lz4Body
 
     private const int LengthBytes = 4;
 
-    /// <summary>The plain length that a compressed body claims, checked.</summary>
-    /// <exception cref="MalformedDataException">There is no length, or it cannot come from so few bytes.</exception>
-    /// <exception cref="OverLimitException">It is more than a request may have.</exception>
+    /// <summary>Reads and validates the uncompressed length that a compressed body declares.</summary>
+    /// <exception cref="MalformedDataException">The length is missing, or impossible for a body of this size.</exception>
+    /// <exception cref="OverLimitException">The length exceeds the request size limit.</exception>
     public static int PlainLength(ReadOnlySpan<byte> body)
     {
         if (body.Length < LengthBytes)
@@ -33,7 +33,7 @@ public static class Lz4Body
             throw new MalformedDataException($"A compressed body claims {length} bytes");
         }
 
-        // An LZ4 block cannot grow more than 255 fold: a larger claim is a lie, and need not be given the room to prove itself one.
+        // An LZ4 block expands at most 255 times, so a larger declared length is rejected without allocating for it.
         if (length > 255L * (body.Length - LengthBytes))
         {
             throw new MalformedDataException($"A compressed body of {body.Length} bytes cannot hold the {length} it claims");
@@ -44,7 +44,7 @@ public static class Lz4Body
             : throw new OverLimitException($"A compressed body claims {length} bytes; {Limits.CqlFrameBytesMax} are allowed");
     }
 
-    /// <exception cref="MalformedDataException">It does not decompress to exactly <paramref name="destination"/>.</exception>
+    /// <exception cref="MalformedDataException">The decompressed length differs from the destination's.</exception>
     public static void Decompress(ReadOnlySpan<byte> body, Span<byte> destination)
     {
         if (destination.IsEmpty)
@@ -59,7 +59,7 @@ public static class Lz4Body
         }
     }
 
-    /// <summary>Replaces the body of the frame that was begun last with its compressed form, if that is smaller.</summary>
+    /// <summary>Replaces the current frame's body with its compressed form, if that is smaller.</summary>
     public static void Compress(FrameWriter frame)
     {
         var plain = frame.Body;

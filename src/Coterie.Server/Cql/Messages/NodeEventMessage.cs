@@ -4,7 +4,8 @@ using Coterie.Protocol;
 namespace Coterie.Server.Cql.Messages;
 
 /// <summary>
-/// EVENT TOPOLOGY_CHANGE and STATUS_CHANGE (native protocol v4 §4.2.6). Of the topology NEW_NODE and REMOVED_NODE are ever sent: the C# driver takes anything else for a removal.
+/// Writes TOPOLOGY_CHANGE and STATUS_CHANGE events (native protocol v4 §4.2.6). The only topology changes sent are NEW_NODE and
+/// REMOVED_NODE, because the C# driver treats any other as a removal.
 /// </summary>
 internal static class NodeEventMessage
 {

@@ -5,8 +5,8 @@ namespace Coterie.Server.Cql.Messages;
 /// <summary>RESULT Prepared (native protocol v4 and v5 §4.2.5.4).</summary>
 internal static class PreparedMessage
 {
-    /// <param name="partitionKeyMarkers">For each partition key column the marker that gives it; drivers route by it.</param>
-    /// <param name="columns">Of the rows; null if the statement returns none.</param>
+    /// <param name="partitionKeyMarkers">The index of the bind marker for each partition key column. Drivers use these for routing.</param>
+    /// <param name="columns">The result columns, or null if the statement returns no rows.</param>
     public static void Write(FrameWriter frame, ReadOnlySpan<byte> id, ColumnSpecs markers, ReadOnlySpan<ushort> partitionKeyMarkers, ColumnSpecs? columns, byte version = ProtocolVersions.V4)
     {
         frame.WriteInt((int)ResultKind.Prepared);

@@ -6,8 +6,8 @@ using Coterie.Protocol;
 namespace Coterie.Server.Cql.Messages;
 
 /// <summary>
-/// What QUERY and EXECUTE say besides the statement: native protocol v4 and v5 §4.1.4, <c>query_parameters</c>. Reused from request to request;
-/// slices of the frame in it are valid as long as the frame is.
+/// The <c>query_parameters</c> of QUERY and EXECUTE (native protocol v4 and v5 §4.1.4). The instance is reused across requests, and its
+/// slices are valid only as long as the frame is.
 /// </summary>
 public sealed class QueryParameters
 {
@@ -24,7 +24,7 @@ public sealed class QueryParameters
         DefaultTimestamp = 0x20,
         Names = 0x40,
 
-        // From v5 on, where the flags are four bytes.
+        // Only in v5 and later, where the flags take four bytes.
         Keyspace = 0x80,
         NowInSeconds = 0x100,
     }
@@ -33,26 +33,26 @@ public sealed class QueryParameters
 
     public bool SkipMetadata { get; private set; }
 
-    /// <summary>Rows of a page; 0 if the client asked for none, or for a number that makes no sense.</summary>
+    /// <summary>The page size in rows. 0 if the client sent none, or a value that is not positive.</summary>
     public int PageSize { get; private set; }
 
     public ReadOnlyMemory<byte>? PagingState { get; private set; }
 
     public ConsistencyLevel? SerialConsistency { get; private set; }
 
-    /// <summary>The client's own stamp for what the statement writes, in microseconds.</summary>
+    /// <summary>The client-side timestamp for the statement's writes, in microseconds.</summary>
     public long? DefaultTimestamp { get; private set; }
 
-    /// <summary>In which the names of the statement are looked up, instead of the connection's; null: in that.</summary>
+    /// <summary>The keyspace for unqualified names. Null to use the connection's.</summary>
     public string? Keyspace { get; private set; }
 
-    /// <summary>The time by which values have expired, instead of this node's.</summary>
+    /// <summary>The current time for evaluating TTLs, if the client overrides this node's clock.</summary>
     public int? NowInSeconds { get; private set; }
 
-    /// <summary>Of EXECUTE in v5: which columns the client takes the result to have, by <see cref="ColumnSpecs.Id"/>.</summary>
+    /// <summary>The result metadata id (<see cref="ColumnSpecs.Id"/>) that the client sent in a v5 EXECUTE.</summary>
     public ReadOnlyMemory<byte>? KnownColumns { get; set; }
 
-    /// <summary>The names of the values, in the order of the values; empty if they came by position.</summary>
+    /// <summary>The names of the bound values, in order. Empty if the values are positional.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Names => _names;
 
     public void Clear()
@@ -70,7 +70,7 @@ public sealed class QueryParameters
     }
 
     /// <summary>Reads the parameters and appends the values.</summary>
-    /// <exception cref="MalformedDataException">They are not what the protocol says.</exception>
+    /// <exception cref="MalformedDataException">The parameters violate the protocol.</exception>
     public void Read(ref BodyReader reader, BoundValues values, byte version)
     {
         Consistency = Protocol.Consistency.Read(ref reader);
@@ -86,8 +86,8 @@ public sealed class QueryParameters
         ReadRest(ref reader, flags);
     }
 
-    /// <summary>Reads the end of a BATCH message: its level, flags, and what these say.</summary>
-    /// <exception cref="MalformedDataException">They are not what the protocol says.</exception>
+    /// <summary>Reads the end of a BATCH message: the consistency level, the flags and the optional fields.</summary>
+    /// <exception cref="MalformedDataException">The parameters violate the protocol.</exception>
     public void ReadOfBatch(ref BodyReader reader, byte version)
     {
         Consistency = Protocol.Consistency.Read(ref reader);
@@ -100,7 +100,7 @@ public sealed class QueryParameters
         ReadRest(ref reader, flags);
     }
 
-    /// <summary>A list of values: its length as a short, then for each its name if they have names, and the value.</summary>
+    /// <summary>Reads a list of unnamed values: a [short] count, then each [value].</summary>
     public static void ReadPositionalValues(ref BodyReader reader, BoundValues values)
     {
         var count = reader.ReadCount(bytesEach: 4);
@@ -157,7 +157,7 @@ public sealed class QueryParameters
         {
             var timestamp = reader.ReadLong();
 
-            // The least stands for "none".
+            // The minimum value is reserved to mean "no timestamp".
             DefaultTimestamp = timestamp > long.MinValue
                 ? timestamp
                 : throw new MalformedDataException($"A timestamp must be greater than {long.MinValue}");

@@ -12,7 +12,7 @@ internal enum ResultKind
     SchemaChange = 5,
 }
 
-/// <summary>RESULT Void and SetKeyspace: the two that hold next to nothing.</summary>
+/// <summary>Writes the two simplest RESULT messages, Void and SetKeyspace.</summary>
 internal static class ResultMessages
 {
     public static void WriteVoid(FrameWriter frame) => frame.WriteInt((int)ResultKind.Void);

@@ -13,13 +13,13 @@ internal static class RowsMessage
         HasMorePages = 2,
         NoMetadata = 4,
 
-        /// <summary>The columns are others than the client took them to be; their id is told (v5).</summary>
+        /// <summary>The result columns differ from those that the client knows, and the new metadata id follows (v5).</summary>
         MetadataChanged = 8,
     }
 
-    /// <param name="pagingState">Empty: there are no more pages.</param>
+    /// <param name="pagingState">Empty if there are no more pages.</param>
     /// <param name="rows">The rows as the projector wrote them.</param>
-    /// <param name="tellsId">The client knows other columns by their id, and learns these and theirs. Not together with <paramref name="skipsMetadata"/>.</param>
+    /// <param name="tellsId">Whether to send the new metadata id to an outdated client. Not allowed with skipped metadata.</param>
     public static void Write(
         FrameWriter frame, ColumnSpecs columns, bool skipsMetadata, ReadOnlySpan<byte> pagingState, int count, ReadOnlySpan<byte> rows, bool tellsId = false)
     {

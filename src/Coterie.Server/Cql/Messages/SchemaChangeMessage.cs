@@ -2,9 +2,9 @@ using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Messages;
 
-/// <summary>A change of the schema, as the answer to the statement that made it and as the event to all who asked for it.</summary>
+/// <summary>A schema change, sent both as the result of its statement and as an event to registered clients.</summary>
 /// <param name="Change">CREATED, UPDATED or DROPPED.</param>
-/// <param name="Name">Of the table or the type; null if the change is to the keyspace itself.</param>
+/// <param name="Name">The name of the table or type. Null if the keyspace itself changed.</param>
 internal readonly record struct SchemaChangeMessage(string Change, string Keyspace, string? Name, bool IsType = false)
 {
     /// <summary>RESULT Schema_change (native protocol v4 §4.2.5.5).</summary>

@@ -3,18 +3,18 @@ using System.IO.Hashing;
 
 namespace Coterie.Server.Cql.Messages;
 
-/// <summary>The two checksums of a segment (native protocol v5 §2); how they begin stands only in Cassandra's own code and in drivers.</summary>
+/// <summary>A segment's two checksums (native protocol v5 §2). The initial values come from Cassandra's and drivers' code.</summary>
 internal sealed class SegmentChecksum
 {
     private const uint HeaderPolynomial = 0x1974F0B;
     private const uint HeaderBegin = 0x875060;
 
-    /// <summary>Four bytes go before each payload, so that one of zeros does not have the sum of none.</summary>
+    /// <summary>Hashed before each payload, so that an all-zero payload and an empty one have different checksums.</summary>
     private static readonly byte[] PayloadBegin = [0xFA, 0x2D, 0x55, 0xCA];
 
     private readonly Crc32 _payload = new();
 
-    /// <summary>The CRC24 of a header's fields. Bit by bit: they are three bytes or five.</summary>
+    /// <summary>The CRC24 of a header's fields. Computed bit by bit, since they are only three or five bytes.</summary>
     public static uint OfHeader(ReadOnlySpan<byte> fields)
     {
         var sum = HeaderBegin;

@@ -3,25 +3,26 @@ using Coterie.Model;
 namespace Coterie.Server.Cql.Messages;
 
 /// <summary>
-/// What stands before the payload of a segment, which native protocol v5 §2 calls a frame: the lengths of 17 bits, whether the messages in it are whole, and a checksum of these, all little endian.
+/// The header of a segment, which native protocol v5 §2 calls a frame: 17-bit lengths, the self-contained flag and a checksum of those
+/// fields, all little endian.
 /// </summary>
-/// <param name="PayloadLength">Of the payload as it is sent.</param>
-/// <param name="PlainLength">Of the payload once decompressed; 0: it is not compressed.</param>
+/// <param name="PayloadLength">The payload's length on the wire.</param>
+/// <param name="PlainLength">The payload's uncompressed length, or 0 if it is not compressed.</param>
 internal readonly record struct SegmentHeader(int PayloadLength, int PlainLength, bool IsSelfContained)
 {
     public const int PayloadBytesMax = (1 << LengthBits) - 1;
 
-    /// <summary>Behind the payload: its CRC32.</summary>
+    /// <summary>The size of the CRC32 that follows the payload.</summary>
     public const int TrailerSize = 4;
 
     private const int LengthBits = 17;
     private const int ChecksumSize = 3;
 
-    /// <summary>The header has a second length where compression was agreed on, whether or not this payload is compressed.</summary>
+    /// <summary>The header size. If compression was negotiated it has a second length, even for an uncompressed payload.</summary>
     public static int SizeOf(bool compresses) => compresses ? 5 + ChecksumSize : 3 + ChecksumSize;
 
-    /// <param name="source">As long as <see cref="SizeOf"/> says.</param>
-    /// <exception cref="MalformedDataException">The checksum is another.</exception>
+    /// <param name="source">Exactly <see cref="SizeOf"/> bytes.</param>
+    /// <exception cref="MalformedDataException">The checksum does not match.</exception>
     public static SegmentHeader Read(ReadOnlySpan<byte> source)
     {
         var fields = source[..^ChecksumSize];
@@ -43,7 +44,7 @@ internal readonly record struct SegmentHeader(int PayloadLength, int PlainLength
         return new SegmentHeader(payload, (int)bits & PayloadBytesMax, ((bits >> LengthBits) & 1) != 0);
     }
 
-    /// <param name="destination">As long as <see cref="SizeOf"/> says.</param>
+    /// <param name="destination">Exactly <see cref="SizeOf"/> bytes.</param>
     public void Write(Span<byte> destination)
     {
         var isShort = destination.Length == SizeOf(compresses: false);

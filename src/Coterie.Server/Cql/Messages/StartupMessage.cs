@@ -3,17 +3,17 @@ using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Messages;
 
-/// <summary>STARTUP (native protocol v4 §4.1.1): a [string map]. What is not known is ignored, as the protocol wants, but for <c>system_views.clients</c>.</summary>
-/// <param name="Options">All that are not too long to be kept as long as the connection.</param>
+/// <summary>STARTUP (native protocol v4 §4.1.1), a [string map]. Unknown options only show in <c>system_views.clients</c>.</summary>
+/// <param name="Options">The options that are short enough to keep for the connection's lifetime.</param>
 public sealed record StartupMessage(string? CqlVersion, string? Compression, IReadOnlyDictionary<string, string> Options)
 {
     private const int OptionsKeptMax = 32;
     private const int OptionCharactersKeptMax = 1_024;
 
-    /// <summary>Whether its texts are what is read here: CQL 3, or what comes after, as in Cassandra.</summary>
+    /// <summary>Whether the requested CQL version is accepted: 3 or later, as in Cassandra.</summary>
     public bool IsCqlVersionKnown => Version.TryParse(CqlVersion?.Split('-')[0], out var version) && version.Major >= 3;
 
-    /// <exception cref="MalformedDataException">The map is broken.</exception>
+    /// <exception cref="MalformedDataException">The map is malformed.</exception>
     public static StartupMessage Read(ref BodyReader reader)
     {
         string? cqlVersion = null, compression = null;

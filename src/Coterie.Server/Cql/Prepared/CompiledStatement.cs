@@ -6,12 +6,12 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Prepared;
 
-/// <summary>A plan and all that can be worked out once for it: immutable, good as long as the metadata has the same tables.</summary>
+/// <summary>A plan and the data precomputed for it. Immutable, and valid while the schema of its tables is unchanged.</summary>
 internal sealed class CompiledStatement
 {
     public required Plan Plan { get; init; }
 
-    /// <summary>The metadata that it was compiled against, or later one with the same tables.</summary>
+    /// <summary>The metadata that the statement was compiled against, or a later version with the same tables.</summary>
     public required ClusterMetadata Metadata { get; init; }
 
     public required ColumnSpecs Markers { get; init; }
@@ -19,16 +19,16 @@ internal sealed class CompiledStatement
     /// <summary>Null if the statement returns no rows.</summary>
     public required ColumnSpecs? Columns { get; init; }
 
-    /// <summary>The keyspace of the statement's table; null for system tables and for statements that have no one table.</summary>
+    /// <summary>The keyspace of the statement's table. Null for system tables and for statements without a single table.</summary>
     public required KeyspaceSchema? Keyspace { get; init; }
 
-    /// <summary>What each consistency level means in the keyspace, by its number; empty where <see cref="Keyspace"/> is null.</summary>
+    /// <summary>The replica requirements, indexed by consistency level. Empty if <see cref="Keyspace"/> is null.</summary>
     public required ReplicaRequirement[] Requirements { get; init; }
 
-    /// <summary>An upper bound of the plan's size, beyond that of an ordinary one: what compiling it allocated.</summary>
+    /// <summary>An upper bound on the plan's size beyond an ordinary plan's, measured by what compiling it allocated.</summary>
     public long ExtraBytes { get; init; }
 
-    /// <summary>The table that the statement reads or writes, if it is one.</summary>
+    /// <summary>The table that the statement reads or writes, or null if there is no single one.</summary>
     public TableSchema? Table => TableOf(Plan);
 
     public static TableSchema? TableOf(Plan plan) => plan switch

@@ -5,9 +5,9 @@ using System.Text;
 namespace Coterie.Server.Cql.Prepared;
 
 /// <summary>
-/// The identity of a statement: the first 16 bytes of SHA-256 over its session's keyspace, if it needs one, and its text. A pure function, so every node gives
-/// the same id and a driver that prepares again gets the id it had. SHA-256 rather than something faster, because whoever could make two
-/// texts with one id could make another client run a statement it did not write.
+/// A prepared statement's id: the first 16 bytes of the SHA-256 of the session's keyspace, if needed, and the text. It is deterministic, so
+/// every node returns the same id, also when a driver prepares again. The hash is cryptographic because a collision would let one client
+/// make another run a statement that it did not write.
 /// </summary>
 public readonly record struct PreparedId(ulong High, ulong Low)
 {

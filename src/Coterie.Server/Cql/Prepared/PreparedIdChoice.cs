@@ -6,18 +6,22 @@ using Coterie.Model.Formats;
 namespace Coterie.Server.Cql.Prepared;
 
 /// <summary>
-/// Chooses the id of a prepared statement. Up to 0.9.0 it always included the session's keyspace; from format level 9 on, only if the statement depends on it.
-/// A driver that prepares again after an Unprepared error fails unless it gets the id that it holds, so a client that has just asked for either id gets that one.
+/// Chooses a prepared statement's id. Below format level 9 the id always covers the session's keyspace; from level 9, only if the statement
+/// depends on it. A driver that prepares again after an Unprepared error fails unless it gets the id that it holds, so a client that just
+/// asked for either id gets that one.
 /// </summary>
 internal sealed class PreparedIdChoice
 {
     private static readonly FormatLevel Since = new(9);
 
-    /// <summary>Unknown ids that clients have asked for, each with a number that rises. Port 0 stands for all connections of a host: a driver may prepare on another one.</summary>
+    /// <summary>
+    /// Unknown ids that clients asked for, each with a sequence number. Port 0 stands for all of a host's connections, because a driver may
+    /// prepare on another one.
+    /// </summary>
     private readonly ConcurrentDictionary<(IPAddress Client, int Port, PreparedId Id), long> _missed = [];
     private long _misses;
 
-    /// <summary>The client is about to be answered with Unprepared.</summary>
+    /// <summary>Records that the client is about to get an Unprepared error for this id.</summary>
     public void Missed(IPEndPoint client, ReadOnlySpan<byte> id)
     {
         if (id.Length != PreparedId.Size)
@@ -37,7 +41,7 @@ internal sealed class PreparedIdChoice
         _missed[(client.Address, client.Port, PreparedId.Read(id))] = _missed[(client.Address, 0, PreparedId.Read(id))] = number;
     }
 
-    /// <summary>For a statement that does not depend on the keyspace that the session has.</summary>
+    /// <summary>Chooses between the two possible ids of a statement that does not depend on the session's keyspace.</summary>
     public PreparedId Choose(IPEndPoint client, PreparedId withKeyspace, PreparedId without, FormatLevel level)
     {
         var order = Order(client.Port) is not 0 and var own ? own : Order(0);

@@ -3,13 +3,13 @@ using Coterie.Server.Cql.Messages;
 namespace Coterie.Server.Cql.Prepared;
 
 /// <summary>
-/// A statement that clients have prepared. It outlives changes of the schema: the plan follows the metadata, and what clients were told
-/// decides what they may still assume.
+/// A prepared statement. It survives schema changes: the plan is recompiled, and the metadata that clients received earlier determines what
+/// they may still assume.
 /// </summary>
 /// <remarks>
-/// Protocol v4 cannot tell a client that the columns of a result have changed since it prepared (CASSANDRA-10786), and nobody knows when
-/// each client prepared. So: once the columns have changed, results hold their metadata for ever, asked for or not. And once the markers
-/// have, executions are answered with Unprepared until somebody has prepared again: values of the old types would be read as the new.
+/// Protocol v4 cannot notify a client that the result columns have changed since it prepared (CASSANDRA-10786), and the server does not
+/// know when each client prepared. So once the columns change, results always include their metadata. Once the bind markers change,
+/// executions fail with Unprepared until a client prepares again; otherwise values of the old types would be read as the new.
 /// </remarks>
 internal sealed class PreparedStatement(PreparedId id, string? keyspace, string text, CompiledStatement compiled)
 {
@@ -24,23 +24,23 @@ internal sealed class PreparedStatement(PreparedId id, string? keyspace, string 
 
     public string Text { get; } = text;
 
-    /// <summary>What it counts for in the cache.</summary>
+    /// <summary>The statement's size for the cache's byte limit.</summary>
     public long Bytes { get; } = (2L * text.Length) + compiled.ExtraBytes;
 
-    /// <summary>Set when it is used, cleared when the cache looks for what to forget.</summary>
+    /// <summary>The reference bit of second-chance eviction: set on use, cleared by the eviction scan.</summary>
     public volatile bool WasUsed = true;
 
-    /// <summary>Whether results must hold their metadata although the client asked to skip it.</summary>
+    /// <summary>Whether results must include their metadata even if the client asked to skip it.</summary>
     public bool AlwaysSendsMetadata => _columnsChanged;
 
-    /// <summary>The plan of now; null if the markers are no longer what clients were told.</summary>
+    /// <summary>The current plan, or null if its bind markers differ from those last sent to a client.</summary>
     public CompiledStatement? ForExecution(StatementCompiler compiler)
     {
         var current = Refresh(compiler);
         return ReferenceEquals(current.Markers, _toldMarkers) || current.Markers.SameAs(_toldMarkers) ? current : null;
     }
 
-    /// <summary>The plan of now, for a client that prepares and will be told its markers.</summary>
+    /// <summary>The current plan, for a PREPARE response. Records its bind markers as sent.</summary>
     public CompiledStatement ForPreparation(StatementCompiler compiler)
     {
         var current = Refresh(compiler);

@@ -5,9 +5,9 @@ using Coterie.Model.Threading;
 namespace Coterie.Server.Cql.Prepared;
 
 /// <summary>
-/// The prepared statements of a node, by id: bounded by number and by the bytes of texts and plans. What has not been used since the cache last looked is
-/// forgotten first (second chance, which finds nearly what least-recently-used would, without a lock or a list to keep on each use).
-/// Nothing is kept through a restart: an unknown id is answered with Unprepared, and drivers prepare again.
+/// A node's prepared statement cache, bounded by count and by the bytes of texts and plans. Eviction is second chance, which approximates
+/// LRU without a lock or list update on each use. The cache does not survive a restart: an unknown id gets an Unprepared error, and drivers
+/// prepare again.
 /// </summary>
 internal sealed class PreparedStatements(int countMax, long bytesMax)
 {
@@ -40,7 +40,7 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
         return statement;
     }
 
-    /// <summary>Adds the statement, or returns the one of its id that is there already.</summary>
+    /// <summary>Adds the statement, or returns the cached one with the same id.</summary>
     public PreparedStatement Add(PreparedStatement statement)
     {
         using (_gate.Enter())
@@ -62,7 +62,7 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
         }
     }
 
-    /// <summary>Terminates: each that is spared is not spared when its turn comes again.</summary>
+    /// <summary>Evicts one statement. The loop terminates because each skipped statement has its reference bit cleared.</summary>
     private void ForgetOne()
     {
         while (true)

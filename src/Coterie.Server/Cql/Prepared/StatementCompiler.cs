@@ -11,18 +11,21 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Prepared;
 
-/// <summary>Compiles texts against the metadata of the moment, and keeps what was compiled as long as the metadata allows.</summary>
+/// <summary>Compiles CQL against the current metadata, and reuses compiled statements until their tables change.</summary>
 internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system, IdSource ids, string localDatacenter)
 {
-    /// <summary>Compiling an ordinary statement allocates less, and keeps a small part of it. The limits on numbers of requests and prepared statements bound those.</summary>
+    /// <summary>
+    /// Compiling an ordinary statement allocates less than this and retains little. Such plans are not charged, because the limits on the
+    /// number of requests and prepared statements bound them.
+    /// </summary>
     private const long OrdinaryBytes = 64 * 1024;
 
-    /// <summary>What compiling allocates for each term of a dense statement, roughly.</summary>
+    /// <summary>The approximate bytes that compiling allocates per term of a dense statement.</summary>
     private const long TermBytes = 1024;
 
     private static readonly SearchValues<char> TermSeparators = SearchValues.Create(",+-*/%.([:");
 
-    /// <summary>A large plan is charged to the request: by an estimate before it is built, and afterwards by what it took.</summary>
+    /// <summary>Compiles a statement. A large plan is charged to the request, first by an estimate, then by its actual size.</summary>
     public CompiledStatement Compile(string text, string? keyspace, ClientRequest request)
     {
         var estimate = text.Length < OrdinaryBytes ? 0 : Math.Min(TermBytes * TermsIn(text), Limits.CqlRequestBytesMax / 2);
@@ -33,12 +36,10 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
         return compiled;
     }
 
-    /// <summary>One statement of a batch as a statement of its own.</summary>
+    /// <summary>Wraps one statement of a batch as a standalone compiled statement.</summary>
     public CompiledStatement Part(ModificationPlan plan, ClusterMetadata metadata) => Describe(plan, metadata, ColumnSpecs.Empty, null, extraBytes: 0);
 
-    /// <summary>
-    /// The statement itself while the metadata is the same or has changed elsewhere only; else compiled again. Most calls compare one reference.
-    /// </summary>
+    /// <summary>Recompiles the statement if its tables have changed. Most calls only compare one reference.</summary>
     public CompiledStatement Refresh(CompiledStatement statement, string text, string? keyspace)
     {
         var current = view.Current;
@@ -52,7 +53,7 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
             : Compile(text, keyspace, current);
     }
 
-    /// <summary>Counts the signs between terms, outside strings.</summary>
+    /// <summary>Estimates the number of terms by counting separators outside string literals.</summary>
     private static int TermsIn(ReadOnlySpan<char> text)
     {
         var (count, isString) = (0, false);

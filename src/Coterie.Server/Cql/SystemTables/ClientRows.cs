@@ -1,9 +1,9 @@
 namespace Coterie.Server.Cql.SystemTables;
 
-/// <summary><c>system_views.clients</c>: who is connected to the node that is asked, and with what.</summary>
+/// <summary>The rows of <c>system_views.clients</c>: this node's client connections and their drivers.</summary>
 internal static class ClientRows
 {
-    /// <summary>What Cassandra calls everybody while nobody logs in.</summary>
+    /// <summary>Cassandra's user name for a client that has not logged in.</summary>
     private const string Anonymous = "anonymous";
 
     public static IEnumerable<SystemRow> Clients(SystemSource source) => source.Connections().Select(static connection =>

@@ -7,8 +7,9 @@ using Coterie.Model.Metadata;
 namespace Coterie.Server.Cql.SystemTables;
 
 /// <summary>
-/// Which version of the schema each member has, as last heard: drivers take a change for done when all say the same. A member's messages say up to which epoch
-/// it has the metadata; this node remembers what the schema was then. One that is down is not waited for: when it is back, it asks before it says that it does not know a table.
+/// Tracks each member's last known schema version, which drivers poll for schema agreement. A member's messages carry its metadata epoch,
+/// and this node remembers the schema at recent epochs. A member that is down counts as agreeing: when it is back, it refreshes its
+/// metadata before it reports a table as unknown.
 /// </summary>
 internal sealed class MemberSchemas : IDisposable
 {
@@ -18,10 +19,10 @@ internal sealed class MemberSchemas : IDisposable
     private readonly ILiveness _liveness;
     private readonly Func<NodeId, Epoch?> _heard;
 
-    // The oldest first, each from its epoch on. Replaced, never changed; written by one change of the metadata at a time.
+    // Oldest first; each applies from its epoch on. Copy-on-write, and updated by one metadata change at a time.
     private volatile ClusterMetadata[] _schemas;
 
-    /// <param name="heard">The epoch that a member has; null: nothing was heard of it.</param>
+    /// <param name="heard">Returns a member's last reported epoch, or null if it has not reported one.</param>
     public MemberSchemas(IMetadataView metadata, ILiveness liveness, Func<NodeId, Epoch?> heard)
     {
         _metadata = metadata;
@@ -31,7 +32,7 @@ internal sealed class MemberSchemas : IDisposable
         metadata.Changed += Remember;
     }
 
-    /// <param name="now">What the node that answers has.</param>
+    /// <param name="now">This node's current metadata.</param>
     public Guid VersionOf(NodeId member, ClusterMetadata now)
     {
         if (!_liveness.IsAlive(member))
@@ -41,7 +42,7 @@ internal sealed class MemberSchemas : IDisposable
 
         var schemas = _schemas;
 
-        // One that has been silent since this node started had what there was then, for all that anybody knows.
+        // If the member has been silent since this node started, assume that it has the schema of that time.
         var epoch = _heard(member) ?? schemas[0].Epoch;
         return epoch == now.Epoch ? now.SchemaVersion
             : epoch < now.Epoch && Array.FindLast(schemas, schema => schema.Epoch <= epoch) is { } then ? then.SchemaVersion
@@ -50,7 +51,7 @@ internal sealed class MemberSchemas : IDisposable
 
     public void Dispose() => _metadata.Changed -= Remember;
 
-    /// <summary>It is ahead of this node, or far behind: another version than any that there is.</summary>
+    /// <summary>A placeholder version, unlike any real one, for a member that is ahead of this node or far behind.</summary>
     private static Guid Unknown(Epoch epoch)
     {
         Span<byte> bytes = stackalloc byte[16];

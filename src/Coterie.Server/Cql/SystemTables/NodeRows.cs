@@ -6,8 +6,8 @@ using Coterie.Model.Metadata;
 namespace Coterie.Server.Cql.SystemTables;
 
 /// <summary>
-/// <c>system.local</c>, <c>system.peers</c> and <c>system.peers_v2</c>: how drivers find the nodes and their tokens. Nothing that a driver
-/// requires of a peer is ever null: it would drop the peer without a word (shared facts: docs/compatibility.md).
+/// The rows of <c>system.local</c>, <c>system.peers</c> and <c>system.peers_v2</c>, from which drivers discover nodes and tokens. Columns
+/// that drivers require are never null, because they would silently ignore the peer (see docs/compatibility.md).
 /// </summary>
 internal static class NodeRows
 {
@@ -32,8 +32,8 @@ internal static class NodeRows
     }
 
     /// <summary>
-    /// The older table has no ports, so nodes that share an address cannot be told apart in it: of each address one is listed, and of this
-    /// node's own address none.
+    /// The rows of <c>system.peers</c>. It has no port columns, so it cannot distinguish nodes that share an address: it lists one node per
+    /// address, and none for this node's own address.
     /// </summary>
     public static IEnumerable<SystemRow> Peers(SystemSource source)
     {
@@ -64,7 +64,7 @@ internal static class NodeRows
         }
     }
 
-    /// <summary>Without those that are about to join: they serve nobody yet, or wait for their turn to be announced.</summary>
+    /// <summary>The peers to list. Excludes joining nodes, which have no tokens or have not been announced yet.</summary>
     private static IEnumerable<NodeInfo> Others(SystemSource source) => source.Metadata.Nodes.Values.Where(node => node.Id != source.Self && !node.Tokens.IsEmpty && source.IsAnnounced(node.Id));
 
     private static SystemRow Described(SystemSource source, NodeInfo node) => new()

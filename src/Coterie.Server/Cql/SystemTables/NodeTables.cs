@@ -2,8 +2,8 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Server.Cql.SystemTables;
 
-/// <summary>What this node has of tables and indexes.</summary>
-/// <param name="EntriesOf">Of a table, as last counted.</param>
-/// <param name="Bytes">Of all tables, about.</param>
-/// <param name="IsBuilding">Whether an index is not whole here yet.</param>
+/// <summary>Access to the sizes and build state of this node's tables and indexes.</summary>
+/// <param name="EntriesOf">Returns a table's entry count, as last counted.</param>
+/// <param name="Bytes">Returns the approximate total size of all tables.</param>
+/// <param name="IsBuilding">Returns whether an index is still being built on this node.</param>
 internal sealed record NodeTables(Func<StorageId, long> EntriesOf, Func<long> Bytes, Func<StorageId, bool> IsBuilding);

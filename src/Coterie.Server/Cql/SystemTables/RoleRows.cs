@@ -2,7 +2,7 @@ using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Server.Cql.SystemTables;
 
-/// <summary><c>system_auth</c>, as tools know it from Cassandra. For superusers, and whom they have allowed it.</summary>
+/// <summary>The rows of <c>system_auth</c>, in Cassandra's layout. Readable by superusers and roles granted access.</summary>
 internal static class RoleRows
 {
     public static IEnumerable<SystemRow> Roles(SystemSource source) => source.Metadata.Roles.Values.Select(static role => new SystemRow

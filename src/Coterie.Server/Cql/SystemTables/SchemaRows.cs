@@ -7,8 +7,8 @@ using Coterie.Model.Schema;
 namespace Coterie.Server.Cql.SystemTables;
 
 /// <summary>
-/// <c>system_schema</c>: keyspaces, tables and columns. Holds every value without which a driver stumbles: flags with <c>compound</c>, chances that
-/// are not null, clustering orders that are not null (docs/compatibility.md).
+/// The rows of <c>system_schema</c>: keyspaces, tables and columns. They include every value that drivers need: the <c>compound</c> flag,
+/// and non-null <c>*_chance</c> options and clustering orders (docs/compatibility.md).
 /// </summary>
 internal static class SchemaRows
 {
@@ -56,7 +56,8 @@ internal static class SchemaRows
             ["options"] = SystemValue.Map(index.Options.Append(new("target", index.TargetText(t.Column(index.Column)!))).Concat(index.ClassName is { } name ? [new("class_name", name)] : [])),
         }));
 
-    private static IEnumerable<KeyspaceSchema> All(ClusterMetadata metadata) => metadata.Keyspaces.Values.Concat(SystemTableDefinitions.Keyspaces.Values.Where(static keyspace => !VirtualRows.IsVirtual(keyspace.Name)));
+    private static IEnumerable<KeyspaceSchema> All(ClusterMetadata metadata) => metadata.Keyspaces.Values
+        .Concat(SystemTableDefinitions.Keyspaces.Values.Where(static keyspace => !VirtualRows.IsVirtual(keyspace.Name)));
 
     private static IEnumerable<KeyValuePair<string, string>> Replication(KeyspaceSchema keyspace)
     {
@@ -107,7 +108,7 @@ internal static class SchemaRows
         };
     }
 
-    /// <summary>What Coterie's tables have and Cassandra's do not, where Cassandra lets others put theirs.</summary>
+    /// <summary>Coterie's own table options, for the <c>extensions</c> column that Cassandra provides for third parties.</summary>
     private static IEnumerable<KeyValuePair<string, string>> Extensions(TableSchema table)
     {
         if (table.Options.Items is not null)

@@ -5,8 +5,9 @@ using Coterie.Model.Schema;
 namespace Coterie.Server.Cql.SystemTables;
 
 /// <summary>
-/// How much is in the tables of this node, as far as counts of entries and the size of all of them tell: <c>system_views.disk_usage</c>, and <c>system.size_estimates</c> and
-/// <c>system.table_estimates</c> for the ranges whose first replica this node is. Who reads a whole table in parts, as Spark does, cuts it by these; so the rows of all nodes make the table once.
+/// Table size estimates from entry counts and the node's total size: <c>system_views.disk_usage</c>, <c>system.size_estimates</c> and
+/// <c>system.table_estimates</c>. Clients such as Spark split table scans by the last two, so they list only this node's primary ranges,
+/// and all nodes' rows together cover a table once.
 /// </summary>
 internal static class SizeRows
 {
@@ -14,7 +15,7 @@ internal static class SizeRows
 
     public static IEnumerable<SystemRow> Estimates(SystemSource source) => Estimates(source, static range => range.IsFirst, null);
 
-    /// <summary>Also of the ranges whose first replica in its data centre this node is.</summary>
+    /// <summary>The rows of <c>system.table_estimates</c>, which also has the primary ranges within this data centre.</summary>
     public static IEnumerable<SystemRow> EstimatesByRangeType(SystemSource source) =>
         Estimates(source, static range => range.IsFirst, "primary").Concat(Estimates(source, static range => range.IsFirstInDatacenter, "local_primary"));
 
@@ -30,7 +31,7 @@ internal static class SizeRows
         });
     }
 
-    /// <param name="type">Of the ranges; null: the table does not tell kinds of them apart.</param>
+    /// <param name="type">The value of the range_type column, or null if the table has no such column.</param>
     private static IEnumerable<SystemRow> Estimates(SystemSource source, Func<KeptRange, bool> isWanted, string? type)
     {
         var tables = Tables(source).FindAll(static one => one.Entries > 0);
@@ -59,7 +60,7 @@ internal static class SizeRows
     private static long MeanSize(SystemSource source, List<(KeyspaceSchema Keyspace, TableSchema Table, long Entries)> tables) =>
         tables.Sum(static one => one.Entries) is var entries and > 0 ? source.Tables.Bytes() / entries : 0;
 
-    /// <summary>The ranges that are kept here. What goes over the end of the ring is two.</summary>
+    /// <summary>The token ranges that this node replicates. The range that wraps around the ring is split in two.</summary>
     private static List<KeptRange> Ranges(SystemSource source, KeyspaceSchema keyspace)
     {
         var ranges = new List<KeptRange>();
@@ -79,6 +80,6 @@ internal static class SizeRows
         return ranges;
     }
 
-    /// <param name="IsFirst">Of its replicas this node is the first.</param>
+    /// <param name="IsFirst">Whether this node is the range's first replica.</param>
     private readonly record struct KeptRange(long Start, long End, double Share, bool IsFirst, bool IsFirstInDatacenter);
 }

@@ -8,7 +8,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Server.Cql.SystemTables;
 
-/// <summary>One row of a system table: values by column name, where what is not there is null. Encoded like a row that was read from replicas.</summary>
+/// <summary>A system table row, as values by column name; missing columns are null. Encoded like a row from a replica.</summary>
 internal sealed class SystemRow
 {
     private static readonly WriteTimestamp Written = new(0);

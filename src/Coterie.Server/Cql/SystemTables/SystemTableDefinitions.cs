@@ -8,9 +8,9 @@ using Coterie.Model.Types;
 namespace Coterie.Server.Cql.SystemTables;
 
 /// <summary>
-/// The shapes of the tables that drivers and tools ask for, with Cassandra 4.1's names and types (its <c>SystemKeyspace</c> and
-/// <c>SchemaKeyspace</c>). A line is a table: its columns as CQL writes them, <c>*</c> before those of the partition key, <c>+</c> before
-/// clustering columns. Collections are frozen here, which no driver can see: the rows are made, not stored.
+/// The schemas of the system tables that drivers and tools query, with the names and types of Cassandra 4.1 (<c>SystemKeyspace</c>,
+/// <c>SchemaKeyspace</c>). Columns use CQL syntax; <c>*</c> marks partition key columns and <c>+</c> clustering columns. Collections are
+/// frozen, which drivers cannot notice because the rows are generated, not stored.
 /// </summary>
 internal static class SystemTableDefinitions
 {
@@ -37,7 +37,8 @@ internal static class SystemTableDefinitions
         (System, "peers_v2", "information about known peers in the cluster", "*peer inet, +peer_port int, data_center text, host_id uuid, native_address inet, native_port int, preferred_ip inet, " +
             "preferred_port int, rack text, release_version text, schema_version uuid, tokens frozen<set<text>>"),
         (System, "prepared_statements", "prepared statements", "*prepared_id blob, logged_keyspace text, query_string text"),
-        (System, "size_estimates", "per-table primary range size estimates, table is deprecated in favor of table_estimates", "*keyspace_name text, +table_name text, +range_start text, +range_end text, mean_partition_size bigint, partitions_count bigint"),
+        (System, "size_estimates", "per-table primary range size estimates, table is deprecated in favor of table_estimates",
+            "*keyspace_name text, +table_name text, +range_start text, +range_end text, mean_partition_size bigint, partitions_count bigint"),
         (System, "table_estimates", "per-table range size estimates",
             "*keyspace_name text, +table_name text, +range_type text, +range_start text, +range_end text, mean_partition_size bigint, partitions_count bigint"),
         (System, "IndexInfo", "built column indexes", "*table_name text, +index_name text, value blob"),
@@ -53,9 +54,11 @@ internal static class SystemTableDefinitions
         (Schema, "types", "user defined type definitions", "*keyspace_name text, +type_name text, field_names frozen<list<text>>, field_types frozen<list<text>>"),
         (Schema, "functions", "user defined function definitions", "*keyspace_name text, +function_name text, +argument_types frozen<list<text>>, argument_names frozen<list<text>>, body text, " +
             "called_on_null_input boolean, language text, return_type text"),
-        (Schema, "aggregates", "user defined aggregate definitions", "*keyspace_name text, +aggregate_name text, +argument_types frozen<list<text>>, final_func text, initcond text, return_type text, " +
+        (Schema, "aggregates", "user defined aggregate definitions",
+            "*keyspace_name text, +aggregate_name text, +argument_types frozen<list<text>>, final_func text, initcond text, return_type text, " +
             "state_func text, state_type text"),
-        (Schema, "column_masks", "column dynamic data masks", "*keyspace_name text, +table_name text, +column_name text, function_argument_nulls frozen<list<boolean>>, function_argument_types frozen<list<text>>, " +
+        (Schema, "column_masks", "column dynamic data masks",
+            "*keyspace_name text, +table_name text, +column_name text, function_argument_nulls frozen<list<boolean>>, function_argument_types frozen<list<text>>, " +
             "function_argument_values frozen<list<text>>, function_keyspace text, function_name text"),
         (Auth, "roles", "role definitions", "*role text, can_login boolean, is_superuser boolean, member_of frozen<set<text>>, salted_hash text"),
         (Auth, "role_members", "role memberships lookup table", "*role text, +member text"),
@@ -63,13 +66,15 @@ internal static class SystemTableDefinitions
         (Views, "clients", "currently connected clients", "*address inet, +port int, client_options frozen<map<text, text>>, connection_stage text, driver_name text, driver_version text, " +
             "hostname text, keyspace_name text, protocol_version int, request_count bigint, ssl_cipher_suite text, ssl_enabled boolean, ssl_protocol text, username text"),
         (Views, "disk_usage", "", "*keyspace_name text, *table_name text, mebibytes bigint"),
-        (Views, "sai_column_indexes", "indexes, and whether this node has built them", "*keyspace_name text, +index_name text, column_name text, is_building boolean, is_queryable boolean, table_name text"),
+        (Views, "sai_column_indexes", "indexes, and whether this node has built them",
+            "*keyspace_name text, +index_name text, column_name text, is_building boolean, is_queryable boolean, table_name text"),
         (Views, "settings", "current settings", "*name text, value text"),
         (Views, "sstable_tasks", "current sstable tasks", "*keyspace_name text, +table_name text, +task_id timeuuid, completion_ratio double, kind text, progress bigint, sstables int, " +
             "target_directory text, total bigint, total_compressed bigint, unit text"),
         (VirtualSchema, "keyspaces", "virtual keyspace definitions", "*keyspace_name text"),
         (VirtualSchema, "tables", "virtual table definitions", "*keyspace_name text, +table_name text, comment text"),
-        (VirtualSchema, "columns", "virtual column definitions", "*keyspace_name text, +table_name text, +column_name text, clustering_order text, column_name_bytes blob, kind text, position int, type text"),
+        (VirtualSchema, "columns", "virtual column definitions",
+            "*keyspace_name text, +table_name text, +column_name text, clustering_order text, column_name_bytes blob, kind text, position int, type text"),
         (Traces, "sessions", "tracing sessions", "*session_id uuid, client inet, command text, coordinator inet, coordinator_port int, duration int, " +
             "parameters frozen<map<text, text>>, request text, started_at timestamp"),
         (Traces, "events", "tracing events", "*session_id uuid, +event_id timeuuid, activity text, source inet, source_elapsed int, source_port int, thread text"),
@@ -110,7 +115,7 @@ internal static class SystemTableDefinitions
         return new TableSchema(keyspace, name, IdOf(keyspace, name), default, InKeyOrder(columns, definition), TableOptions.Default with { Comment = comment, GcGrace = TimeSpan.Zero });
     }
 
-    /// <summary>Key columns have the position in which the definition names them, whatever their names sort like.</summary>
+    /// <summary>Positions the clustering columns in definition order instead of name order.</summary>
     private static ImmutableArray<ColumnSchema> InKeyOrder(ImmutableArray<ColumnSchema>.Builder columns, string definition)
     {
         var clustering = Split(definition).Where(c => c[0] == '+').Select(c => c[1..c.IndexOf(' ', StringComparison.Ordinal)]).ToList();
@@ -136,7 +141,7 @@ internal static class SystemTableDefinitions
         }
     }
 
-    /// <summary>The same on every node and for ever: made from the name.</summary>
+    /// <summary>Derives the table id from its name, so that it is stable and the same on every node.</summary>
     private static Guid IdOf(string keyspace, string name) =>
         new(SHA256.HashData(Encoding.UTF8.GetBytes($"{keyspace}.{name}")).AsSpan(0, 16), bigEndian: true);
 }

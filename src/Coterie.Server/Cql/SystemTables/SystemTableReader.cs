@@ -11,10 +11,10 @@ using Coterie.Server.Cql.Connections;
 namespace Coterie.Server.Cql.SystemTables;
 
 /// <summary>
-/// Answers reads of system tables the way replicas answer reads of tables, so that all that comes after (projection, paging, LIMIT) is
-/// one path. The rows are made from the metadata at each read: there are few of them.
+/// Serves system table reads in the same format as replicas, so that projection, paging and LIMIT share one code path. The rows are few, so
+/// they are generated from the metadata on each read.
 /// </summary>
-/// <param name="own">The node that answers, as it is configured.</param>
+/// <param name="own">This node, as configured.</param>
 internal sealed class SystemTableReader(
     NodeInfo own, long startedAtSeconds, MemberSchemas schemas, NodeTables tables, Func<IReadOnlyList<CqlConnection>> connections, Func<NodeId, bool> isAnnounced) : ISystemSchema
 {
@@ -54,7 +54,7 @@ internal sealed class SystemTableReader(
         return Read(table, command, Rows.TryGetValue((table.Keyspace, table.Name), out var make) ? make(source) : []);
     }
 
-    /// <summary>What the command wants of the table's rows.</summary>
+    /// <summary>Applies a read command's ranges and limits to generated rows.</summary>
     public static ReadOutcome Read(TableSchema table, ReadCommand command, IEnumerable<SystemRow> rows)
     {
         var found = new List<PartitionRows>();
@@ -84,13 +84,13 @@ internal sealed class SystemTableReader(
         return new ReadOutcome(Success, found, Exhausted: true, null);
     }
 
-    /// <summary>A node that has just left answers for a moment still, and who it is is what a driver asks first.</summary>
+    /// <summary>Adds this node if it has just left the cluster: it still serves briefly, and drivers first ask for its info.</summary>
     private ClusterMetadata WithOwn(ClusterMetadata metadata) =>
         metadata.Nodes.ContainsKey(own.Id) ? metadata : metadata with { Nodes = metadata.Nodes.Add(own.Id, own) };
 
     private static RequestOutcome Success => new(RequestResult.Success, 1, 1, 0, true);
 
-    /// <summary>The rows in the order of a table's data: by token, by partition key, by entry key.</summary>
+    /// <summary>Groups rows into partitions in storage order: by token, partition key, then entry key.</summary>
     private static IEnumerable<(Token Token, ReadOnlyMemory<byte> PartitionKey, List<RowEntry> Rows)> Partitions(TableSchema table, IEnumerable<SystemRow> rows)
     {
         var entries = rows.Select(r => (Key: r.PartitionKey(table), Entry: r.Encode(table)))

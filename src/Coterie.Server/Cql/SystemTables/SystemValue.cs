@@ -45,7 +45,7 @@ internal static class SystemValue
 
     public static byte[] List(IEnumerable<string> values) => Collection([.. values.Select(Text)], 1);
 
-    /// <summary>A set of texts, in the order of their bytes and without duplicates, as sets are stored.</summary>
+    /// <summary>Serializes a set of strings, sorted and without duplicates, as sets are stored.</summary>
     public static byte[] Set(IEnumerable<string> values) => Collection(new SortedSet<string>(values, StringComparer.Ordinal).Select(Text).ToList(), 1);
 
     /// <summary>A map of texts to texts, in the order of its keys.</summary>

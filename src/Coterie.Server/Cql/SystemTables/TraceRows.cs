@@ -5,7 +5,7 @@ using Coterie.Server.Cql.Tracing;
 
 namespace Coterie.Server.Cql.SystemTables;
 
-/// <summary>The rows of <c>system_traces</c>. Nodes are named by their peers' addresses, as in Cassandra.</summary>
+/// <summary>The rows of <c>system_traces</c>. Nodes are identified by their internode addresses, as in Cassandra.</summary>
 internal static class TraceRows
 {
     public static IEnumerable<SystemRow> Of(TableSchema table, IEnumerable<Trace> traces, ClusterMetadata metadata) =>
@@ -47,7 +47,7 @@ internal static class TraceRows
         }
     }
 
-    /// <summary>Sorts by its time, and among those of one microsecond by its number.</summary>
+    /// <summary>A time UUID that sorts by the step's time, and by step number within a microsecond.</summary>
     private static byte[] EventId(Trace trace, in TraceStep step, int number)
     {
         var id = SystemValue.Uuid(trace.Id);

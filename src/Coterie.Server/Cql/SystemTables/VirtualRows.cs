@@ -4,7 +4,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Server.Cql.SystemTables;
 
-/// <summary>Keyspaces that Cassandra lists in a schema of their own, since nothing of them is stored: <c>system_virtual_schema</c> itself, and <c>system_views</c>, where tools look for settings.</summary>
+/// <summary>The rows of the virtual (unstored) keyspaces: <c>system_virtual_schema</c>, and <c>system_views</c> for tools.</summary>
 internal static class VirtualRows
 {
     public static bool IsVirtual(string keyspace) => keyspace is SystemTableDefinitions.VirtualSchema or SystemTableDefinitions.Views;
@@ -21,7 +21,7 @@ internal static class VirtualRows
     public static IEnumerable<SystemRow> Columns(SystemSource source) =>
         All.SelectMany(static keyspace => keyspace.Tables.Values).SelectMany(static table => table.Columns.Select(column => SchemaRows.Column(table, column)));
 
-    /// <summary>By the names that they have in Cassandra's configuration.</summary>
+    /// <summary>The rows of <c>system_views.settings</c>, named as in Cassandra's configuration.</summary>
     public static IEnumerable<SystemRow> Settings(SystemSource source)
     {
         var self = source.Metadata.Nodes[source.Self];
@@ -37,7 +37,7 @@ internal static class VirtualRows
         return settings.Select(static setting => new SystemRow { ["name"] = SystemValue.Text(setting.Name), ["value"] = SystemValue.Text(setting.Value) });
     }
 
-    /// <summary>All of them, of whatever kind. One that is not built yet answers by looking at all rows.</summary>
+    /// <summary>Lists all indexes, of any kind. An index that is still being built is queryable, by a full scan.</summary>
     public static IEnumerable<SystemRow> Indexes(SystemSource source) =>
         source.Metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Shown).SelectMany(table => table.Indexes.Values.Select(index => new SystemRow
         {
@@ -49,7 +49,7 @@ internal static class VirtualRows
             ["table_name"] = SystemValue.Text(table.Name),
         }));
 
-    /// <summary><c>system."IndexInfo"</c>, where the name of the keyspace stands under <c>table_name</c>.</summary>
+    /// <summary>The rows of <c>system."IndexInfo"</c>, whose <c>table_name</c> column holds the keyspace name.</summary>
     public static IEnumerable<SystemRow> BuiltIndexes(SystemSource source) => source.Metadata.Keyspaces.Values
         .SelectMany(static keyspace => keyspace.Shown)
         .SelectMany(static table => table.Indexes.Values.Select(index => (table.Keyspace, Index: index)))

@@ -1,11 +1,11 @@
 namespace Coterie.Server.Cql.Tracing;
 
-/// <summary>Hears of each traced request when it is answered, whoever wanted it traced.</summary>
+/// <summary>Receives the trace of every traced request when it is answered, regardless of why it was traced.</summary>
 public interface ITraceListener
 {
-    /// <summary>So many requests a second are traced at most for this listener alone, though no client has asked; 0: none.</summary>
+    /// <summary>The most requests per second to sample for this listener when no client asked for a trace. 0 for none.</summary>
     int PerSecond { get; }
 
-    /// <summary>Called by who answers the request, so it must not wait. Nothing changes in the trace any more.</summary>
+    /// <summary>Called on the request's thread, so it must not block. The trace is complete and no longer changes.</summary>
     void Ended(Trace trace);
 }

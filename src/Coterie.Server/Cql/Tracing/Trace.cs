@@ -6,8 +6,8 @@ using Coterie.Model.Metadata;
 namespace Coterie.Server.Cql.Tracing;
 
 /// <summary>
-/// What happened in one request, for its client or for the operator. Made of the vote, which the coordinator keeps for such a request, and of when its parts began. Belongs to the
-/// request until it ends; from then on nothing changes in it.
+/// The timeline of one request, for its client or the operator. It is built from the replica report and the start times of the request's
+/// phases. The request owns it until it ends; after that it is immutable.
 /// </summary>
 public sealed class Trace(Guid id, NodeId coordinator, IPEndPoint client, long arrivedAt, TimeProvider time, Action<Trace> ended)
 {
@@ -15,10 +15,10 @@ public sealed class Trace(Guid id, NodeId coordinator, IPEndPoint client, long a
     private TimeSpan _executedAt;
     private bool _hasEnded;
 
-    /// <summary>Its client wants to know: it is told the id, and <c>system_traces</c> has it.</summary>
+    /// <summary>Whether the client requested the trace. If so, it gets the id and <c>system_traces</c> has the trace.</summary>
     public required bool IsAskedFor { get; init; }
 
-    /// <summary>The span of the client that the request belongs to, as W3C's <c>traceparent</c> has it; null: it said nothing of it.</summary>
+    /// <summary>The client's parent span, as a W3C <c>traceparent</c> value. Null if the client sent none.</summary>
     public string? Parent { get; init; }
 
     public Guid Id { get; } = id;
@@ -29,23 +29,23 @@ public sealed class Trace(Guid id, NodeId coordinator, IPEndPoint client, long a
 
     public DateTimeOffset StartedAt { get; } = time.GetUtcNow() - time.GetElapsedTime(arrivedAt);
 
-    /// <summary>What kind of request it was, as Cassandra calls it.</summary>
+    /// <summary>The kind of request, in Cassandra's wording.</summary>
     public string Request { get; private set; } = "";
 
-    /// <summary>What it was about.</summary>
+    /// <summary>The request's operation, keyspace and table.</summary>
     public TraceSubject Subject { get; private set; } = TraceSubject.Unknown;
 
-    /// <summary>What went wrong; null: nothing.</summary>
+    /// <summary>The error, or null if the request succeeded.</summary>
     public string? Error { get; private set; }
 
     public IReadOnlyDictionary<string, string> Parameters { get; private set; } = new SortedDictionary<string, string>();
 
     public TimeSpan Duration { get; private set; }
 
-    /// <summary>In the order of their times.</summary>
+    /// <summary>The steps, in chronological order once the trace has ended.</summary>
     public IReadOnlyList<TraceStep> Steps => _steps;
 
-    /// <summary>The statement is known, and is executed from now on.</summary>
+    /// <summary>Records that the statement is known and its execution starts.</summary>
     internal void Execute(string request, string activity, in TraceSubject subject, IReadOnlyDictionary<string, string> parameters)
     {
         Request = request;
@@ -63,7 +63,7 @@ public sealed class Trace(Guid id, NodeId coordinator, IPEndPoint client, long a
         Note($"It ends with an error: {error}");
     }
 
-    /// <summary>Who was asked, who has answered and when, and who was found to lack something.</summary>
+    /// <summary>Adds steps from the replica report: which replicas were contacted, when they replied, and which were stale.</summary>
     internal void Note(Vote vote, ClusterMetadata? metadata)
     {
         var now = Elapsed;
@@ -104,7 +104,7 @@ public sealed class Trace(Guid id, NodeId coordinator, IPEndPoint client, long a
         void Add(TimeSpan elapsed, string activity) => _steps.Add(new TraceStep(elapsed, Coordinator, activity));
     }
 
-    /// <summary>The answer is written. Before it is sent, so that who has it finds the trace.</summary>
+    /// <summary>Ends the trace. Called before the response is sent, so that a client with the response can find the trace.</summary>
     internal void End()
     {
         if (_hasEnded)
@@ -123,10 +123,10 @@ public sealed class Trace(Guid id, NodeId coordinator, IPEndPoint client, long a
     private TimeSpan Elapsed => time.GetElapsedTime(arrivedAt);
 }
 
-/// <param name="Elapsed">Since the request had arrived.</param>
-/// <param name="Node">Where it happened.</param>
+/// <param name="Elapsed">The time since the request arrived.</param>
+/// <param name="Node">The node on which the step happened.</param>
 public readonly record struct TraceStep(TimeSpan Elapsed, NodeId Node, string Activity)
 {
-    /// <summary>When the coordinator asked for what ends with this step; null: it is a moment.</summary>
+    /// <summary>When the coordinator sent the request that this step completes. Null if the step is an instant.</summary>
     public TimeSpan? AskedAt { get; init; }
 }

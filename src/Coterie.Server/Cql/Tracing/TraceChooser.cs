@@ -4,7 +4,8 @@ using Coterie.Server.Cql.Connections;
 namespace Coterie.Server.Cql.Tracing;
 
 /// <summary>
-/// Has some requests traced that nobody has asked for, as many as <see cref="TraceRate"/> allows, however many there are. Stands before the dispatcher only where somebody listens to traces.
+/// Samples requests for tracing at the rate that <see cref="TraceRate"/> allows, regardless of load. It wraps the dispatcher only if there
+/// is a trace listener.
 /// </summary>
 internal sealed class TraceChooser(IRequestDispatcher dispatcher, TraceLog log, TraceRate rate) : IRequestDispatcher
 {

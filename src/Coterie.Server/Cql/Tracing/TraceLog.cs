@@ -8,8 +8,8 @@ using Coterie.Server.Cql.Connections;
 
 namespace Coterie.Server.Cql.Tracing;
 
-/// <summary>The last traces of the requests that this node coordinated and whose clients have asked for them, in memory: <see cref="Limits.TracesMax"/> of them.</summary>
-/// <param name="listener">Hears of all others, too. Null: there are no others.</param>
+/// <summary>Keeps in memory the last <see cref="Limits.TracesMax"/> client-requested traces that this node coordinated.</summary>
+/// <param name="listener">Receives all traces, including those that no client requested. If null, only requested traces exist.</param>
 internal sealed class TraceLog(NodeId self, TimeProvider time, IdSource ids, ITraceListener? listener)
 {
     private const int NodeBytes = 6;
@@ -28,7 +28,7 @@ internal sealed class TraceLog(NodeId self, TimeProvider time, IdSource ids, ITr
         }
     }
 
-    /// <summary>Whether the node has coordinated what was traced under the id.</summary>
+    /// <summary>Whether the trace with this id was coordinated by the given node.</summary>
     public static bool IsOf(ReadOnlySpan<byte> id, NodeId node)
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -39,13 +39,13 @@ internal sealed class TraceLog(NodeId self, TimeProvider time, IdSource ids, ITr
     public Trace Begin(ClientRequest request, bool isAskedFor) =>
         new(NextId(), self, request.Connection.RemoteEndPoint, request.ArrivedAt, time, Add) { IsAskedFor = isAskedFor, Parent = request.Payload.TraceParent };
 
-    /// <summary>For a client whose own trace the request belongs to; null if nobody would hear of it, or the client does not keep that trace.</summary>
+    /// <summary>Starts a trace under the client's own span. Null if there is no listener or the span is not sampled.</summary>
     public Trace? Join(ClientRequest request) =>
         listener is not null && ActivityContext.TryParse(request.Payload.TraceParent, null, out var parent) && parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
             ? Begin(request, isAskedFor: false)
             : null;
 
-    /// <summary>A time-based UUID, as Cassandra's are, whose node is this one: whoever is asked for a trace knows by it whom to ask.</summary>
+    /// <summary>A time UUID, as in Cassandra. Its node field identifies this node, so any node can locate the trace.</summary>
     private Guid NextId()
     {
         Span<byte> id = stackalloc byte[16];

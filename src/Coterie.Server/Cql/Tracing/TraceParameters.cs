@@ -9,7 +9,7 @@ using Coterie.Server.Cql.Execution;
 
 namespace Coterie.Server.Cql.Tracing;
 
-/// <summary>What a trace says of the request itself, under Cassandra's names. Long texts are cut, and of many values the first are told.</summary>
+/// <summary>Builds a trace's parameters, with Cassandra's names. Long texts and long lists of values are truncated.</summary>
 internal static class TraceParameters
 {
     public static SortedDictionary<string, string> Of(ClientRequest request, in StatementContext statement)
@@ -36,7 +36,7 @@ internal static class TraceParameters
         ["serial_consistency_level"] = ConsistencyLevelNames.Format(request.Parameters.SerialConsistency ?? ConsistencyLevel.Serial),
     };
 
-    /// <summary>For the log: its text, and of what it was given only the key of the partition.</summary>
+    /// <summary>Describes a statement for the log: its text and, of the bound values, only the partition key.</summary>
     public static string Describe(in StatementContext statement)
     {
         var (plan, values) = (statement.Compiled.Plan, statement.Values);

@@ -1,13 +1,13 @@
 namespace Coterie.Server.Cql.Tracing;
 
-/// <summary>Says yes so many times a second at most, with equal pauses: whoever asks often has no more of it.</summary>
+/// <summary>A rate limiter for trace sampling. It grants evenly spaced samples, however often it is called.</summary>
 internal sealed class TraceRate(long ticksPerSecond, int perSecond)
 {
     private readonly long _pause = ticksPerSecond / perSecond;
     private long _next = long.MinValue;
 
-    /// <summary>From any thread.</summary>
-    /// <param name="now">In the ticks of which there are so many in a second.</param>
+    /// <summary>Returns true if a sample is due. Thread-safe.</summary>
+    /// <param name="now">The current time, in the ticks of the constructor's <c>ticksPerSecond</c>.</param>
     public bool Take(long now)
     {
         var next = Volatile.Read(ref _next);

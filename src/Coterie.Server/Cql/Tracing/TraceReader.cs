@@ -13,14 +13,14 @@ using Coterie.Server.Cql.SystemTables;
 namespace Coterie.Server.Cql.Tracing;
 
 /// <summary>
-/// Answers reads of <c>system_traces</c>, for clients and for other members: a driver may ask any node for a trace, and only the one that coordinated the request has it. Which one that is
-/// stands in the trace's id. A read without an id is of this node's traces.
+/// Serves reads of <c>system_traces</c> for clients and peers. A driver may ask any node for a trace, but only the coordinator has it, so
+/// the read is forwarded to the node named in the trace id. A read without an id returns this node's traces.
 /// </summary>
 internal sealed class TraceReader(TraceLog log, IMetadataView metadata, IMessenger messenger, NodeId self) : IRequestHandler
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    /// <summary>By their numbers in messages.</summary>
+    /// <summary>The table names, indexed by their number in internode messages.</summary>
     private static readonly string[] Tables = ["sessions", "events"];
 
     public TraceLog Log { get; } = log;

@@ -4,14 +4,14 @@ using Coterie.Server.Cql.Execution;
 
 namespace Coterie.Server.Cql.Tracing;
 
-/// <summary>What a traced request was about, in few words: requests that do the same have the same.</summary>
-/// <param name="Operation">The first word of its statement.</param>
-/// <param name="Keyspace">Null: it is about none, or about several.</param>
-/// <param name="Table">As the keyspace.</param>
-/// <param name="Text">The statement, if its values were sent beside it. Null otherwise: they are not for everybody.</param>
+/// <summary>A short summary of a traced request. Requests that do the same thing have equal subjects.</summary>
+/// <param name="Operation">The first word of the statement.</param>
+/// <param name="Keyspace">Null if the request concerns no keyspace, or several.</param>
+/// <param name="Table">Null if the request concerns no table, or several.</param>
+/// <param name="Text">The statement if it uses bind markers. Null otherwise, because literal values may be sensitive.</param>
 public readonly record struct TraceSubject(string Operation, string? Keyspace, string? Table, string? Text)
 {
-    /// <summary>Of a request that was refused before anybody knew.</summary>
+    /// <summary>The subject of a request that failed before its statement was known.</summary>
     public static readonly TraceSubject Unknown = new("CQL", null, null, null);
 
     internal static TraceSubject Of(in StatementContext statement)
@@ -26,7 +26,7 @@ public readonly record struct TraceSubject(string Operation, string? Keyspace, s
             _ => (statement.Keyspace, null),
         };
 
-        // There is no word at the beginning if a comment is.
+        // The word is empty if the statement starts with a comment.
         return new TraceSubject(word.Length > 0 ? word : Unknown.Operation, keyspace, table, plan.Markers.IsEmpty ? null : TraceParameters.Cut(PasswordText.Hide(statement.Text, plan)));
     }
 }

@@ -2,10 +2,10 @@ using System.Threading.Channels;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>Reads a channel on the caller's scheduler: a channel that is given a token gives up through the thread pool.</summary>
+/// <summary>Reads a channel on the caller's scheduler. Passing it a token would make it cancel through the thread pool.</summary>
 internal static class ChannelReads
 {
-    /// <summary>After it has been cancelled the channel is of no more use: what comes next may be lost.</summary>
+    /// <summary>Reads the next element. After a cancellation the channel must not be used, as an element may be lost.</summary>
     public static Task<T> NextAsync<T>(this Channel<T> channel, CancellationToken stopping) => ReadAsync(channel).WaitAsync(stopping);
 
     private static async Task<T> ReadAsync<T>(Channel<T> channel) => await channel.Reader.ReadAsync(CancellationToken.None);

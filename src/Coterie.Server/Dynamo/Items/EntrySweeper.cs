@@ -6,19 +6,19 @@ using Coterie.Model.Time;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>Removes index entries that readers have passed over: those of writes that failed, and those that a node did not live to remove.</summary>
+/// <summary>Removes stale index entries that readers skipped: those left by failed writes or by crashed nodes.</summary>
 internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvider time) : BackgroundLoop
 {
     private const int WaitingMax = 1_024;
 
-    /// <summary>Until then the write that an entry was made for may well be on its way.</summary>
+    /// <summary>How long to leave a new entry alone, because the write that it belongs to may still be in flight.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
     private readonly Channel<(DynamoTable Table, IndexEntry Entry)> _waiting =
         Channel.CreateBounded<(DynamoTable, IndexEntry)>(new BoundedChannelOptions(WaitingMax) { FullMode = BoundedChannelFullMode.DropWrite });
 
-    /// <summary>Never waits. What finds no room is offered again by the next reader.</summary>
-    /// <param name="row">The entry's item, which does not name it.</param>
+    /// <summary>Queues an entry without blocking. If the queue is full it is dropped, and the next reader offers it again.</summary>
+    /// <param name="row">The row of the entry's item, for which the entry is not valid.</param>
     public void Offer(DynamoTable table, IndexEntry entry, ItemRow row)
     {
         if (entry.IsDead(row) || IsOld(entry.Written.Microseconds))
@@ -46,7 +46,7 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
         }
     }
 
-    /// <summary>If the entry's write could still come, writes the item once more as it is: that write compares the row, so it fails from then on.</summary>
+    /// <summary>If the entry's write could still arrive, rewrites the item unchanged so that its compare-and-set fails.</summary>
     private async Task<ItemRow> FenceAsync(DynamoTable table, IndexEntry entry)
     {
         await writer.ChangeAsync(table, [entry.Key], found => [found[0].Version < entry.Mark.Basis ? found[0].Stored : null]);
@@ -54,8 +54,8 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
     }
 
     /// <summary>
-    /// If no replica has had the entry's put, or any later one, writes the item as it is just above that put, which loses from then on. Every replica must answer, since one alone may have
-    /// acknowledged a put.
+    /// Fences off the entry's put if no replica has it or a later one: rewrites the item unchanged just above the put's timestamp, so that
+    /// the put loses. It reads all replicas, since a single one may have acknowledged a put.
     /// </summary>
     private async Task<ItemRow> FenceEventualAsync(DynamoTable table, IndexEntry entry)
     {
@@ -73,7 +73,7 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
 
         await writer.AmendEventualAsync(table, row with { Version = entry.Mark.Basis }, row.Stored);
 
-        // Not read again: a read does not tell when a row was deleted.
+        // Do not read the row again: a read does not return a deleted row's timestamp.
         return row with { Version = entry.Mark.Basis + 1 };
     }
 

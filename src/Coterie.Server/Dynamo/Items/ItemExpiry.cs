@@ -8,14 +8,15 @@ using Coterie.Model.Schema;
 namespace Coterie.Server.Dynamo.Items;
 
 /// <summary>
-/// Removes expired items, and ends transactions whose records are due. The replicas' index on the time finds both. Each node that is up takes an equal part of the ring.
+/// Removes expired items and finishes overdue transactions, finding both through the replicas' index on the expiry time. Each live node
+/// scans an equal share of the ring.
 /// </summary>
 /// <param name="expiryTime">The clock by which items expire.</param>
 internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : TableLoop(parts, TimeSpan.FromSeconds(10))
 {
     private const int RowsOfPartitionAtOnce = 8;
 
-    /// <summary>As in DynamoDB, a time more than five years ago is taken for a mistake, and its item stays.</summary>
+    /// <summary>As in DynamoDB, an expiry time more than five years in the past is treated as a mistake, and the item is kept.</summary>
     private const long PastSecondsMax = 5L * 365 * 24 * 60 * 60;
 
     protected override bool Concerns(DynamoTable table) => table.Definition.ExpiryAttribute is not null;
@@ -51,7 +52,7 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         }
     }
 
-    /// <summary>Each only if it still says so: the replica that named it may be behind.</summary>
+    /// <summary>Removes each item only if it is still expired, because the replica that reported it may be stale.</summary>
     private async Task RemoveAsync(DynamoTable table, List<ItemRow> seen, long now)
     {
         var (items, current) = (Parts.Items, Parts.Items.Tables.Current(table));
@@ -65,7 +66,7 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         await new ItemRewriter(items.Writer, table, row => row.Stored.Hold is null && IsExpired(current, row, now) ? StoredItem.Nothing : null).ChangeAsync(seen);
     }
 
-    /// <summary>The compare-and-sets of a partition take turns, and their time runs while they wait. So only a few of them begin at once.</summary>
+    /// <summary>Starts only a few writes per partition at once: its compare-and-sets are serialized and can time out queued.</summary>
     private static Task WriteAllAsync(IEnumerable<ItemRow> rows, Func<ItemRow, Task> write) => Task.WhenAll(rows.GroupBy(static row => row.Key.Row, RowKey.ByPartition).Select(async partition =>
     {
         foreach (var some in partition.Chunk(RowsOfPartitionAtOnce))

@@ -6,13 +6,13 @@ using Coterie.Model.Reads;
 namespace Coterie.Server.Dynamo.Items;
 
 /// <summary>
-/// Brings existing items up to date when their table gains an index or begins to expire. The first node that is up goes through the table twice: at once, after which the index can be read; and when
-/// all nodes have heard of the change, for what one of them has written without knowing of it.
+/// Backfills existing items when their table gains an index or a TTL. The first live node scans the table twice: immediately, after which
+/// the index is readable, and again once all nodes know of the change, to cover writes made without it.
 /// </summary>
-/// <param name="longestWrite">By then a write that began before its node had heard of the change is over.</param>
+/// <param name="longestWrite">The time after which any write that started before its node knew of the change has ended.</param>
 internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : TableLoop(parts, TimeSpan.FromMilliseconds(500))
 {
-    /// <summary>Writes that begin together share their syncs. Pages are read until so many items wait, or so many bytes.</summary>
+    /// <summary>Concurrent writes share fsyncs, so pages are read until this many items, or the bytes below, are pending.</summary>
     private const int WritesAtOnce = 256;
     private const int BytesAtOnce = 1024 * 1024;
 
@@ -44,10 +44,14 @@ internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : Table
         }
     }
 
-    /// <summary>After a failure it goes on where it was.</summary>
+    /// <summary>Scans the table once. After a failure, the next call resumes at the cursor.</summary>
     private async Task PassAsync(DynamoTable table, Progress progress)
     {
-        var all = new ReadCommand { Table = table.Schema.StorageId, NowSeconds = Parts.Items.Rows.NowSeconds, Token = Token.Minimum, EndToken = new Token(long.MaxValue), Slices = [RowSlice.All], Limit = RowsAtOnce };
+        var all = new ReadCommand
+        {
+            Table = table.Schema.StorageId, NowSeconds = Parts.Items.Rows.NowSeconds,
+            Token = Token.Minimum, EndToken = new Token(long.MaxValue), Slices = [RowSlice.All], Limit = RowsAtOnce,
+        };
         var cursor = progress.Cursor ??= new RowCursor(Parts.Items.Rows, table, table.Schema, all, isConsistent: true);
         do
         {
@@ -64,7 +68,7 @@ internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : Table
         while (!cursor.IsAtEnd);
     }
 
-    /// <summary>Any write of an item gives it what it lacks. One that has it by now is left alone, so a page that is tried again gets further.</summary>
+    /// <summary>Rewrites the items; any write brings an item up to date. Updated ones are skipped, so retries make progress.</summary>
     private Task UpdateAsync(DynamoTable table, List<ItemRow> seen) => table.Mode == TableMode.Eventual
         ? Task.WhenAll(seen.Select(row => UpdateEventualAsync(table, row.Key)))
         : new ItemRewriter(Parts.Items.Writer, table, row => row.IsUpToDate(Parts.Items.Tables.Current(table)) ? null : row.Stored).ChangeAsync(seen);
@@ -86,15 +90,15 @@ internal sealed class ItemFiller(LoopParts parts, TimeSpan longestWrite) : Table
         while (await Parts.Items.Tables.TryChangeAsync(table, note(table.Definition)) is null);
     }
 
-    /// <param name="Epoch">At which the generation had begun, at the latest.</param>
+    /// <param name="Epoch">An epoch by which the generation had started.</param>
     private sealed record Progress(int Generation, Epoch Epoch)
     {
         public long? KnownToAllAt { get; set; }
 
-        /// <summary>Null: no pass is under way.</summary>
+        /// <summary>Null if no pass is in progress.</summary>
         public RowCursor? Cursor { get; set; }
 
-        /// <summary>What the cursor has passed, and is still to be written.</summary>
+        /// <summary>Outdated rows that the cursor has passed and that still have to be rewritten.</summary>
         public List<ItemRow> Outdated { get; } = [];
 
         public bool HasEnough => Outdated.Count >= WritesAtOnce || Outdated.Sum(static row => row.Stored.Item?.Size ?? 0) >= BytesAtOnce;

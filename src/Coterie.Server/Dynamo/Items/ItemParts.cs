@@ -2,7 +2,7 @@ using Coterie.Server.Dynamo.Transactions;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>What executes the plans of DynamoDB's API, from the bottom up. Each part uses only those before it.</summary>
+/// <summary>The components that execute DynamoDB plans, in dependency order: each uses only those before it.</summary>
 internal sealed class ItemParts
 {
     public ItemParts(ExecutionServices services)

@@ -6,17 +6,18 @@ using Coterie.Model.Threading;
 namespace Coterie.Server.Dynamo.Items;
 
 /// <summary>
-/// Lets the changes of one item that come through this node wait for each other, and then makes all that have waited in one compare-and-set, one after the other. So an item's leader sees one rival
-/// for each node, however many clients there are. (Flat combining: Hendler, Incze, Shavit and Tzafrir, SPAA 2010.)
+/// Queues this node's concurrent changes to an item, and applies all queued changes in order in one compare-and-set. So the item's leader
+/// sees at most one contending write per node, however many clients there are. (Flat combining: Hendler, Incze, Shavit and Tzafrir, SPAA
+/// 2010.)
 /// </summary>
 internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<ItemRow[], StoredItem?[]>, bool, Task> compareAndSet)
 {
     private readonly TrackedLock _gate = new();
 
-    /// <summary>The items that are being changed, with the changes that have come since.</summary>
+    /// <summary>The items with a write in progress, and the changes queued behind it.</summary>
     private readonly Dictionary<ItemKey, List<Waiter>> _waiting = [];
 
-    /// <exception cref="DynamoException">What <paramref name="change"/> threw last, or why the write failed.</exception>
+    /// <exception cref="DynamoException">The write failed, or the last call of <paramref name="change"/> threw this.</exception>
     public Task ChangeAsync(DynamoTable table, ItemKey key, Func<ItemRow, StoredItem?> change, bool expectsNothing)
     {
         var waiter = new Waiter(change);
@@ -35,7 +36,7 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
         return waiter.Task;
     }
 
-    /// <summary>Never throws: the waiters are told.</summary>
+    /// <summary>Writes batches until the item's queue is empty. Never throws: errors go to the waiters.</summary>
     private async Task DrainAsync(DynamoTable table, ItemKey key, List<Waiter> turn, bool expectsNothing)
     {
         for (; turn.Count > 0; turn = TakeNext(key), expectsNothing = false)
@@ -95,7 +96,7 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
             }
         }
 
-        /// <param name="failure">Of the write. A refusal counts only without one: it may rest on changes that were never written.</param>
+        /// <param name="failure">The write's error, if any. It overrides a refusal, which may rest on unwritten changes.</param>
         public void Finish(Exception? failure)
         {
             if ((failure ?? _refusal) is { } error)

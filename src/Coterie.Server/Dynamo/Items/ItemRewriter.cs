@@ -5,16 +5,17 @@ using Coterie.Model.Items;
 namespace Coterie.Server.Dynamo.Items;
 
 /// <summary>
-/// Makes the same change to many items that have just been read. The compare-and-sets of a partition take turns, so its items share one. Where that cannot be, they are taken in halves: an item that
-/// clients keep writing ends up alone, and does not hold back its neighbours. Not of eventual tables.
+/// Applies one change to many items that were just read. A partition's compare-and-sets are serialized, so its items share one. If that
+/// fails, the items are split in halves, so an item that clients keep writing ends up alone and does not delay its neighbours. Not for
+/// eventual tables.
 /// </summary>
-/// <param name="change">Gives what a row is to hold, or null to leave it alone.</param>
+/// <param name="change">Returns a row's new content, or null to leave it unchanged.</param>
 internal sealed class ItemRewriter(ItemWriter writer, DynamoTable table, Func<ItemRow, StoredItem?> change)
 {
-    /// <summary>Of the items in one compare-and-set, for which their partition's clients wait.</summary>
+    /// <summary>The most item bytes in one compare-and-set, because other clients of the partition wait for it.</summary>
     private const int BytesMax = 256 * 1024;
 
-    /// <param name="seen">In the order of the table.</param>
+    /// <param name="seen">The rows as read, in table order.</param>
     public Task ChangeAsync(IEnumerable<ItemRow> seen) => Task.WhenAll(seen.GroupBy(static row => row.Key.Row, RowKey.ByPartition).Select(partition => ChangePartitionAsync([.. partition])));
 
     private async Task ChangePartitionAsync(ItemRow[] seen)
@@ -30,7 +31,7 @@ internal sealed class ItemRewriter(ItemWriter writer, DynamoTable table, Func<It
         }
     }
 
-    /// <summary>False: nothing was written, because some have changed since they were seen.</summary>
+    /// <summary>Changes the items in one compare-and-set. Returns false, writing nothing, if any changed since being read.</summary>
     private async Task<bool> TryTogetherAsync(ItemRow[] seen)
     {
         var isDone = false;
@@ -46,7 +47,7 @@ internal sealed class ItemRewriter(ItemWriter writer, DynamoTable table, Func<It
         }
         catch (DynamoException e) when (e.Type == DynamoException.ValidationType)
         {
-            // They have grown too large for one.
+            // The items have grown too large for one compare-and-set.
             return false;
         }
     }

@@ -11,7 +11,10 @@ using Coterie.Model.Time;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>Reads and writes the rows of items and of their index entries through the coordinators that CQL uses, at the levels that a table's mode asks for. A failure becomes DynamoDB's error.</summary>
+/// <summary>
+/// Reads and writes the rows of items and index entries through the same coordinators as CQL, at the consistency levels that the table's
+/// mode requires. Failures are converted to DynamoDB errors.
+/// </summary>
 internal sealed class ItemRows(ExecutionServices services)
 {
     private readonly ConditionalWeakTable<KeyspaceSchema, ReplicaRequirement[]> _requirements = [];
@@ -24,15 +27,15 @@ internal sealed class ItemRows(ExecutionServices services)
         ItemRow.In((await ReadAsync(table, table.Schema, ItemRow.ReadOf([key], NowSeconds), isConsistent)).Partitions, key);
 
     /// <param name="rows">The table itself, or the entries of one of its indexes.</param>
-    /// <param name="isConsistent">At the leader, at SERIAL or at QUORUM, by the table's mode. False: at any replica.</param>
+    /// <param name="isConsistent">True to read at the leader, SERIAL or QUORUM, by the table's mode. False for any replica.</param>
     public ValueTask<ReadOutcome> ReadAsync(DynamoTable table, TableSchema rows, ReadCommand command, bool isConsistent) =>
         ReadAsync(table, rows, command, isConsistent ? ConsistencyLevel.Quorum : ConsistencyLevel.One);
 
-    /// <summary>Of a leaderless table: what all replicas have, together.</summary>
+    /// <summary>Reads an item of a leaderless table from all replicas and merges the results.</summary>
     public async Task<ItemRow> ReadEverywhereAsync(DynamoTable table, ItemKey key) =>
         ItemRow.In((await ReadAsync(table, table.Schema, ItemRow.ReadOf([key], NowSeconds), ConsistencyLevel.All)).Partitions, key);
 
-    /// <summary>Rows of one partition as a compare-and-set sees them: linearizable, and with the timestamps of deletions.</summary>
+    /// <summary>Reads rows of one partition through a compare-and-set: linearizable, and with deletion timestamps.</summary>
     public async Task<ItemRow[]> LookAsync(DynamoTable table, IReadOnlyList<ItemKey> keys)
     {
         ItemRow[] seen = [];
@@ -44,7 +47,7 @@ internal sealed class ItemRows(ExecutionServices services)
         return seen;
     }
 
-    /// <param name="decide">Gives the mutation, which is empty if nothing is to be written. It is called again if the rows have changed.</param>
+    /// <param name="decide">Returns the mutation, or an empty one to write nothing. Called again if the rows change.</param>
     /// <param name="beforeWrite">Awaited between each decision to write and its write.</param>
     public async Task CompareAndSetAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, bool expectsNothing, Func<ItemRow[], ReadOnlyMemory<byte>> decide, Func<Task>? beforeWrite = null)
     {
@@ -63,12 +66,14 @@ internal sealed class ItemRows(ExecutionServices services)
 
         Check(written.Outcome);
 
-        ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> found) => decide([.. keys.Select(key => ItemRow.In(found, key))]) is { IsEmpty: false } mutation ? mutation : (ReadOnlyMemory<byte>?)null;
+        ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> found) =>
+            decide([.. keys.Select(key => ItemRow.In(found, key))]) is { IsEmpty: false } mutation
+            ? mutation : (ReadOnlyMemory<byte>?)null;
     }
 
-    /// <summary>A blind write. An eventual table is always writable: where no majority can be had, one replica will do.</summary>
-    /// <param name="row">Any that the mutation writes.</param>
-    /// <returns>The timestamp above which it must be sent again; null if it has won.</returns>
+    /// <summary>Performs a blind write. An eventual table is always writable: without a quorum it falls back to one replica.</summary>
+    /// <param name="row">Any row that the mutation writes, used for routing.</param>
+    /// <returns>A newer timestamp above which the write must be sent again, or null if the write has won.</returns>
     public async ValueTask<WriteTimestamp?> WriteAsync(DynamoTable table, RowKey row, ReadOnlyMemory<byte> mutation, bool isStampedByClock = false)
     {
         var request = new WriteRequest(table.Keyspace, row.Table, row.Token, mutation, Required(table, ConsistencyLevel.Quorum), services.Timeouts.Write, WantVote: false)
@@ -81,7 +86,7 @@ internal sealed class ItemRows(ExecutionServices services)
             written = await services.Coordinators.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
         }
 
-        // Throttling promises that nothing was written, and without a leader some replicas may have it.
+        // A throttling error guarantees that nothing was written, but in a leaderless table some replicas may have the write.
         Check((table.Mode == TableMode.Eventual && written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise : written).Outcome);
         if (written.NewerStamp is not { } bound || !new StoredTimestamps(services.Coordinators.Reads, services.Time).IsFarAhead(bound))
         {
@@ -95,8 +100,8 @@ internal sealed class ItemRows(ExecutionServices services)
 
     public Task AddEntriesAsync(DynamoTable table, IEnumerable<RowKey> entries) => Task.WhenAll(entries.Select(entry => WriteEntryAsync(table, entry, isRemoved: false)));
 
-    /// <summary>An entry that cannot be removed now does no harm: readers pass over it, and have it swept.</summary>
-    /// <param name="entries">All are dead.</param>
+    /// <summary>Removes index entries. A transient failure is harmless: readers skip dead entries and have them swept.</summary>
+    /// <param name="entries">The entries, which must all be dead.</param>
     public async Task RemoveEntriesAsync(DynamoTable table, IEnumerable<RowKey> entries)
     {
         try
@@ -127,7 +132,7 @@ internal sealed class ItemRows(ExecutionServices services)
     private ReplicaRequirement Required(DynamoTable table, ConsistencyLevel level) =>
         _requirements.GetOrAdd(table.Keyspace, static (keyspace, datacenter) => Requirements.Of(keyspace, datacenter), services.LocalDatacenter)[(int)level];
 
-    /// <exception cref="DynamoException">It is no success.</exception>
+    /// <exception cref="DynamoException">The outcome is a failure.</exception>
     public static void Check(in RequestOutcome outcome)
     {
         if (!outcome.IsSuccess)

@@ -9,17 +9,17 @@ using Coterie.Server.Access;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>The tables of items as this node knows them, and the changes of the metadata that make, alter and drop them.</summary>
+/// <summary>Looks up DynamoDB tables in this node's metadata, and creates, alters and drops them.</summary>
 internal sealed class ItemTables(ExecutionServices services)
 {
     private volatile DynamoCatalog? _catalog;
 
     public DynamoCatalog Catalog => _catalog is { } known && ReferenceEquals(known.Metadata, services.Metadata.Current) ? known : _catalog = new DynamoCatalog(services.Metadata.Current);
 
-    /// <summary>The same table as it is now: it may have gained an index since a request for it was compiled.</summary>
+    /// <summary>The table's current definition, which may have gained an index since the request was compiled.</summary>
     public DynamoTable Current(DynamoTable table) => Catalog.Find(table.Schema.StorageId) ?? throw DynamoException.NotFound(table.Name);
 
-    /// <summary>Null: it has been dropped, or it is a table of CQL. A table that this node has only not heard of yet is never taken for that.</summary>
+    /// <summary>Null if the table was dropped or is a CQL table. Throws instead if this node does not know of the table yet.</summary>
     public async ValueTask<DynamoTable?> FindAsync(StorageId table)
     {
         if (services.Metadata.Current.NextStorageId <= table.Value)
@@ -31,7 +31,7 @@ internal sealed class ItemTables(ExecutionServices services)
         return catalog.Metadata.NextStorageId > table.Value ? catalog.Find(table) : throw DynamoException.Unavailable("This node has not heard of a table of the transaction yet");
     }
 
-    /// <summary>The table for the records of the transactions of a keyspace. The first transaction creates it.</summary>
+    /// <summary>The table that holds a keyspace's transaction records. The first transaction creates it.</summary>
     public async ValueTask<DynamoTable> RecordsOfAsync(string keyspace)
     {
         if (Catalog.TransactionsOf(keyspace) is { } records)
@@ -58,7 +58,7 @@ internal sealed class ItemTables(ExecutionServices services)
         return new DynamoCatalog(outcome.Metadata).Find(name)!;
     }
 
-    /// <summary>Null: the table has changed since it was read, and nothing was done.</summary>
+    /// <summary>Changes a table's definition. Returns null, changing nothing, if the table has changed since it was read.</summary>
     public async Task<DynamoTable?> TryChangeAsync(DynamoTable table, ItemTable next)
     {
         var outcome = await ChangeAsync(new ChangeItemTable(table.Schema.Keyspace, table.Schema.Name, table.Schema.Id, next), table.Name);

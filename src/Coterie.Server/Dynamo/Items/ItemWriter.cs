@@ -6,7 +6,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>The one way in which items are written. It keeps the indexes right: new entries first, then the item, then the removal of entries that it has made obsolete.</summary>
+/// <summary>The only write path for items. It adds new index entries, writes the item, then removes obsolete entries.</summary>
 internal sealed class ItemWriter
 {
     private readonly ExecutionServices _services;
@@ -20,8 +20,8 @@ internal sealed class ItemWriter
         _queues = new ItemQueues(ChangeAsync);
     }
 
-    /// <summary>Replaces whatever is there, also the hold of a transaction.</summary>
-    /// <param name="item">Null: it is deleted.</param>
+    /// <summary>Overwrites the item unconditionally, including any write intent.</summary>
+    /// <param name="item">Null to delete the item.</param>
     public Task PutAsync(DynamoTable table, ItemKey key, Item? item)
     {
         var (current, next) = (_tables.Current(table), new StoredItem(item));
@@ -30,11 +30,11 @@ internal sealed class ItemWriter
             : ChangeAsync(current, key, row => row.Stored.IsNothing && item is null ? null : next);
     }
 
-    /// <summary>Changes an item atomically. Not of eventual tables.</summary>
-    /// <param name="change">Gives what the row is to hold, or null to leave it alone. It may be called several times; what it did last counts.</param>
+    /// <summary>Changes an item atomically. Not for eventual tables.</summary>
+    /// <param name="change">Returns the row's new content, or null to keep it. May run repeatedly; the last call counts.</param>
     public Task ChangeAsync(DynamoTable table, ItemKey key, Func<ItemRow, StoredItem?> change, bool expectsNothing = false) => _queues.ChangeAsync(table, key, change, expectsNothing);
 
-    /// <summary>The same for several items of one partition.</summary>
+    /// <summary>Changes several items of one partition atomically. Not for eventual tables.</summary>
     public async Task ChangeAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, Func<ItemRow[], StoredItem?[]> change, bool expectsNothing = false)
     {
         table = _tables.Current(table);
@@ -61,13 +61,13 @@ internal sealed class ItemWriter
         Task WriteAheadAsync() => _rows.AddEntriesAsync(table, decided!.Added.FindAll(ahead.Add));
     }
 
-    /// <summary>Writes an item of an eventual table just above the version that was read, so that every later put or delete wins over it.</summary>
+    /// <summary>Writes an eventual table's item just above the version that was read, so any later put or delete wins.</summary>
     public Task AmendEventualAsync(DynamoTable table, ItemRow row, StoredItem next) => WriteBlindAsync(table, row, next, AmendmentOf(row.Version));
 
-    /// <summary>Where a version expires or is amended. A put that replaces the version is above that.</summary>
+    /// <summary>The timestamp at which a version is expired or amended. A put that replaces the version uses a greater one.</summary>
     private static WriteTimestamp AmendmentOf(long version) => new(version + 1);
 
-    /// <summary>As CQL's writes with a node's timestamp: if a replica has seen a greater one, it is written once more above that.</summary>
+    /// <summary>Puts with this node's timestamp. As in CQL, if a replica has a greater one, the put is repeated above it.</summary>
     private async Task PutEventualAsync(DynamoTable table, ItemKey key, StoredItem next)
     {
         var before = table.Indexes.IsEmpty ? ItemRow.Unread(key) : await _rows.ReadAsync(table, key, isConsistent: false);

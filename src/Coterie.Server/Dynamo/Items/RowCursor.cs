@@ -4,16 +4,16 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>Goes through what a read asks for, some rows at a time.</summary>
+/// <summary>Iterates over the results of a read command in batches.</summary>
 /// <param name="schema">The table itself, or the entries of one of its indexes.</param>
 internal sealed class RowCursor(ItemRows rows, DynamoTable table, TableSchema schema, ReadCommand command, bool isConsistent)
 {
-    /// <summary>Where the next rows begin; null: at the start.</summary>
+    /// <summary>The point after which the next batch starts. Null at the start.</summary>
     public ResumePoint? After { get; private set; } = command.ResumeAfter;
 
     public bool IsAtEnd { get; private set; }
 
-    /// <summary>Deleted rows may be among them, and do not count against the limit.</summary>
+    /// <summary>Reads the next batch. It may include deleted rows, which do not count against the limit.</summary>
     public async Task<List<(RowKey Key, ReadOnlyMemory<byte> Row)>> NextAsync(int limit)
     {
         var read = await rows.ReadAsync(table, schema, command.With(After, limit), isConsistent);
@@ -22,6 +22,6 @@ internal sealed class RowCursor(ItemRows rows, DynamoTable table, TableSchema sc
         return [.. read.Partitions.SelectMany(partition => partition.Rows.Select(row => (new RowKey(schema, partition.PartitionKey, row.EntryKey), row.Row)))];
     }
 
-    /// <summary>Of the table itself.</summary>
+    /// <summary>Reads the next batch as items. Only for a cursor over the table itself, not an index.</summary>
     public async Task<List<ItemRow>> NextItemsAsync(int limit) => (await NextAsync(limit)).ConvertAll(found => ItemRow.Of(table, found.Key, found.Row));
 }

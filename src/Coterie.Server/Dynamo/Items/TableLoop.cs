@@ -10,15 +10,15 @@ using Coterie.Model.Time;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>What a loop over tables needs to know of its cluster.</summary>
-/// <param name="EpochOf">The epoch that a member has; null: nothing was heard of it.</param>
+/// <summary>The services and cluster state that a <c>TableLoop</c> needs.</summary>
+/// <param name="EpochOf">Returns a member's last reported epoch, or null if it has not reported one.</param>
 internal sealed record LoopParts(ItemParts Items, IMetadataView Metadata, ILiveness Liveness, NodeId Self, Func<NodeId, Epoch?> EpochOf, TimeProvider Time)
 {
-    /// <summary>The members that this node takes for up, in their order. Nodes that disagree about it do some work twice, which does no harm.</summary>
+    /// <summary>The members that this node sees as up, in order. If nodes disagree, some work is harmlessly done twice.</summary>
     public List<NodeId> Alive() => [.. Metadata.Current.Nodes.Keys.Where(node => node == Self || Liveness.IsAlive(node))];
 }
 
-/// <summary>Looks after some tables of items at intervals. While there is no such table it has no timer, and only a change of the metadata wakes it.</summary>
+/// <summary>Periodically visits the DynamoDB tables that need work. With none, it sleeps until the metadata changes.</summary>
 internal abstract class TableLoop(LoopParts parts, TimeSpan period) : BackgroundLoop
 {
     protected const int RowsAtOnce = 64;
@@ -27,7 +27,7 @@ internal abstract class TableLoop(LoopParts parts, TimeSpan period) : Background
 
     protected abstract bool Concerns(DynamoTable table);
 
-    /// <exception cref="DynamoException">It is tried again in the next round.</exception>
+    /// <exception cref="DynamoException">The visit failed, and is retried in the next round.</exception>
     protected abstract Task VisitAsync(DynamoTable table);
 
     protected sealed override async Task RunAsync()

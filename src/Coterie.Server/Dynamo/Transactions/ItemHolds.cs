@@ -6,19 +6,19 @@ using Coterie.Server.Dynamo.Items;
 namespace Coterie.Server.Dynamo.Transactions;
 
 /// <summary>
-/// Brings transactions to their end, whoever began them, and tells those who meet a held item what to make of it. Every step is a compare-and-set, so any number of nodes may take it at once.
-/// Clocks only decide when a transaction is given up, and never whether it has committed.
+/// Resolves write intents and finishes transactions, whichever node started them. Every step is a compare-and-set, so any number of nodes
+/// may run it concurrently. Clocks decide only when a transaction times out, never whether it has committed.
 /// </summary>
 internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer, PartitionHolds partitions)
 {
-    /// <summary>A request gives up after it has found its item held so many times.</summary>
+    /// <summary>A request gives up after finding a write intent on its item this many times.</summary>
     public const int MeetingsMax = 4;
 
     private const int TokenSeconds = 10 * 60;
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>Removes the hold from a row if its transaction is decided, or overdue. False: it is under way.</summary>
+    /// <summary>Resolves a row's write intent if its transaction is decided or overdue. Returns false if it is in progress.</summary>
     public async Task<bool> TryClearAsync(DynamoTable table, ItemRow row)
     {
         var hold = row.Stored.Hold!;
@@ -31,7 +31,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
         return true;
     }
 
-    /// <summary>For who has met a hold: aborts the transaction if it is overdue. Null: it is under way.</summary>
+    /// <summary>Whether a transaction has committed, or null if it is still in progress. Aborts it if it is overdue.</summary>
     public async Task<bool?> HasCommittedAsync(DynamoTable records, string name, Guid attempt)
     {
         var record = await FindAsync(records, name, attempt);
@@ -41,7 +41,8 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
     }
 
     /// <summary>
-    /// The item for a consistent read. It waits for the transaction's decision: a transaction takes effect at the moment when it holds all its items, so the old item may be out of date already.
+    /// Returns the item for a consistent read, waiting for the transaction's decision. A transaction takes effect at the moment when it has
+    /// intents on all its items, so the old item may already be out of date.
     /// </summary>
     public async Task<Item?> ResolveAsync(DynamoTable table, ItemRow row)
     {
@@ -51,7 +52,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
             var (record, waited) = (await FindAsync(records, hold.Transaction, hold.Attempt), services.Time.GetElapsedTime(began));
             if (record is null)
             {
-                // It was aborted, unless it has been finished since the row was read.
+                // No record: the transaction aborted, unless it finished after the row was read.
                 row = await rows.ReadAsync(table, row.Key, isConsistent: true);
                 if (row.Stored.Hold?.Attempt == hold.Attempt)
                 {
@@ -82,7 +83,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
     }
 
     /// <summary>Commits or aborts a transaction that is still pending.</summary>
-    /// <returns>Its record then, which may say the opposite. Null: it is gone.</returns>
+    /// <returns>The resulting record, which may hold the opposite decision. Null if the record is gone.</returns>
     public async Task<TransactionRecord?> DecideAsync(DynamoTable records, TransactionRecord record, TransactionState decision)
     {
         TransactionRecord? decided = null;
@@ -95,7 +96,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
         return decided;
     }
 
-    /// <summary>Aborts it if it is still pending, writes or frees its items, and closes its record.</summary>
+    /// <summary>Aborts the transaction if it is still pending, then applies or discards its intents and closes its record.</summary>
     public async Task EndAsync(DynamoTable records, TransactionRecord record)
     {
         if ((record.State == TransactionState.Pending ? await DecideAsync(records, record, TransactionState.Aborted) : record) is { } decided)
@@ -104,7 +105,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
         }
     }
 
-    /// <param name="record">Decided.</param>
+    /// <param name="record">The record of a transaction that has committed or aborted.</param>
     public async Task FinishAsync(DynamoTable records, TransactionRecord record)
     {
         await Task.WhenAll(record.Items.GroupBy(static item => item.Table, static item => item.Key).Select(async held =>
@@ -119,7 +120,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
             }
         }));
 
-        // Only now: without the record, what is still held would count as aborted.
+        // Close the record last: without it, any remaining intents would count as aborted.
         var kept = record is { State: TransactionState.Committed, Request.IsEmpty: false } ? record with { State = TransactionState.Finished, Due = rows.NowSeconds + TokenSeconds, Items = [] } : null;
         await writer.ChangeAsync(records, TransactionRecord.KeyOf(records, record.Name), row =>
             Of(row, record.Attempt) is not { } found ? null
@@ -128,7 +129,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
             : null);
     }
 
-    /// <summary>A hold that was written after its transaction had been given up has no record by which it would be found. Only who meets it can remove it.</summary>
+    /// <summary>Removes an intent written after its transaction aborted. No record lists it, so it is found only on access.</summary>
     private async Task TryFreeAsync(DynamoTable table, ItemKey key, ItemHold hold)
     {
         try
@@ -140,7 +141,7 @@ internal sealed class ItemHolds(ExecutionServices services, ItemTables tables, I
         }
     }
 
-    /// <summary>Holds and later puts can make the items too large for one compare-and-set. Then they are released in halves.</summary>
+    /// <summary>Resolves write intents, in halves if intents or later puts made the items too large for one compare-and-set.</summary>
     private async Task ReleaseAsync(DynamoTable table, ItemKey[] keys, Guid attempt, bool hasCommitted)
     {
         try

@@ -7,8 +7,9 @@ using Coterie.Server.Dynamo.Items;
 namespace Coterie.Server.Dynamo.Transactions;
 
 /// <summary>
-/// Executes TransactWriteItems and TransactGetItems. Writes to one partition without a token are one compare-and-set. Others write a record, hold their items, check that they still hold them, commit
-/// in the record, and write the items. See docs/decisions/0026-dynamodb.md.
+/// Executes TransactWriteItems and TransactGetItems. A single-partition write without a client token is one compare-and-set. Any other
+/// writes a transaction record, places write intents, verifies them, commits in the record, then writes the items. See
+/// docs/decisions/0026-dynamodb.md.
 /// </summary>
 internal sealed class ItemTransactions(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer, ItemHolds holds)
 {
@@ -24,7 +25,8 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         var (records, attempt) = (await tables.RecordsOfAsync(plan.Actions[0].Table.Keyspace.Name), services.Cluster.Ids.NextGuid());
         var due = rows.NowSeconds + (long)Math.Ceiling(2 * services.Timeouts.Write.TotalSeconds);
         var record = new TransactionRecord(
-            plan.Token ?? TransactionRecord.NameOf(attempt), attempt, TransactionState.Pending, plan.Request, due, [.. plan.Actions.Select(static action => (action.Table.Schema.StorageId, action.Key.Attributes))]);
+            plan.Token ?? TransactionRecord.NameOf(attempt), attempt, TransactionState.Pending, plan.Request, due,
+            [.. plan.Actions.Select(static action => (action.Table.Schema.StorageId, action.Key.Attributes))]);
         if (!await BeginAsync(records, record))
         {
             return;
@@ -41,7 +43,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
             throw;
         }
 
-        // A record is finished and removed by others only after this call has committed it, so one that is gone here was aborted.
+        // Other nodes finish a record as committed only after this call commits it, so a missing record means an abort.
         if (await holds.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
         {
             await AbortAsync(records, record);
@@ -51,7 +53,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         await holds.FinishAsync(records, record with { State = TransactionState.Committed });
     }
 
-    /// <summary>Items that are the same in two reads, one after the other, were all so at the moment between them.</summary>
+    /// <summary>Reads the items twice. If no version changed, they form a consistent snapshot at a moment between the reads.</summary>
     public async Task<Item?[]> GetAsync(TransactGetPlan plan)
     {
         var partitions = Partition.AllOf([.. plan.Reads.Select(static read => (read.Table, read.Key))]);
@@ -62,14 +64,17 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         return Array.ConvertAll(first, static row => row.Stored.Item);
     }
 
-    /// <summary>Writes the record. False: its token has been used for the same request, which has committed.</summary>
+    /// <summary>Writes the transaction record. Returns false if the same request has already committed under this token.</summary>
     private async Task<bool> BeginAsync(DynamoTable records, TransactionRecord record)
     {
         for (var attempt = 0; attempt < ItemHolds.MeetingsMax; attempt++)
         {
             var (now, earlier) = (rows.NowSeconds, (TransactionRecord?)null);
             await writer.ChangeAsync(
-                records, TransactionRecord.KeyOf(records, record.Name), row => (earlier = TransactionRecord.Of(row.Stored.Item)) is null ? new StoredItem(record.ToItem()) : null, expectsNothing: true);
+                records,
+                TransactionRecord.KeyOf(records, record.Name),
+                row => (earlier = TransactionRecord.Of(row.Stored.Item)) is null ? new StoredItem(record.ToItem()) : null,
+                expectsNothing: true);
             if (earlier is null)
             {
                 return true;
@@ -99,8 +104,8 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         throw new DynamoException("TransactionInProgressException", "A transaction with this ClientRequestToken is in progress");
     }
 
-    /// <summary>In each partition, all actions are applied or none is.</summary>
-    /// <param name="record">The items are held for it; null: they are written.</param>
+    /// <summary>Applies the actions atomically within each partition.</summary>
+    /// <param name="record">The transaction to place write intents for. Null to write the items directly.</param>
     private async Task ApplyAsync(TransactWritePlan plan, List<Partition> partitions, TransactionRecord? record)
     {
         var reasons = new DynamoException?[plan.Actions.Length];
@@ -140,7 +145,8 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     }
 
     /// <summary>
-    /// A put or a delete without a condition does not look for a hold, and replaces it. That is as if it came after the transaction, which is true only if the transaction held all its items by then.
+    /// Verifies that no write intent was lost. An unconditional put or delete overwrites an intent without checking. That orders it after
+    /// the transaction, which is valid only if the transaction had all its intents by then.
     /// </summary>
     private async Task CheckStillHeldAsync(List<Partition> partitions, Guid attempt, int count)
     {
@@ -150,7 +156,10 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         }
     }
 
-    /// <summary>Only the node that began a transaction commits it, so that node needs no decision to give it up. What cannot be freed now is freed when the record is due.</summary>
+    /// <summary>
+    /// Aborts without recording a decision, which is safe because only the node that began a transaction can commit it. Intents that cannot
+    /// be released now are released when the record is overdue.
+    /// </summary>
     private async Task AbortAsync(DynamoTable records, TransactionRecord record)
     {
         try
@@ -162,8 +171,8 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         }
     }
 
-    /// <summary>Repeats a step if it has met only holds that could be cleared.</summary>
-    /// <returns>The rows that it met last.</returns>
+    /// <summary>Runs a step, and repeats it if all the write intents that it found could be resolved.</summary>
+    /// <returns>The rows that the last run found.</returns>
     private async Task<ItemRow[]> WithoutHoldsAsync(Partition partition, Func<Task<ItemRow[]>> step)
     {
         for (var attempt = 1; ; attempt++)
@@ -193,7 +202,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     }
 
     /// <summary>The items of a transaction that are in one partition.</summary>
-    /// <param name="Places">Where they stand in the request.</param>
+    /// <param name="Places">The items' indexes in the request.</param>
     private sealed record Partition(DynamoTable Table, List<ItemKey> Keys, List<int> Places)
     {
         public static List<Partition> AllOf(List<(DynamoTable Table, ItemKey Key)> items) =>

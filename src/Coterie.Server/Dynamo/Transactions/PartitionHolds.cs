@@ -7,26 +7,26 @@ using Coterie.Server.Dynamo.Items;
 
 namespace Coterie.Server.Dynamo.Transactions;
 
-/// <summary>A partition of a leader-based table of CQL.</summary>
+/// <summary>A partition of a leader-based CQL table.</summary>
 internal sealed record HeldPartition(KeyspaceSchema Keyspace, TableSchema Table, ReadOnlyMemory<byte> Key);
 
-/// <summary>Takes, looks at and releases the hold of a logged batch on a partition, each with one compare-and-set.</summary>
+/// <summary>Takes, reads and releases a logged batch's write intent on a partition, each with one compare-and-set.</summary>
 internal sealed class PartitionHolds(ExecutionServices services)
 {
     private FormationTime Now => new(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
-    /// <returns>Who holds it afterwards: the same batch, or another.</returns>
+    /// <returns>The partition's intent afterwards: this batch's, or another's that was already there.</returns>
     public async Task<PartitionHold> TakeAsync(HeldPartition partition, PartitionHold hold) =>
         await ChangeAsync(partition, hold.Mutation.Length, expectsNothing: true, found => found is null ? hold.Take(Now) : default) ?? hold;
 
-    /// <summary>Null: it is free.</summary>
+    /// <summary>Reads the partition's write intent. Null if it has none.</summary>
     public Task<PartitionHold?> LookAsync(HeldPartition partition) => ChangeAsync(partition, 0, expectsNothing: false, static _ => default);
 
-    /// <summary>Does nothing unless this attempt holds it.</summary>
+    /// <summary>Releases the intent, applying it if the batch committed. Does nothing if it belongs to another attempt.</summary>
     public Task ReleaseAsync(HeldPartition partition, Guid attempt, bool hasCommitted) =>
         ChangeAsync(partition, 0, expectsNothing: false, found => found?.Attempt == attempt ? found.Release(hasCommitted, Now) : default);
 
-    /// <summary>The same for what a record names. A table that has been dropped or truncated takes its part of the batch along.</summary>
+    /// <summary>Releases the intents that a record lists. If the table was dropped or truncated, its part of the batch is too.</summary>
     public Task ReleaseAsync(StorageId table, IEnumerable<ReadOnlyMemory<byte>> keys, Guid attempt, bool hasCommitted) => Task.WhenAll(
         from keyspace in services.Metadata.Current.Keyspaces.Values
         from schema in keyspace.Tables.Values
@@ -34,7 +34,7 @@ internal sealed class PartitionHolds(ExecutionServices services)
         from key in keys
         select ReleaseAsync(new HeldPartition(keyspace, schema, key), attempt, hasCommitted));
 
-    /// <returns>The hold that was there.</returns>
+    /// <returns>The write intent that was found, or null.</returns>
     private async Task<PartitionHold?> ChangeAsync(HeldPartition partition, int bytes, bool expectsNothing, Func<PartitionHold?, ReadOnlyMemory<byte>> decide)
     {
         PartitionHold? found = null;
