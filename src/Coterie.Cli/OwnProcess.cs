@@ -3,10 +3,10 @@ using System.Reflection;
 
 namespace Coterie.Cli;
 
-/// <summary>Another process of this same command.</summary>
+/// <summary>Starts a child process of this same program.</summary>
 internal static class OwnProcess
 {
-    /// <summary>With all three streams redirected: it is told to stop, and sees that its parent is gone, by the end of its input.</summary>
+    /// <summary>Redirects all three streams. The end of its input tells the child to stop, or that its parent has died.</summary>
     public static Process Start(IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo

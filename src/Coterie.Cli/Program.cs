@@ -45,5 +45,5 @@ var root = new RootCommand("Coterie: a leaderless database that speaks CQL")
     LimitCommands.CreateEcho(),
 };
 
-// The commands that run long look after Ctrl-C and SIGTERM themselves: they drain.
+// Long-running commands handle Ctrl-C and SIGTERM themselves, so that they can drain.
 return await root.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });

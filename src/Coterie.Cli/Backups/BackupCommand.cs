@@ -8,7 +8,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Backups;
 
-/// <summary><c>coterie backup</c>: copies what the whole cluster has to another place, while it is used.</summary>
+/// <summary><c>coterie backup</c>: copies the data of the whole cluster to a backup directory while it stays online.</summary>
 internal static class BackupCommand
 {
     public static Command Create()

@@ -7,12 +7,12 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Backups;
 
-/// <summary>Shows how a backup has ended, as JSON or for people.</summary>
+/// <summary>Prints the result of a backup, as JSON or as text.</summary>
 internal static class BackupOutput
 {
     private static readonly (string Name, bool RightAligned)[] Columns = [("node", false), ("linked", true), ("copied", true)];
 
-    /// <returns>The exit code: success only if nothing can be missing that was written at QUORUM.</returns>
+    /// <returns>The exit code: success only if the backup cannot be missing any write made at QUORUM.</returns>
     public static int Show(BackupProgress backup, bool json)
     {
         if (json)
@@ -36,7 +36,9 @@ internal static class BackupOutput
         foreach (var gap in backup.Gaps)
         {
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"incomplete: {gap.Keyspace}{(gap.Table is null ? "" : "." + gap.Table)}, tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing)}"));
+                CultureInfo.InvariantCulture,
+                $"incomplete: {gap.Keyspace}{(gap.Table is null ? "" : "." + gap.Table)}, "
+                    + $"tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing)}"));
         }
 
         Console.WriteLine(backup.Gaps.Count == 0 ? $"{backup.Name} is complete: it has every write that was acknowledged before it began" : $"{backup.Name} is incomplete");

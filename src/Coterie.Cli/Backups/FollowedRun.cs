@@ -5,16 +5,16 @@ using Coterie.Host.Backups;
 
 namespace Coterie.Cli.Backups;
 
-/// <summary>Asks a node how far it is with what it was asked to do, until it has ended. A node that is busy may miss a question; one that misses several is gone.</summary>
+/// <summary>Starts an operation on a node and polls it until it ends. A busy node may miss a poll; after several, it is gone.</summary>
 internal sealed class FollowedRun(AdminClient client, IPEndPoint contact)
 {
     private const int SilencesMax = 5;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Has it begin.</summary>
-    /// <returns>The id under which it is asked about; null: it refuses, and the user has been told why.</returns>
-    /// <exception cref="IOException">The node does not answer, or who asks may not.</exception>
+    /// <summary>Starts the operation on the node.</summary>
+    /// <returns>The id to poll with, or null if the node refused; the reason has then been printed.</returns>
+    /// <exception cref="IOException">The node does not respond, or denies access.</exception>
     public async Task<string?> BeginAsync<T>(string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
         try
@@ -23,13 +23,16 @@ internal sealed class FollowedRun(AdminClient client, IPEndPoint contact)
         }
         catch (AdminRefusedException refused) when (!refused.IsOfAccess)
         {
-            await Console.Error.WriteLineAsync($"coterie: {(refused.Status == (int)HttpStatusCode.RequestEntityTooLarge ? "so many names do not fit into one request: name fewer at once" : refused.Reason)}");
+            var reason = refused.Status == (int)HttpStatusCode.RequestEntityTooLarge
+                ? "so many names do not fit into one request: name fewer at once"
+                : refused.Reason;
+            await Console.Error.WriteLineAsync($"coterie: {reason}");
             return null;
         }
     }
 
-    /// <param name="cancellationToken">Ends the watching, not what is watched.</param>
-    /// <exception cref="IOException">The node does not answer any more.</exception>
+    /// <param name="cancellationToken">Stops the polling, but not the operation.</param>
+    /// <exception cref="IOException">The node has stopped responding.</exception>
     public async Task<T> FollowAsync<T>(string path, JsonTypeInfo<T> type, Func<T, bool> isDone, Action<T> told, CancellationToken cancellationToken)
     {
         var silences = 0;
@@ -47,7 +50,7 @@ internal sealed class FollowedRun(AdminClient client, IPEndPoint contact)
             }
             catch (IOException exception) when (exception is not AdminRefusedException && ++silences < SilencesMax)
             {
-                // It is asked again.
+                // Retry at the next poll.
             }
 
             await Task.Delay(Pause, TimeProvider.System, cancellationToken);

@@ -7,7 +7,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Backups;
 
-/// <summary><c>coterie restore</c>: puts tables of a backup into a cluster of any size, as new tables.</summary>
+/// <summary><c>coterie restore</c>: restores tables from a backup into a cluster of any size, as new tables.</summary>
 internal static class RestoreCommand
 {
     public static Command Create()

@@ -6,7 +6,7 @@ using Spectre.Console;
 
 namespace Coterie.Cli.Backups;
 
-/// <summary>Shows a restore: a bar for each table while it goes on, on a terminal; then the figures, as JSON or for people.</summary>
+/// <summary>Shows a restore: a progress bar per table on a terminal, then the totals as JSON or as text.</summary>
 internal sealed class RestoreOutput(bool json)
 {
     public async Task<RestoreProgress> WatchAsync(Func<Action<RestoreProgress>, Task<RestoreProgress>> run)

@@ -14,7 +14,11 @@ internal static class BenchCommand
 
     public static Command Create()
     {
-        var workload = new Option<BenchWorkload>("--workload") { Description = "write, read, mixed (half each), count (adds to counters), carts or events (both verified afterwards)", DefaultValueFactory = _ => BenchWorkload.Write };
+        var workload = new Option<BenchWorkload>("--workload")
+        {
+            Description = "write, read, mixed (half each), count (adds to counters), carts or events (both verified afterwards)",
+            DefaultValueFactory = _ => BenchWorkload.Write,
+        };
         var consistency = new Option<string>("--consistency") { Description = "The consistency level", HelpName = "LEVEL", DefaultValueFactory = _ => "QUORUM" };
         var connections = new Option<int>("--connections") { Description = "Connections, spread over all nodes", HelpName = "C", DefaultValueFactory = _ => 12 };
         var inFlight = new Option<int>("--in-flight") { Description = "Requests in flight on each connection", HelpName = "K", DefaultValueFactory = _ => 32 };

@@ -7,12 +7,12 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>What <c>bench --json</c> prints.</summary>
+/// <summary>The report that <c>bench --json</c> prints.</summary>
 internal sealed record BenchReport
 {
     public required string Workload { get; init; }
 
-    /// <summary>leaderless or leader-based.</summary>
+    /// <summary>The kind of keyspace: "leaderless" or "leader-based".</summary>
     public required string Keyspace { get; init; }
 
     public required string Consistency { get; init; }
@@ -21,7 +21,7 @@ internal sealed record BenchReport
 
     public required int InFlight { get; init; }
 
-    /// <summary>Requests a second that were due; null where each answer triggered the next request.</summary>
+    /// <summary>Target requests per second. Null for closed-loop load, where each response triggers the next request.</summary>
     public required double? Rate { get; init; }
 
     public required int ValueBytes { get; init; }
@@ -45,31 +45,34 @@ internal sealed record BenchReport
 
     public required IReadOnlyDictionary<string, long> Errors { get; init; }
 
-    /// <summary>Where it is looked for what was written: what was acknowledged and is not there.</summary>
+    /// <summary>Verified workloads only: the number of acknowledged writes that were not found afterwards.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Lost { get; init; }
 
-    /// <summary>Likewise: what is there and must not be.</summary>
+    /// <summary>Verified workloads only: the number of deleted or expired values that reappeared.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Returned { get; init; }
 
-    /// <summary>Likewise: what could not be looked for.</summary>
+    /// <summary>Verified workloads only: the number of writes that could not be read back for verification.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Unread { get; init; }
 
-    /// <summary>Likewise: the cluster had said that nothing was done, and it was.</summary>
+    /// <summary>Verified workloads only: writes that the cluster reported as not applied, but that were found.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? FailedFound { get; init; }
 
-    /// <summary>Of the limit only: frames a second that its processes exchanged, all counted once.</summary>
+    /// <summary><c>--limit</c> only: frames per second that the processes exchanged, each counted once.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? FramesPerSecond { get; init; }
 
-    /// <summary>Of the limit only: how many frames its nodes handed to the network at once, on average.</summary>
+    /// <summary><c>--limit</c> only: the average number of frames that a node sent per flush.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? FramesPerFlush { get; init; }
 
-    /// <summary>Of the limit only: frames a second of a raw echo over loopback in the same run, as many at once; there and back counted as two.</summary>
+    /// <summary>
+    /// <c>--limit</c> only: frames per second of a raw loopback echo in the same run, with the same number of frames per flush. A round
+    /// trip counts as two frames.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? EchoFramesPerSecond { get; init; }
 }
@@ -78,7 +81,7 @@ internal sealed record BenchReport
 [JsonSerializable(typeof(BenchReport))]
 internal sealed partial class BenchJson : JsonSerializerContext;
 
-/// <summary>Shows a report as JSON or for people; progress goes to standard error, so that the output stays clean.</summary>
+/// <summary>Prints a report as JSON or as text. Progress goes to standard error, to keep standard output clean.</summary>
 internal sealed class BenchOutput(bool json)
 {
     public static BenchReport Describe(BenchSettings settings, LoadReport report) => new()

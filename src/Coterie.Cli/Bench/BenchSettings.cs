@@ -5,8 +5,8 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>What was asked for on the command line, checked.</summary>
-/// <param name="LeaderBased">On a leader-based keyspace.</param>
+/// <summary>The validated command-line options of <c>coterie bench</c>.</summary>
+/// <param name="LeaderBased">True to run on a leader-based keyspace.</param>
 internal sealed record BenchSettings(
     BenchWorkload Workload,
     ConsistencyLevel Consistency,
@@ -20,10 +20,10 @@ internal sealed record BenchSettings(
     bool LeaderBased,
     string Contact)
 {
-    /// <summary>Null: the cluster asks for none.</summary>
+    /// <summary>Null if the cluster requires no login.</summary>
     public CqlCredentials? Credentials { get; init; }
 
-    /// <summary>The load that was asked for, on these nodes, with the ids that they know the statements by.</summary>
+    /// <summary>Builds the load options for the given nodes and prepared statement ids.</summary>
     public LoadOptions LoadOn(IReadOnlyList<IPEndPoint> servers, ReadOnlyMemory<byte> writeId, ReadOnlyMemory<byte> readId) => new()
     {
         Workload = Workload.Load(),

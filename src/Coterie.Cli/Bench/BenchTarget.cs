@@ -6,13 +6,13 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>The cluster that load is made on: its nodes, and a keyspace there.</summary>
+/// <summary>The cluster under load: its nodes and the benchmark keyspace.</summary>
 internal sealed record BenchTarget(IReadOnlyList<IPEndPoint> Servers, CqlCredentials? Credentials, string Keyspace)
 {
     private const int Replicas = 3;
 
-    /// <exception cref="IOException">Nobody answers.</exception>
-    /// <exception cref="CqlErrorException">The cluster refused.</exception>
+    /// <exception cref="IOException">The contact node does not respond.</exception>
+    /// <exception cref="CqlErrorException">The cluster rejected the login or a statement.</exception>
     public static async Task<BenchTarget> FindAsync(BenchSettings settings, CancellationToken cancellationToken)
     {
         var contact = await Contact.ResolveAsync(settings.Contact, DevPlan.CqlPort, cancellationToken);
@@ -30,14 +30,14 @@ internal sealed record BenchTarget(IReadOnlyList<IPEndPoint> Servers, CqlCredent
     public Task<CqlClientConnection> ConnectAsync(IPEndPoint server, CancellationToken cancellationToken) =>
         CqlClientConnection.ConnectAsync(new CqlServer(server) { Credentials = Credentials }, cancellationToken);
 
-    /// <summary>Statements that no driver would need prepared, one after another.</summary>
+    /// <summary>Runs one unprepared statement, such as DDL, at QUORUM on a new connection.</summary>
     public async Task DoAsync(string statement, CancellationToken cancellationToken)
     {
         await using var client = await ConnectAsync(Servers[0], cancellationToken);
         await client.QueryAsync(statement, ConsistencyLevel.Quorum, cancellationToken);
     }
 
-    /// <summary>The node asked, and those that it knows and that answer.</summary>
+    /// <summary>Returns the contact node and those of its peers that accept a connection.</summary>
     private static async Task<List<IPEndPoint>> ServersAsync(CqlClientConnection client, IPEndPoint contact, CqlCredentials? credentials, CancellationToken cancellationToken)
     {
         var servers = new List<IPEndPoint> { contact };

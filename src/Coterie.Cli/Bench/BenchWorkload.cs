@@ -3,7 +3,7 @@ using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>What <c>bench</c> can do: the first four know nothing of what they write, the others look for all of it afterwards.</summary>
+/// <summary>The workloads of <c>bench</c>. Carts and Events verify all their writes afterwards; the others do not.</summary>
 internal enum BenchWorkload
 {
     Write,
@@ -16,7 +16,7 @@ internal enum BenchWorkload
 
 internal static class BenchWorkloads
 {
-    /// <summary>Null for one that is not checked.</summary>
+    /// <summary>Returns the kind of a verified workload, or null if the workload is not verified.</summary>
     public static WorkloadKind? Checked(this BenchWorkload workload) => workload switch
     {
         BenchWorkload.Carts => WorkloadKind.Carts,

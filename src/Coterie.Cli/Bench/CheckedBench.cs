@@ -9,7 +9,7 @@ using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>Load of a workload that knows what it has written: measured as any other, and then all of it is looked for. What is lost makes the bench fail.</summary>
+/// <summary>Measures a workload that records its writes, then verifies them all. A lost write fails the benchmark.</summary>
 internal static class CheckedBench
 {
     public static async Task<int> RunAsync(BenchSettings settings, WorkloadKind kind, BenchOutput output, CancellationToken cancellationToken)
@@ -48,7 +48,10 @@ internal static class CheckedBench
         }
     }
 
-    /// <summary>Times are since the load began; what was due within the time belongs to it, however late it is answered.</summary>
+    /// <summary>
+    /// Builds the report. Times are relative to the start of the load. At a fixed rate, a write counts if it was scheduled within the
+    /// measured period, however late its response is.
+    /// </summary>
     internal static LoadReport Report(BenchSettings settings, IReadOnlyList<LabWrite> writes)
     {
         var to = settings.Warmup + settings.Duration;

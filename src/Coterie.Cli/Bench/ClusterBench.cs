@@ -6,7 +6,7 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>Load on a cluster that runs: makes its table, fills it if rows are to be read, measures.</summary>
+/// <summary>Benchmarks a running cluster: creates the table, fills it if the workload reads, then measures.</summary>
 internal static class ClusterBench
 {
     public static async Task<int> RunAsync(BenchSettings settings, BenchOutput output, CancellationToken cancellationToken)
@@ -46,7 +46,7 @@ internal static class ClusterBench
         ReadOnlyMemory<byte> write = default, read = default;
         foreach (var server in target.Servers)
         {
-            // Each node must have prepared them; the ids agree.
+            // Prepare the statements on every node. All nodes return the same ids.
             await using var one = await target.ConnectAsync(server, cancellationToken);
             write = await one.PrepareAsync(counts ? $"UPDATE {table} SET value = value + ? WHERE id = ?" : $"INSERT INTO {table} (id, value) VALUES (?, ?)", cancellationToken);
             read = await one.PrepareAsync($"SELECT value FROM {table} WHERE id = ?", cancellationToken);

@@ -8,9 +8,9 @@ using Coterie.Tools.LoadGenerator;
 namespace Coterie.Cli.Bench;
 
 /// <summary>
-/// What the processes, connections, frames and flushes allow by themselves: the same load on three nodes that neither parse, merge nor store, and
-/// then as many processes of a raw echo, with as many frames in a system call as those nodes had, since it is the call that costs. It needs no
-/// cluster: it starts its own processes.
+/// Measures the upper limit set by processes, connections, frames and flushes alone. Runs the load on three nodes that do not parse, merge
+/// or store, then on three raw echo processes with the same number of frames per system call, since system calls dominate the cost. It
+/// needs no cluster: it starts its own processes.
 /// </summary>
 internal static class LimitBench
 {
@@ -27,7 +27,7 @@ internal static class LimitBench
             output.Progress(string.Create(CultureInfo.InvariantCulture, $"a raw echo of {framesPerFlush:N1} frames at a time"));
             var echo = await MeasureEchoAsync(settings with { InFlight = Math.Max(1, (int)Math.Round(framesPerFlush)) }, addresses[(2 * Nodes)..], cancellationToken);
 
-            // Every answer had a request, which the load generator sent.
+            // Add one request frame per response: the load generator sent those, so the nodes did not count them.
             var framesPerOperation = (double)(counts.Frames + counts.Answers) / Math.Max(1, counts.Answers);
             output.Show(BenchOutput.Describe(settings, report) with
             {
@@ -97,7 +97,7 @@ internal static class LimitBench
         }
     }
 
-    /// <summary>Held together while they are chosen, so that they differ; free again when the processes bind them.</summary>
+    /// <summary>Finds free loopback ports. All stay bound until the last is chosen, so that they differ.</summary>
     private static IPEndPoint[] FreeAddresses(int count)
     {
         var sockets = new List<Socket>();

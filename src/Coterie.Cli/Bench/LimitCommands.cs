@@ -5,7 +5,7 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>The processes that <see cref="LimitBench"/> starts. Hidden: nobody else has a use for them.</summary>
+/// <summary>The commands for the child processes of <see cref="LimitBench"/>. Hidden, because they have no other use.</summary>
 internal static class LimitCommands
 {
     public const string Node = "limit-node";

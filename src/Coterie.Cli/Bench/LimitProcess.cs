@@ -4,7 +4,7 @@ using Coterie.Host.Limit;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>A process of the limit, from when it is ready until it is disposed.</summary>
+/// <summary>A child process of <c>bench --limit</c> that has started and is ready. Disposing it stops the process.</summary>
 internal sealed class LimitProcess : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -13,7 +13,7 @@ internal sealed class LimitProcess : IAsyncDisposable
 
     private LimitProcess(Process process) => _process = process;
 
-    /// <exception cref="IOException">It did not become ready.</exception>
+    /// <exception cref="IOException">The process did not become ready.</exception>
     public static async Task<LimitProcess> StartAsync(params string[] arguments)
     {
         var process = new LimitProcess(OwnProcess.Start(arguments));
@@ -27,7 +27,7 @@ internal sealed class LimitProcess : IAsyncDisposable
         throw new IOException($"a --limit process did not start: {error.Trim()}");
     }
 
-    /// <summary>What a node has sent since it started.</summary>
+    /// <summary>Returns the frame and flush counts of the node since it started.</summary>
     public async Task<LimitCounts> CountAsync()
     {
         await _process.StandardInput.WriteLineAsync();
@@ -58,9 +58,9 @@ internal sealed class LimitProcess : IAsyncDisposable
     private Task<string?> ReadLineAsync() => _process.StandardOutput.ReadLineAsync().WaitAsync(Patience);
 }
 
-/// <param name="Frames">In all.</param>
-/// <param name="Answers">Those among them that went to clients.</param>
-/// <param name="Flushes">Times that frames were handed to the network.</param>
+/// <param name="Frames">All frames sent.</param>
+/// <param name="Answers">The frames that were responses to clients.</param>
+/// <param name="Flushes">The number of flushes to the network.</param>
 internal readonly record struct LimitCounts(long Frames, long Answers, long Flushes)
 {
     public static LimitCounts operator +(LimitCounts left, LimitCounts right) =>

@@ -9,7 +9,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Certificates;
 
-/// <summary><c>coterie cert</c>: what TLS takes, in one command each.</summary>
+/// <summary><c>coterie cert</c>: creates and revokes TLS certificates, with one subcommand per task.</summary>
 internal static class CertCommand
 {
     private const int AuthorityDays = 3_650;
@@ -86,11 +86,11 @@ internal static class CertCommand
                 return;
             }
 
-            // Line by line: the last one may lack its end.
+            // Rewrite the lines instead of appending: the last line may have no newline.
             string[] before = File.Exists(list) ? File.ReadAllLines(list) : [];
             var name = string.Create(CultureInfo.InvariantCulture, $"{revoked.Subject.ReplaceLineEndings(" ")}, until {revoked.NotAfter:yyyy-MM-dd}");
 
-            // Nodes before 0.10.0 understand only the first.
+            // Nodes older than 0.10.0 understand only the certificate fingerprint, not the key fingerprint.
             File.WriteAllLines(list, [.. before, $"{RevokedCertificates.FingerprintOf(revoked)} # {name}", $"{RevokedCertificates.KeyFingerprintOf(revoked)} # its key"]);
             Console.WriteLine($"{list} now lists {revoked.Subject}: copy it to every node");
         }));
@@ -127,7 +127,7 @@ internal static class CertCommand
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{file}.pem and {file}.key, valid until {certificate.NotAfter:yyyy-MM-dd}"));
     }
 
-    /// <summary>Nothing is overwritten: an authority that is gone takes all certificates with it.</summary>
+    /// <summary>Never overwrites a file: losing an authority would make all its certificates useless.</summary>
     private static void WriteNew(string path, string text, bool isSecret)
     {
         using var writer = new StreamWriter(isSecret ? PrivateFile.Create(path) : new FileStream(path, FileMode.CreateNew, FileAccess.Write));

@@ -3,13 +3,13 @@ using System.Net.Sockets;
 
 namespace Coterie.Cli.Cql;
 
-/// <summary>Where a command finds the cluster: <c>HOST[:PORT]</c>, as people type it.</summary>
+/// <summary>Parses and resolves the <c>HOST[:PORT]</c> of the node that a command connects to.</summary>
 internal static class Contact
 {
-    /// <summary>What to do when nobody answers.</summary>
+    /// <summary>The advice to print when the contact node does not respond.</summary>
     public const string Hint = "start a cluster with 'coterie dev', or name a node of a running cluster with --contact HOST[:PORT]";
 
-    /// <exception cref="FormatException">It is not a host, or nothing has that name.</exception>
+    /// <exception cref="FormatException">The text is not a valid address, or the host name does not resolve.</exception>
     public static async Task<IPEndPoint> ResolveAsync(string text, int defaultPort, CancellationToken cancellationToken)
     {
         if (IPAddress.TryParse(text, out var address))

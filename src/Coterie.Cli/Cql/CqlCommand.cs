@@ -43,7 +43,9 @@ internal static class CqlCommand
                 return await InteractAsync(shell, server.ToString(), level);
             }
 
-            var script = execute is null ? Script.RunAsync(shell, Console.OpenStandardInput(), file: null, cancellationToken) : Script.RunAsync(shell, new StringReader(execute), file: null, cancellationToken);
+            var script = execute is null
+                ? Script.RunAsync(shell, Console.OpenStandardInput(), file: null, cancellationToken)
+                : Script.RunAsync(shell, new StringReader(execute), file: null, cancellationToken);
             return await script ? ExitCodes.Success : ExitCodes.Failure;
         }
         catch (FormatException e)

@@ -8,8 +8,8 @@ using Spectre.Console;
 namespace Coterie.Cli.Cql;
 
 /// <summary>
-/// Runs statements and shows what comes back. A broken connection is made again for the next statement; the statement that it broke under is
-/// not repeated, since it may have been done.
+/// Runs statements and prints their results. If the connection breaks, the next statement reconnects. The statement that was in flight is
+/// not retried, since it may have been applied.
 /// </summary>
 internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool terminal) : IAsyncDisposable
 {
@@ -34,7 +34,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
 
     private bool StopsAtPages => terminal && _isPaging;
 
-    /// <summary>Runs one statement or one of the shell's own commands. False if it failed; what was wrong has been shown.</summary>
+    /// <summary>Runs one CQL statement or shell command. Returns false if it failed, after printing the error.</summary>
     public async Task<bool> RunAsync(string statement, CancellationToken cancellationToken)
     {
         try
@@ -71,7 +71,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         }
     }
 
-    /// <exception cref="IOException">Nobody answers there.</exception>
+    /// <exception cref="IOException">The server does not respond.</exception>
     public async Task ConnectAsync(CancellationToken cancellationToken) => await ConnectionAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => ForgetConnectionAsync();
@@ -147,7 +147,10 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         if (traced.TraceId is { } id)
         {
             connection.IsTraced = false;
-            ResultTable.Write(_console, await connection.QueryAsync($"SELECT activity, source, source_elapsed FROM system_traces.events WHERE session_id = {id}", ConsistencyLevel.One, cancellationToken));
+            var trace = await connection.QueryAsync(
+                $"SELECT activity, source, source_elapsed FROM system_traces.events WHERE session_id = {id}",
+                ConsistencyLevel.One, cancellationToken);
+            ResultTable.Write(_console, trace);
         }
     }
 

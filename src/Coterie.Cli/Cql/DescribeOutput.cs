@@ -3,10 +3,10 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Cql;
 
-/// <summary>Shows what the server answers to DESCRIBE: statements as they are, to be copied or piped; otherwise names, under their keyspaces.</summary>
+/// <summary>Prints the result of DESCRIBE: CREATE statements verbatim, for copying or piping, or else names by keyspace.</summary>
 internal static class DescribeOutput
 {
-    /// <summary>False: the rows are of another kind, a table for whoever shows tables.</summary>
+    /// <summary>Returns false if the rows hold neither statements nor names; the caller then prints them as a table.</summary>
     public static bool TryWrite(TextWriter output, CqlResult result, ref string? lastKeyspace)
     {
         var statement = IndexOf(result, "create_statement");

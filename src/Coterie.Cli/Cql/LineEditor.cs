@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Coterie.Cli.Cql;
 
-/// <summary>Reads a line from a terminal with the keys that people's fingers know (those of readline's Emacs mode), and remembers what was typed.</summary>
+/// <summary>Reads a line from a terminal, with the key bindings of readline's Emacs mode and a history.</summary>
 internal sealed class LineEditor
 {
     private const int HistoryMax = 1000;
@@ -13,7 +13,9 @@ internal sealed class LineEditor
     private int _shown;
     private string _prompt = "";
 
-    /// <summary>The line; "" after Ctrl-C, with <paramref name="interrupted"/> set; null at the end of the input (Ctrl-D on an empty line).</summary>
+    /// <summary>
+    /// Returns the line; "" after Ctrl-C, with <paramref name="interrupted"/> set; or null after Ctrl-D on an empty line.
+    /// </summary>
     public string? Read(string prompt, out bool interrupted)
     {
         interrupted = false;

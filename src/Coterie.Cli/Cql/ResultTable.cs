@@ -5,8 +5,8 @@ using Spectre.Console.Rendering;
 namespace Coterie.Cli.Cql;
 
 /// <summary>
-/// Shows rows: as a table where it fits, one value a line where it does not. On a terminal with lines and colour; into a file or a pipe as plain
-/// text of any width.
+/// Prints rows as a table if they fit, otherwise one value per line. A terminal gets borders and colour; a file or a pipe gets plain text
+/// of any width.
 /// </summary>
 internal static class ResultTable
 {
@@ -74,7 +74,7 @@ internal static class ResultTable
             {
                 console.Write(new Text($" {ValueText.Escape(columns[column].Name).PadRight(widest)} ", Head));
 
-                // Past the console's own wrapping, which breaks words: the terminal wraps better.
+                // Bypass the console library's wrapping, which splits words. The terminal wraps better.
                 console.Profile.Out.Writer.Write(rows[i][column] + "\n");
             }
         }

@@ -5,10 +5,10 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Cli.Cql;
 
-/// <summary>Runs the statements of a file or a pipe one after the other, and stops at the first that fails, since those after it may rely on it.</summary>
+/// <summary>Runs the statements of a file or pipe in order. Stops at the first failure: later statements may depend on it.</summary>
 internal static class Script
 {
-    /// <summary>For a script in UTF-8 or UTF-16, with or without a byte-order mark. Any other is refused.</summary>
+    /// <summary>Runs a script in UTF-8 or UTF-16, with or without a byte-order mark. Other encodings are rejected.</summary>
     /// <inheritdoc cref="RunAsync(CqlShell, TextReader, string?, CancellationToken)"/>
     public static async Task<bool> RunAsync(CqlShell shell, Stream script, string? file, CancellationToken cancellationToken)
     {
@@ -20,13 +20,15 @@ internal static class Script
         }
         catch (DecoderFallbackException e)
         {
-            await Console.Error.WriteLineAsync($"{file ?? "the script"} is not UTF-8 or UTF-16: it has the bytes {Convert.ToHexString(e.BytesUnknown ?? [])}. Save it as UTF-8. Nothing from that statement on was run.");
+            await Console.Error.WriteLineAsync(
+                $"{file ?? "the script"} is not UTF-8 or UTF-16: it has the bytes {Convert.ToHexString(e.BytesUnknown ?? [])}. "
+                    + "Save it as UTF-8. Nothing from that statement on was run.");
             return false;
         }
     }
 
-    /// <param name="file">Null: it is no file.</param>
-    /// <returns>False: a statement failed; which one has been shown.</returns>
+    /// <param name="file">The file name for error messages, or null if the script is not a file.</param>
+    /// <returns>False if a statement failed, after printing which one.</returns>
     public static async Task<bool> RunAsync(CqlShell shell, TextReader script, string? file, CancellationToken cancellationToken)
     {
         var count = 0;

@@ -8,12 +8,12 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Cql;
 
-/// <summary>What a command that speaks CQL may have to show a cluster: who it is, and whom it believes.</summary>
+/// <summary>The login and TLS options of the commands that connect over CQL.</summary>
 internal sealed class ServerOptions
 {
     private readonly string _prefix;
 
-    /// <param name="prefix">Before each name, where a command speaks to two clusters.</param>
+    /// <param name="prefix">A prefix for each option name, for commands that connect to two clusters.</param>
     public ServerOptions(string prefix = "")
     {
         _prefix = prefix;
@@ -38,7 +38,7 @@ internal sealed class ServerOptions
         command.Add(Certificate);
     }
 
-    /// <summary>For a command that speaks no TLS.</summary>
+    /// <summary>Adds only the login options, for a command that does not support TLS.</summary>
     public void AddLoginTo(Command command)
     {
         command.Add(User);
@@ -49,13 +49,13 @@ internal sealed class ServerOptions
 
     public bool HasUser(CommandResult result) => result.GetResult(User) is not null;
 
-    /// <summary>Null: nothing is encrypted.</summary>
+    /// <summary>Loads the trusted certificate authorities. Returns null if TLS is off.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public CertificateTrust? ReadAuthority(ParseResult result) => result.GetValue(Authority) is { } file ? CertificateTrust.Load(file) : null;
 
-    /// <summary>Null: none were given.</summary>
-    /// <exception cref="FormatException">They do not go together.</exception>
-    /// <exception cref="IOException">There is no password.</exception>
+    /// <summary>Reads the user name and password. Returns null if no user was given.</summary>
+    /// <exception cref="FormatException">A password file was given without a user.</exception>
+    /// <exception cref="IOException">The password could not be read.</exception>
     public CqlCredentials? ReadLogin(ParseResult result)
     {
         var (user, file) = (result.GetValue(User), result.GetValue(PasswordFile));
@@ -64,8 +64,8 @@ internal sealed class ServerOptions
             : throw new FormatException($"--{_prefix}password-file requires --{_prefix}user");
     }
 
-    /// <summary>What was given, before it is known where the server is.</summary>
-    /// <exception cref="FormatException">It does not go together.</exception>
+    /// <summary>Reads the options, and returns a function that combines them with a server address.</summary>
+    /// <exception cref="FormatException">An option was given without another that it requires.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public Func<IPEndPoint, CqlServer> Read(ParseResult result)
     {

@@ -13,7 +13,7 @@ internal enum ShellCommandKind
     Paging,
 }
 
-/// <summary>What the shell understands besides CQL, in the words of Cassandra's shell.</summary>
+/// <summary>Parses the shell's own commands, which are not CQL. They have the same names as in cqlsh.</summary>
 internal static class ShellCommand
 {
     public const string HelpText = """
@@ -36,7 +36,7 @@ internal static class ShellCommand
 
         """;
 
-    /// <param name="argument">What comes after the first word.</param>
+    /// <param name="argument">The text after the command word.</param>
     public static bool TryParse(string statement, out ShellCommandKind command, out string argument)
     {
         var text = statement.Trim().TrimEnd(';').TrimEnd();
@@ -65,12 +65,12 @@ internal static class ShellCommand
         return found is not null;
     }
 
-    /// <summary>Null: neither was said.</summary>
+    /// <summary>Parses ON or OFF. Returns null if there is no argument.</summary>
     public static bool? IsOn(string argument) => argument.Length == 0 ? null : argument.Equals("on", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsSwitch(string argument) => argument.ToUpperInvariant() is "" or "ON" or "OFF";
 
-    /// <summary>Whether the line is a whole command, which then needs no semicolon. COPY does, for its options fill lines.</summary>
+    /// <summary>Whether the line is a complete command without a semicolon. COPY needs one, since its options can span lines.</summary>
     public static bool IsLine(string line) =>
         TryParse(line, out var command, out var argument) && command != ShellCommandKind.Copy && !argument.Contains(';', StringComparison.Ordinal);
 }

@@ -4,11 +4,13 @@ using Coterie.Host.Admin;
 
 namespace Coterie.Cli.Dev;
 
-/// <summary>The access key of a development cluster's first role. It is kept beside that role's password, so that every start prints the same one.</summary>
+/// <summary>
+/// The access key of a development cluster's first role. It is saved next to the password, so each start prints the same key.
+/// </summary>
 internal static class DevAccessKey
 {
-    /// <param name="node">It runs, and knows the role.</param>
-    /// <returns>The line that tells of the key, or why there is none.</returns>
+    /// <param name="node">A running node that knows the role.</param>
+    /// <returns>The line to print: the key, or the reason why there is none.</returns>
     public static async Task<string> DescribeAsync(DevNode node, string role, CancellationToken stop)
     {
         var file = Path.Combine(Path.GetDirectoryName(node.Directory)!, "access-key");

@@ -21,8 +21,17 @@ internal static class DevCommand
         var data = new Option<string>("--data") { Description = "Where the nodes keep their data", HelpName = "DIR", DefaultValueFactory = _ => Path.Combine(".coterie", "dev") };
         var fresh = new Option<bool>("--fresh") { Description = "Start with an empty cluster: deletes the data of the nodes in DIR" };
         var datacenters = new Option<int>("--dcs") { Description = "How many data centres", HelpName = "N", DefaultValueFactory = _ => 1, CustomParser = WholeNumber };
-        var datacenter = new Option<string?>("--datacenter") { Description = "The name of the data centre (default: dc1; drivers set up for Apache Cassandra look for datacenter1)", HelpName = "NAME" };
-        var address = new Option<string>("--address") { Description = "The first node's address, in 127.0.0.0/8; the other nodes get the next ones", HelpName = "ADDRESS", DefaultValueFactory = _ => "127.0.0.1" };
+        var datacenter = new Option<string?>("--datacenter")
+        {
+            Description = "The name of the data centre (default: dc1; drivers set up for Apache Cassandra look for datacenter1)",
+            HelpName = "NAME",
+        };
+        var address = new Option<string>("--address")
+        {
+            Description = "The first node's address, in 127.0.0.0/8; the other nodes get the next ones",
+            HelpName = "ADDRESS",
+            DefaultValueFactory = _ => "127.0.0.1",
+        };
         var oneAddress = new Option<bool>("--one-address") { Description = "Put all nodes on one address, with ports 9042, 9043, ..." };
         var restart = new Option<bool>("--restart") { Description = "Restart a node when it dies" };
         var noConsole = new Option<bool>("--no-console") { Description = $"Do not start the console, which runs at the first node's address, port {ConsoleServer.Port}" };
@@ -181,7 +190,7 @@ internal static class DevCommand
             return null;
         }
 
-        // The command that made the cluster goes on to start it when some of its nodes have left.
+        // Accept the original node count too, so that the command that created the cluster still starts it after nodes have left.
         var members = DevDirectory.Members(settings.Directory).Length;
         return settings.Nodes == started.Length || settings.Nodes == members
             ? null
@@ -205,5 +214,7 @@ internal static class DevCommand
         }
     }
 
-    private sealed record Settings(int Nodes, int Datacenters, string? Datacenter, string Directory, string Address, bool Fresh, bool OneAddress, bool Restart, bool Console, bool Auth, bool ExitWithParent);
+    private sealed record Settings(
+        int Nodes, int Datacenters, string? Datacenter, string Directory, string Address,
+        bool Fresh, bool OneAddress, bool Restart, bool Console, bool Auth, bool ExitWithParent);
 }

@@ -6,10 +6,10 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cli.Dev;
 
 /// <summary>
-/// The console of a development cluster, in the process that looks after the nodes: so it is there when any of them is killed. It starts when the cluster is
-/// ready, which must not wait for it; and a cluster without one is still a cluster.
+/// The web console of a development cluster. It runs in the supervisor's process, so it survives when nodes are killed. It starts after the
+/// cluster is ready, so as not to delay it, and the cluster keeps running if the console cannot start.
 /// </summary>
-/// <param name="address">Null: there is to be none.</param>
+/// <param name="address">The address to listen on, or null for no console.</param>
 internal sealed class DevConsole(IPEndPoint? address) : IAsyncDisposable
 {
     private ILoggerFactory? _logging;
@@ -25,7 +25,9 @@ internal sealed class DevConsole(IPEndPoint? address) : IAsyncDisposable
         _logging = LoggerFactory.Create(static builder => builder.SetMinimumLevel(LogLevel.Warning).AddSimpleConsole(static console => console.SingleLine = true));
         try
         {
-            _server = await ConsoleServer.StartAsync(address, new ConsoleCluster(nodes.Places) { NeedsLogin = nodes.Places[0].Cql.Credentials is not null }, TimeProvider.System, _logging, nodes, stop);
+            _server = await ConsoleServer.StartAsync(
+                address, new ConsoleCluster(nodes.Places) { NeedsLogin = nodes.Places[0].Cql.Credentials is not null },
+                TimeProvider.System, _logging, nodes, stop);
             say($"console: http://{address}");
         }
         catch (IOException e)
@@ -34,7 +36,7 @@ internal sealed class DevConsole(IPEndPoint? address) : IAsyncDisposable
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // Stopped before it had begun.
+            // The cluster was stopped before the console had started.
         }
     }
 

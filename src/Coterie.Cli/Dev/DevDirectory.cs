@@ -14,7 +14,7 @@ internal static class DevDirectory
 {
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The numbers of the nodes that were started here before.</summary>
+    /// <summary>Returns the numbers of the nodes that have been started in this directory.</summary>
     public static ImmutableArray<int> Started(string directory) =>
     [
         .. from node in Nodes(directory)
@@ -25,13 +25,13 @@ internal static class DevDirectory
            select number,
     ];
 
-    /// <summary>Those of them that have not left the cluster since, and were not removed from it.</summary>
+    /// <summary>Returns the numbers of the started nodes that have not left the cluster or been removed from it.</summary>
     public static ImmutableArray<int> Members(string directory) => [.. Started(directory).Where(number => !HasLeft(Path.Combine(directory, $"node{number}")))];
 
-    /// <summary>The node that has its data there can never start with it again.</summary>
+    /// <summary>Whether the node with this data directory has left the cluster. It can never start with that data again.</summary>
     public static bool HasLeft(string node) => File.Exists(Path.Combine(node, "coterie.left"));
 
-    /// <summary>The data centre of the node that was started here first; null: there is none. A member keeps its data centre.</summary>
+    /// <summary>Returns the data centre of node1, or null if it has no configuration. A member never changes its data centre.</summary>
     public static string? DatacenterOf(string directory)
     {
         var path = Path.Combine(directory, "node1", "coterie.json");
@@ -69,7 +69,9 @@ internal static class DevDirectory
         }
     }
 
-    /// <summary>Who may log in: a name and a password of its own for each cluster, made at the first start that asks for them.</summary>
+    /// <summary>
+    /// Returns the first role's credentials and their file. The password is random for each cluster, and created on first use.
+    /// </summary>
     public static (CqlCredentials Credentials, string File) FirstRole(string directory)
     {
         var file = Path.Combine(directory, "first-role");
@@ -80,10 +82,12 @@ internal static class DevDirectory
             writer.Write($"root\n{RandomNumberGenerator.GetHexString(16, lowercase: true)}\n");
         }
 
-        return File.ReadAllLines(file) is [var name, var password, ..] ? (new CqlCredentials(name, password), file) : throw new IOException($"{file} must have a name on its first line and a password on its second");
+        return File.ReadAllLines(file) is [var name, var password, ..]
+            ? (new CqlCredentials(name, password), file)
+            : throw new IOException($"{file} must have a name on its first line and a password on its second");
     }
 
-    /// <summary>The file that seals access keys, for all nodes; made at the first start that asks for it.</summary>
+    /// <summary>Returns the path of the key file that all nodes use to encrypt access keys, creating it on first use.</summary>
     public static string EnsureKeyFile(string directory)
     {
         var file = Path.Combine(directory, "key-file");
@@ -95,8 +99,8 @@ internal static class DevDirectory
         return file;
     }
 
-    /// <param name="firstRole">The file with who may log in; null: nobody is asked.</param>
-    /// <param name="keyFile">Null: there are no access keys.</param>
+    /// <param name="firstRole">The file with the first role's credentials, or null to turn authentication off.</param>
+    /// <param name="keyFile">The file that encrypts access keys, or null if access keys are not used.</param>
     public static void WriteConfiguration(DevNode node, ImmutableArray<DevNode> all, string clusterName, string? firstRole = null, string? keyFile = null)
     {
         Directory.CreateDirectory(node.Directory);

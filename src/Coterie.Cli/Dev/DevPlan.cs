@@ -7,10 +7,10 @@ namespace Coterie.Cli.Dev;
 /// <summary>One node of a development cluster: where it listens and where its files are.</summary>
 internal sealed record DevNode(int Index, string Datacenter, IPEndPoint Cql, IPEndPoint Peer, IPEndPoint Admin, string Directory)
 {
-    /// <summary>How many nodes share the machine with it, and itself.</summary>
+    /// <summary>The number of nodes on this machine, including this one.</summary>
     public int NodesOnMachine { get; init; } = 1;
 
-    /// <summary>Where it serves DynamoDB's API; null: nowhere.</summary>
+    /// <summary>The address of the node's DynamoDB API, or null if it is off.</summary>
     public IPEndPoint? Dynamo { get; init; }
 
     public string Name => $"node{Index}";
@@ -19,13 +19,13 @@ internal sealed record DevNode(int Index, string Datacenter, IPEndPoint Cql, IPE
 
     public string LogPath => Path.Combine(Directory, "coterie.log");
 
-    /// <summary>Where the node says which process it is.</summary>
+    /// <summary>The file in which the node writes its process id.</summary>
     public string PidPath => Path.Combine(Directory, "coterie.pid");
 }
 
 /// <summary>
-/// Where the nodes of a development cluster go. Each has an address of its own and the usual ports, as on separate machines; on one address
-/// they have ports of their own, which drivers follow through <c>system.peers_v2</c>.
+/// Assigns addresses and directories to the nodes of a development cluster. Each node gets its own address and the default ports, as on
+/// separate machines. If they share one address, each gets its own ports, which drivers discover through <c>system.peers_v2</c>.
 /// </summary>
 internal static class DevPlan
 {
@@ -33,11 +33,11 @@ internal static class DevPlan
     public const int PeerPort = 7000;
     public const int AdminPort = 9180;
 
-    /// <summary>That of DynamoDB Local.</summary>
+    /// <summary>The default port of DynamoDB Local.</summary>
     public const int DynamoPort = 8000;
 
-    /// <param name="first">The first node's address; the others' follow it.</param>
-    /// <param name="name">Of the only data centre; null: they are dc1, dc2 and so on.</param>
+    /// <param name="first">The first node's address. The other nodes get the following addresses.</param>
+    /// <param name="name">The name of the only data centre, or null to use dc1, dc2 and so on.</param>
     public static ImmutableArray<DevNode> Create(int nodes, int datacenters, string? name, IPAddress first, bool oneAddress, string directory)
     {
         var plan = ImmutableArray.CreateBuilder<DevNode>(nodes);
@@ -46,7 +46,7 @@ internal static class DevPlan
             var address = oneAddress ? first : Following(first, i);
             var shift = oneAddress ? i : 0;
 
-            // The first half, rounded up, is the first data centre: 127.0.0.1 to .3 of six nodes.
+            // Data centres get consecutive nodes, rounding up: with six nodes in two, the first has 127.0.0.1 to .3.
             var datacenter = i * datacenters / nodes;
             plan.Add(new DevNode(
                 i + 1,
@@ -60,11 +60,11 @@ internal static class DevPlan
         return plan.MoveToImmutable();
     }
 
-    /// <summary>The same nodes, serving DynamoDB's API too.</summary>
+    /// <summary>Returns the same plan with the DynamoDB API enabled on every node.</summary>
     public static ImmutableArray<DevNode> WithDynamo(ImmutableArray<DevNode> plan) =>
         [.. plan.Select(static node => node with { Dynamo = new IPEndPoint(node.Cql.Address, DynamoPort + node.Cql.Port - CqlPort) })];
 
-    /// <summary>The IPv4 address that comes so many after another one.</summary>
+    /// <summary>Returns the IPv4 address that is <paramref name="count"/> addresses after <paramref name="first"/>.</summary>
     public static IPAddress Following(IPAddress first, int count)
     {
         Span<byte> bytes = stackalloc byte[4];

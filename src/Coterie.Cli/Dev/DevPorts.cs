@@ -6,14 +6,14 @@ using Coterie.Host.Start;
 namespace Coterie.Cli.Dev;
 
 /// <summary>
-/// Looks whether every port of a development cluster is free before any node is started, so that a cluster that runs already is told as
+/// Checks that all ports of a development cluster are free before any node starts, so that a cluster that is already running is reported as
 /// such, and not as three nodes that died.
 /// </summary>
 internal static class DevPorts
 {
     private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(3);
 
-    /// <summary>One line for each node that cannot have its ports.</summary>
+    /// <summary>Returns a message for each node whose ports are unavailable.</summary>
     public static async Task<List<string>> ProblemsAsync(ImmutableArray<DevNode> plan, CancellationToken cancellationToken)
     {
         var problems = new List<string>();
@@ -30,11 +30,14 @@ internal static class DevPorts
         return problems;
     }
 
-    /// <summary>Why the nodes cannot all serve DynamoDB's API; null: they can. Many programs like its port, so the cluster starts without it then.</summary>
+    /// <summary>
+    /// Returns why some node cannot bind its DynamoDB port, or null if all can. Many programs use that port, so the cluster then starts
+    /// without the DynamoDB API.
+    /// </summary>
     public static string? DynamoProblem(ImmutableArray<DevNode> plan) =>
         plan.Select(static node => node.Dynamo is { } address && PortCheck.ProblemWith(address) is { } problem ? $"{address}: {problem}" : null).FirstOrDefault(static problem => problem is not null);
 
-    /// <summary>Names the node of Coterie that has the admin address, if one has it.</summary>
+    /// <summary>Describes the Coterie node that already listens on the admin address. Returns null if there is none.</summary>
     private static async Task<string?> NeighbourAsync(DevNode node, CancellationToken cancellationToken)
     {
         if (PortCheck.ProblemWith(node.Admin) is null)

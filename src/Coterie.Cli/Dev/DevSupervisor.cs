@@ -9,31 +9,31 @@ using Coterie.WebConsole.Lab;
 namespace Coterie.Cli.Dev;
 
 /// <summary>
-/// Runs the processes of a development cluster until told to stop: starts them, says when the cluster is ready, reports a node that dies and, if
-/// asked, starts it again. A node that the lab has killed is left dead until the lab starts it, and does not end the cluster, even as the last. One that was
-/// started by hand in the place of a dead one is one of the cluster's.
+/// Runs the processes of a development cluster until it is stopped: starts them, reports when the cluster is ready, and reports and
+/// optionally restarts nodes that die. A node killed from the lab stays dead until the lab starts it, and does not end the cluster even if
+/// it was the last. A node started manually in place of a dead one counts as part of the cluster.
 /// </summary>
 internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, CqlCredentials? credentials, DevConsole console, TextWriter output) : IAsyncDisposable
 {
-    /// <summary>Longer than a node's own drain; after it the node is killed.</summary>
+    /// <summary>How long a node gets to stop before it is killed. Longer than the node's own drain timeout.</summary>
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long to wait with starting a node again, so that one that dies at once does not spin.</summary>
+    /// <summary>The delay before a restart, so that a node that crashes at startup does not restart in a tight loop.</summary>
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<int, NodeProcess> _running = [];
 
-    /// <summary>Which process of which node.</summary>
+    /// <summary>The id of each paused process, by node index.</summary>
     private readonly ConcurrentDictionary<int, int> _paused = [];
 
-    /// <summary>Killed by the lab and not started since.</summary>
+    /// <summary>The indexes of the nodes that the lab has killed and not yet restarted.</summary>
     private readonly ConcurrentDictionary<int, bool> _killed = [];
     private readonly Lock _starting = new();
     private TaskCompletionSource _started = NewSignal();
     private bool _stopping;
     private readonly long _began = Stopwatch.GetTimestamp();
 
-    /// <returns>The exit code: 0 after a stop that was asked for, 1 if all nodes have died or the cluster never became ready.</returns>
+    /// <returns>The exit code: 0 after a requested stop, 1 if all nodes have died or the cluster never became ready.</returns>
     public async Task<int> RunAsync(CancellationToken stop)
     {
         foreach (var node in plan)
@@ -48,7 +48,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         var stopped = WaitForCancellationAsync(stop);
         while (!stop.IsCancellationRequested && !(_running.IsEmpty && _killed.IsEmpty && ByHand().Count == 0))
         {
-            // Before the look at what runs: a node that is started in between is not missed.
+            // Read the signal before listing the running nodes, so that a node started in between is not missed.
             var started = Volatile.Read(ref _started).Task;
             var waitingFor = _running.Values.Select(process => process.Ended).Append(stopped).Append(started);
             if (_running.IsEmpty)
@@ -95,16 +95,16 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         : _paused.TryGetValue(node.Index, out var paused) && paused == process ? LabProcess.Paused
         : LabProcess.Running;
 
-    /// <summary>Its process id; null: none runs.</summary>
+    /// <summary>Returns the node's process id, or null if it is not running.</summary>
     public int? ProcessOf(DevNode node) => OwnProcessOf(node)?.Id ?? HandStarted.ProcessOf(node);
 
-    /// <summary>Returns when it has ended.</summary>
-    /// <exception cref="IOException">It does not run.</exception>
+    /// <summary>Kills the node. The task completes when its process has exited.</summary>
+    /// <exception cref="IOException">The node is not running.</exception>
     public Task KillAsync(DevNode node)
     {
         var process = Running(node);
 
-        // Before it dies: its death must be known as this one by whoever sees it.
+        // Mark the node before killing it, so that the supervisor loop does not take its death for a crash.
         _killed[node.Index] = true;
         if (OwnProcessOf(node) is { } own)
         {
@@ -116,7 +116,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         return HandStarted.EndAsync(process);
     }
 
-    /// <exception cref="IOException">It does not run.</exception>
+    /// <exception cref="IOException">The node is not running.</exception>
     public void Pause(DevNode node)
     {
         var process = Running(node);
@@ -125,7 +125,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         Say($"{node.Name} is paused");
     }
 
-    /// <exception cref="IOException">It does not run.</exception>
+    /// <exception cref="IOException">The node is not running.</exception>
     public void Resume(DevNode node)
     {
         NodeSignals.Send(Running(node), NodeSignal.Continue);
@@ -133,7 +133,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         Say($"{node.Name} has resumed");
     }
 
-    /// <exception cref="IOException">It runs, or the cluster stops.</exception>
+    /// <exception cref="IOException">The node is already running, or the cluster is stopping.</exception>
     public async Task StartAgainAsync(DevNode node)
     {
         if (ProcessOf(node) is not null)
@@ -173,8 +173,8 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
 
     private int Running(DevNode node) => ProcessOf(node) ?? throw new IOException($"{node.Name} is not running");
 
-    /// <summary>Two may want to: the one who looks at deaths, and the lab.</summary>
-    /// <exception cref="IOException">It runs already, or the cluster stops.</exception>
+    /// <summary>Starts the node's process. The automatic restart and the lab may call this concurrently.</summary>
+    /// <exception cref="IOException">The node is already running, or the cluster is stopping.</exception>
     private void Start(DevNode node)
     {
         NodeProcess process;
@@ -224,7 +224,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
                 continue;
             }
 
-            // The others go on without one that has left, also if it finds out only now.
+            // The cluster continues without a node that has left, even if that node only learns of it at this startup.
             var hasLeft = DevDirectory.HasLeft(process.Node.Directory);
             var hasRefused = process.HasRefused;
             if (!stop.IsCancellationRequested)
@@ -260,7 +260,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         }
     }
 
-    /// <returns>False: another has done it.</returns>
+    /// <returns>False if another caller has already cleaned up this process.</returns>
     private async Task<bool> BuryAsync(NodeProcess process)
     {
         if (!_running.TryRemove(new KeyValuePair<int, NodeProcess>(process.Node.Index, process)))
@@ -288,7 +288,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         var byHand = ByHand();
         foreach (var node in plan.Where(node => StateOf(node) == LabProcess.Paused))
         {
-            // One that is paused would not hear it.
+            // Resume paused nodes first: they could not react to the stop request.
             NodeSignals.Send(Running(node), NodeSignal.Continue);
         }
 
@@ -301,7 +301,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         Say("stopped");
     }
 
-    /// <summary>One that was started by hand.</summary>
+    /// <summary>Stops a node that was started manually, and kills it if it does not exit in time.</summary>
     private static async Task StopAsync(int process)
     {
         try
@@ -315,7 +315,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         }
         catch (IOException)
         {
-            // It has ended already.
+            // The process has already exited.
         }
     }
 

@@ -4,15 +4,15 @@ using System.Globalization;
 namespace Coterie.Cli.Dev;
 
 /// <summary>
-/// Nodes of a development cluster that somebody has started with <c>coterie start</c> after their process had died. They are of the cluster all the same, and are found
-/// by the file in which each node says which process it is.
+/// Finds, by their pid files, the nodes of a development cluster that were started manually with <c>coterie start</c> after their process
+/// died. They still belong to the cluster.
 /// </summary>
 internal static class HandStarted
 {
-    /// <summary>The clock that says when a process began is a coarse one.</summary>
+    /// <summary>Allows for the coarse clock that gives a process's start time.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(1);
 
-    /// <summary>The id of the process that runs with the node's data; null: none.</summary>
+    /// <summary>Returns the id of the process that runs on the node's data directory, or null if there is none.</summary>
     public static int? ProcessOf(DevNode node)
     {
         try
@@ -22,8 +22,8 @@ internal static class HandStarted
                 return null;
             }
 
-            // A killed node leaves its file behind, and its number may be another process's by now: one that began later than the file was written, or, if the
-            // directory is a copy, one that is something else.
+            // A killed node leaves its pid file behind, and the pid may have been reused. So reject a process that started after the file
+            // was written, or that is a different program (possible if the directory is a copy).
             using var process = Process.GetProcessById(id);
             using var own = Process.GetCurrentProcess();
             return !process.HasExited && process.ProcessName == own.ProcessName && process.StartTime.ToUniversalTime() <= File.GetLastWriteTimeUtc(node.PidPath) + Tolerance
@@ -32,7 +32,7 @@ internal static class HandStarted
         }
         catch (Exception e) when (e is ArgumentException or InvalidOperationException or IOException or UnauthorizedAccessException or System.ComponentModel.Win32Exception)
         {
-            // It has just ended, or is somebody else's.
+            // The process has just exited, or belongs to another user.
             return null;
         }
     }
@@ -46,7 +46,7 @@ internal static class HandStarted
         }
         catch (ArgumentException)
         {
-            // It has ended.
+            // The process has already exited.
         }
     }
 }

@@ -4,8 +4,8 @@ using Coterie.Host.Start;
 namespace Coterie.Cli.Dev;
 
 /// <summary>
-/// A node as a process of its own, so that it can really be killed. It ends by itself when its standard input ends: that is how it is asked to
-/// stop, and it is what happens when the process that started it is killed.
+/// Runs a node as a child process, so that it can really be killed. The node exits when its standard input closes, which happens both on a
+/// stop request and when the parent process is killed.
 /// </summary>
 internal sealed class NodeProcess : IAsyncDisposable
 {
@@ -38,7 +38,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     public static NodeProcess Start(DevNode node) =>
         new(node, OwnProcess.Start(["start", "--exit-with-parent", "--config", node.ConfigPath, $"--Storage:NodesOnMachine={node.NodesOnMachine}"]));
 
-    /// <summary>Asks it to drain and stop.</summary>
+    /// <summary>Asks the node to drain and stop.</summary>
     public void RequestStop()
     {
         StopRequested = true;
@@ -48,7 +48,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
         catch (IOException)
         {
-            // It has ended already.
+            // The process has already exited.
         }
     }
 
@@ -58,10 +58,10 @@ internal sealed class NodeProcess : IAsyncDisposable
         _process.Kill();
     }
 
-    /// <summary>It will not start as it is configured, however often it is tried.</summary>
+    /// <summary>Whether the node exited with a configuration error, so that restarting it is pointless.</summary>
     public bool HasRefused => HasEnded && _process.ExitCode == ExitCodes.Configuration;
 
-    /// <summary>How it ended, for people: the signal or the exit code.</summary>
+    /// <summary>Describes how the process ended: the signal or the exit code.</summary>
     public string DescribeEnd() =>
         _process.ExitCode > 128 ? $"was killed by {SignalName(_process.ExitCode - 128)}" : $"exited with code {_process.ExitCode}";
 
@@ -88,7 +88,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
         catch (IOException)
         {
-            // As with any line: the disk is full.
+            // The disk is full. Ignore it, as WriteLog does.
         }
     }
 
@@ -126,7 +126,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>On a full disk the line is lost, and nothing else: the node's output must be read on, or the node would wait for it.</summary>
+    /// <summary>Drops the line if the disk is full: reading of the node's output must continue, or the node would block.</summary>
     private void WriteLog(string line)
     {
         try
@@ -135,7 +135,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
         catch (IOException)
         {
-            // What is not on the disk is among the last lines still.
+            // The line is still kept in memory, among the last lines.
         }
     }
 }

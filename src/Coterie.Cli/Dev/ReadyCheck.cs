@@ -7,21 +7,21 @@ using Coterie.Model.Consistency;
 namespace Coterie.Cli.Dev;
 
 /// <summary>
-/// Waits until every node that runs serves CQL, then proves that the cluster works by one write at QUORUM. It goes to
-/// the keyspace <c>coterie_check</c>, which is made once and kept: dropping it would add to the metadata log at every start. It has one copy, so that it keeps
-/// no node from leaving.
+/// Waits until every running node serves CQL, then checks the cluster with one write at QUORUM to the keyspace <c>coterie_check</c>. That
+/// keyspace is created once and kept, since dropping it would grow the metadata log at every start. Its replication factor is 1, so that it
+/// never prevents a node from leaving.
 /// </summary>
 /// <remarks>
-/// An address that answers proves nothing by itself: what answers there may belong to another cluster. So each node is first asked which
-/// process it is, and only one that was started here counts.
+/// A response alone proves nothing, since the address may be served by another cluster's node. So each node is first asked for its process
+/// id, which must be that of the process started for it.
 /// </remarks>
 /// <param name="processOf">The id of the process that runs as this node; null if it has ended.</param>
-/// <param name="credentials">Null: the cluster asks for none.</param>
+/// <param name="credentials">Null if the cluster requires no login.</param>
 internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int?> processOf, Action<string> say, CqlCredentials? credentials = null)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(30);
 
-    /// <summary>Something is wrong, and waiting longer helps nobody.</summary>
+    /// <summary>How long to wait for the cluster before assuming that something is wrong.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly long _started = Stopwatch.GetTimestamp();
@@ -49,7 +49,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
         await UntilWrittenAsync(stop);
     }
 
-    /// <returns>What the node says, once it serves clients; null if it has ended.</returns>
+    /// <returns>The node's status once it serves clients, or null if its process has exited.</returns>
     private async Task<StatusReport?> UntilOpenAsync(AdminClient admin, DevNode node, CancellationToken stop)
     {
         while (processOf(node) is { } process)
@@ -99,7 +99,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
 
     private async Task WriteAsync(CqlClientConnection client, CancellationToken stop)
     {
-        // Another row each time: the node that keeps this one may have ended.
+        // Use a different row for each attempt: the node that owns the previous row may have died.
         var insert = $"INSERT INTO coterie_check.ready (id, at) VALUES ({++_writes}, toTimestamp(now()))";
         try
         {

@@ -8,12 +8,14 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Formats;
 
-/// <summary><c>coterie format</c>: which formats the cluster uses, and <c>format raise</c>: the next level now, rather than after a quiet time.</summary>
+/// <summary>
+/// <c>coterie format</c> shows the cluster's format level. <c>format raise</c> raises it without waiting for a quiet period.
+/// </summary>
 internal static class FormatCommand
 {
     private const string NoWayBack = "After that, the only way back is the snapshots that are taken first";
 
-    /// <summary>All members take a snapshot of their stores before anything else.</summary>
+    /// <summary>The timeout of a raise. It is long because every member first takes a snapshot of its store.</summary>
     private static readonly TimeSpan RaisePatience = TimeSpan.FromMinutes(2);
 
     public static Command Create()
@@ -73,7 +75,10 @@ internal static class FormatCommand
         {
             var answer = await client.PostAsync(
                 contact, "/format/raise", new RaiseFormatRequest(withoutAbsent), RepairJson.Default.RaiseFormatRequest, RepairJson.Default.RaiseFormatAnswer, cancellationToken);
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"The cluster now uses format level {answer.Level}. A single node cannot go back to an earlier version; all nodes can go back together, to their snapshots before-format-{answer.Level}."));
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"The cluster now uses format level {answer.Level}. A single node cannot go back to an earlier version; "
+                    + $"all nodes can go back together, to their snapshots before-format-{answer.Level}."));
             return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)

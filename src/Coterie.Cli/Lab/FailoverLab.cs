@@ -77,7 +77,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         return report;
     }
 
-    /// <summary>Makes the times count from the start of the writes.</summary>
+    /// <summary>Makes the times relative to the start of the writes.</summary>
     private static List<LabWrite> Shift(IReadOnlyList<LabWrite> writes, TimeSpan offset) =>
         [.. writes.Select(write => write with { Due = write.Due - offset, Ended = write.Ended - offset })];
 
@@ -134,7 +134,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         return back;
     }
 
-    /// <param name="offset">The start of the writes. Times in the report count from there.</param>
+    /// <param name="offset">The start of the writes. Times in the report are relative to it.</param>
     private async Task<LabFigures> ReadBackAsync(
         LabStream stream, string what, TimeSpan offset, TimeSpan end, CancellationToken cancellationToken)
     {

@@ -27,7 +27,7 @@ internal sealed class ForeignLabCluster : ILabCluster
 
     public ImmutableArray<ConsoleNode> Nodes { get; }
 
-    /// <exception cref="IOException">No node answers there.</exception>
+    /// <exception cref="IOException">The contact node does not respond.</exception>
     public static async Task<ForeignLabCluster> FindAsync(IPEndPoint contact, CancellationToken cancellationToken)
     {
         using var admin = new AdminClient();
@@ -96,7 +96,7 @@ internal sealed class ForeignLabCluster : ILabCluster
         using var process = Process.Start("/bin/sh", ["-c", "exec \"$@\" </dev/null >>\"$0\" 2>&1", output, .. command]);
     }
 
-    /// <summary>The result is empty if the process does not exist or is a zombie.</summary>
+    /// <summary>Reads a process's command line. The result is empty if the process does not exist or is a zombie.</summary>
     private static string[] CommandLine(int process)
     {
         try

@@ -8,7 +8,7 @@ using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Lab;
 
-/// <summary><c>coterie lab</c>: what a fault does to a leaderless and to a leader-based keyspace, measured.</summary>
+/// <summary><c>coterie lab</c>: measures how a fault affects a leaderless and a leader-based keyspace.</summary>
 internal static class LabCommand
 {
     private const int NodesLeast = 3;
@@ -22,13 +22,33 @@ internal static class LabCommand
 
     private static Command CreateFault(string name, string description, LabFaultKind fault)
     {
-        var workload = new Option<WorkloadKind>("--workload") { Description = "plain, carts (sets and maps by user) or events (by device and day, with a time to live)", DefaultValueFactory = static _ => WorkloadKind.Plain };
+        var workload = new Option<WorkloadKind>("--workload")
+        {
+            Description = "plain, carts (sets and maps by user) or events (by device and day, with a time to live)",
+            DefaultValueFactory = static _ => WorkloadKind.Plain,
+        };
         var rounds = new Option<int>("--rounds") { Description = "How many faults to inject", HelpName = "N", DefaultValueFactory = static _ => 10 };
-        var rate = new Option<double>("--rate") { Description = "Writes per second to each of the two keyspaces, and conditional writes per second to the leaderless one", HelpName = "R", DefaultValueFactory = static _ => 200 };
+        var rate = new Option<double>("--rate")
+        {
+            Description = "Writes per second to each of the two keyspaces, and conditional writes per second to the leaderless one",
+            HelpName = "R",
+            DefaultValueFactory = static _ => 200,
+        };
         var calm = new Option<double>("--calm") { Description = "Seconds before each fault", HelpName = "S", DefaultValueFactory = static _ => 5 };
         var down = new Option<double>("--down") { Description = "Seconds that the node stays down", HelpName = "S", DefaultValueFactory = static _ => 4 };
-        var contact = new Option<string>("--contact") { Description = "The admin address of a node of a cluster on this machine (default: start a new cluster)", HelpName = "HOST[:PORT]", Hidden = fault == LabFaultKind.Partition };
-        var reads = new Option<string>("--register-reads") { Description = "The consistency level for reading the leader-based keyspace's registers. Their history must be linearizable; at ONE it will not be", HelpName = "LEVEL", DefaultValueFactory = static _ => "QUORUM" };
+        var contact = new Option<string>("--contact")
+        {
+            Description = "The admin address of a node of a cluster on this machine (default: start a new cluster)",
+            HelpName = "HOST[:PORT]",
+            Hidden = fault == LabFaultKind.Partition,
+        };
+        var reads = new Option<string>("--register-reads")
+        {
+            Description = "The consistency level for reading the leader-based keyspace's registers. "
+                + "Their history must be linearizable; at ONE it will not be",
+            HelpName = "LEVEL",
+            DefaultValueFactory = static _ => "QUORUM",
+        };
         var svg = new Option<string>("--svg") { Description = "Also draw the timeline into this file", HelpName = "FILE" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var command = new Command(name, description) { workload, rounds, rate, calm, down, contact, reads, svg, json };

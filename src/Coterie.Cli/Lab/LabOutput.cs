@@ -30,7 +30,10 @@ internal sealed class LabOutput(bool json)
             Console.WriteLine(line);
         }
 
-        Console.WriteLine($"each bar is one second: writes acknowledged, out of {report.Rate:0} that were due; {(color ? "red" : Timeline.Missed)}: some were not; {Timeline.Down} the leader was {Enum.Parse<LabFaultKind>(report.Fault, ignoreCase: true).Done()}; {Timeline.Up} it was ready again");
+        Console.WriteLine(
+            $"each bar is one second: writes acknowledged, out of {report.Rate:0} that were due; "
+                + $"{(color ? "red" : Timeline.Missed)}: some were not; {Timeline.Down} the leader was "
+                + $"{Enum.Parse<LabFaultKind>(report.Fault, ignoreCase: true).Done()}; {Timeline.Up} it was ready again");
         ResultTable.Write(
             ResultTable.CreateConsole(isTerminal),
             [("", false), .. report.Streams.Select(static stream => (stream.Name, true))],
@@ -50,7 +53,9 @@ internal sealed class LabOutput(bool json)
     }
 
     private static void Show(string keyspace, HistoryReport registers) => Console.WriteLine(
-        $"linearizable: {(registers.Linearizable ? "yes" : "NO")} ({Count(registers.Operations)} operations on {LabRegisters.Count} registers of the {keyspace} keyspace, {Count(registers.Unknown)} of them unknown, {Count(registers.Conditional)} conditional writes applied; reads at {registers.Reads})");
+        $"linearizable: {(registers.Linearizable ? "yes" : "NO")} ({Count(registers.Operations)} operations on {LabRegisters.Count} "
+            + $"registers of the {keyspace} keyspace, {Count(registers.Unknown)} of them unknown, "
+            + $"{Count(registers.Conditional)} conditional writes applied; reads at {registers.Reads})");
 
     private static List<string[]> Figures(LabReport report)
     {

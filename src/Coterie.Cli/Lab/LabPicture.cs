@@ -85,7 +85,9 @@ internal sealed class LabPicture
 
     private string Describe(string done) => string.Create(
         CultureInfo.InvariantCulture,
-        $"The leader was {done} {_report.Rounds} times. Longest time without a write, median and worst: {string.Join(", ", _report.Streams.Select(static stream => string.Create(CultureInfo.InvariantCulture, $"{stream.Name} {stream.Writes.MedianGapMs:0} and {stream.Writes.LongestGapMs:0} ms")))}.");
+        $"The leader was {done} {_report.Rounds} times. Longest time without a write, median and worst: "
+            + $"{string.Join(", ", _report.Streams.Select(static stream => string.Create(
+                CultureInfo.InvariantCulture, $"{stream.Name} {stream.Writes.MedianGapMs:0} and {stream.Writes.LongestGapMs:0} ms")))}.");
 
     private void Legend()
     {
@@ -112,7 +114,8 @@ internal sealed class LabPicture
     {
         foreach (var fault in _report.Faults)
         {
-            Line($"""<rect class="away" x="{At(fault.FromSeconds):0.0}" y="{BarsTop - 8}" width="{Math.Max(1, At(fault.BackSeconds) - At(fault.FromSeconds)):0.0}" height="{GapsTop + GapsHeight - BarsTop + 8}"/>""");
+            var (x, width) = (At(fault.FromSeconds), Math.Max(1, At(fault.BackSeconds) - At(fault.FromSeconds)));
+            Line($"""<rect class="away" x="{x:0.0}" y="{BarsTop - 8}" width="{width:0.0}" height="{GapsTop + GapsHeight - BarsTop + 8}"/>""");
             Line($"""<line class="back" x1="{At(fault.ToSeconds):0.0}" x2="{At(fault.ToSeconds):0.0}" y1="{BarsTop - 8}" y2="{GapsTop + GapsHeight}"/>""");
         }
     }
@@ -127,7 +130,7 @@ internal sealed class LabPicture
         var width = Math.Max(0.5, (_secondWidth * 0.82));
         for (var second = 0; second < keyspace.AckedBySecond.Count; second++)
         {
-            // The last second is cut short by the end.
+            // The last bar may cover less than a full second.
             var part = Math.Clamp(_report.Seconds - second, 0.05, 1);
             var acked = Math.Min(BarsHeight, BarsHeight * Full * keyspace.AckedBySecond[second] / (_report.Rate * part));
             Line($"""<rect class="{style}" x="{At(second):0.0}" y="{bottom - acked:0.0}" width="{width * part:0.0}" height="{acked:0.0}"/>""");
@@ -141,7 +144,7 @@ internal sealed class LabPicture
         Line($"""<line class="rule" x1="{Left}" x2="{Width - Right}" y1="{bottom}" y2="{bottom}"/>""");
     }
 
-    /// <summary>A dot for each fault and stream.</summary>
+    /// <summary>Draws the longest gap without a write as one dot per fault and stream.</summary>
     private void Gaps()
     {
         var bottom = GapsTop + GapsHeight;

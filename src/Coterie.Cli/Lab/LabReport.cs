@@ -4,7 +4,7 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
 
-/// <summary>What <c>coterie lab --json</c> prints.</summary>
+/// <summary>The report that <c>coterie lab --json</c> prints.</summary>
 /// <param name="Fault">kill, pause or partition.</param>
 /// <param name="Workload">The name of the workload.</param>
 /// <param name="Rate">Writes per second of each stream.</param>
@@ -34,7 +34,7 @@ internal sealed record LabReport(
     public bool IsRight => Streams.All(static stream => stream.Writes.IsRight) && Registers.Linearizable && LeaderlessRegisters.Linearizable;
 }
 
-/// <summary>The history of the registers of a keyspace.</summary>
+/// <summary>The result of the linearizability check on the registers of one keyspace.</summary>
 /// <param name="Operations">Reads and writes that were answered, and writes that may have been applied.</param>
 /// <param name="Conditional">Conditional writes that were applied.</param>
 /// <param name="Reads">The consistency level of the reads.</param>

@@ -3,7 +3,7 @@ using Coterie.Tools.Workloads;
 
 namespace Coterie.Cli.Lab;
 
-/// <summary>What is done to a node.</summary>
+/// <summary>The kind of fault that the lab injects into a node.</summary>
 internal enum LabFaultKind
 {
     Kill,
@@ -13,10 +13,10 @@ internal enum LabFaultKind
 
 internal static class LabFaultKinds
 {
-    /// <summary>As the report has it.</summary>
+    /// <summary>Returns the name of the fault in reports.</summary>
     public static string Name(this LabFaultKind fault) => fault.ToString().ToLowerInvariant();
 
-    /// <summary>What was done to the node.</summary>
+    /// <summary>Returns the fault as a past participle for messages, such as "killed".</summary>
     public static string Done(this LabFaultKind fault) => fault switch
     {
         LabFaultKind.Kill => "killed",
@@ -25,12 +25,12 @@ internal static class LabFaultKinds
     };
 }
 
-/// <summary>What was asked for on the command line, checked.</summary>
-/// <param name="Rate">Writes a second to each keyspace.</param>
-/// <param name="Calm">Before each fault, and after the last.</param>
-/// <param name="Down">How long the node is away.</param>
-/// <param name="RegisterReads">The level at which the registers are read, whose history is looked at.</param>
-/// <param name="Contact">Null: a cluster of the lab's own.</param>
-/// <param name="Svg">The file that a picture goes to.</param>
+/// <summary>The validated command-line options of <c>coterie lab</c>.</summary>
+/// <param name="Rate">Writes per second to each keyspace.</param>
+/// <param name="Calm">The fault-free time before each fault and after the last.</param>
+/// <param name="Down">How long each fault lasts.</param>
+/// <param name="RegisterReads">The consistency level for reading the leader-based registers, whose history is checked.</param>
+/// <param name="Contact">A node of an existing cluster, or null to start a temporary cluster.</param>
+/// <param name="Svg">The file to write the timeline picture to, if any.</param>
 internal sealed record LabSettings(
     LabFaultKind Fault, WorkloadKind Workload, int Rounds, double Rate, TimeSpan Calm, TimeSpan Down, string? Contact, ConsistencyLevel RegisterReads, string? Svg, bool Json);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Coterie.Cli.Lab;
 
-/// <summary>The signals of Linux that a lab sends.</summary>
+/// <summary>The Linux signals that the lab sends to node processes.</summary>
 internal enum NodeSignal
 {
     Kill = 9,
@@ -13,7 +13,7 @@ internal enum NodeSignal
 
 internal static class NodeSignals
 {
-    /// <exception cref="IOException">The process is not there, or belongs to somebody else.</exception>
+    /// <exception cref="IOException">The process does not exist, or belongs to another user.</exception>
     public static void Send(int process, NodeSignal signal)
     {
         if (Kill(process, (int)signal) != 0)

@@ -15,7 +15,7 @@ internal sealed class OwnLabCluster : ILabCluster
     private const int NodeCount = 3;
     private const int PlacesTried = 20;
 
-    /// <summary>This range does not overlap the addresses of development clusters.</summary>
+    /// <summary>The first address to try. Its range does not overlap the addresses of development clusters.</summary>
     private static readonly IPAddress FirstAddress = IPAddress.Parse("127.0.40.1");
 
     private readonly ImmutableArray<DevNode> _plan;
@@ -98,7 +98,7 @@ internal sealed class OwnLabCluster : ILabCluster
     {
         foreach (var process in _processes)
         {
-            // This kills the process. Its data is no longer needed, and a paused node could not drain.
+            // Disposing kills the process: its data is not needed, and a paused node could not drain.
             if (process is not null)
             {
                 await process.DisposeAsync();

@@ -6,17 +6,18 @@ using System.Runtime.InteropServices;
 namespace Coterie.Cli.Lab;
 
 /// <summary>
-/// A network namespace that only this process and its children see. Nodes can be cut off from each other there without a firewall, without touching anybody else's
-/// traffic, and without anything to clean up: it is gone with the last process in it, however that ends. It takes root, or a system that lets its users have
-/// namespaces of their own.
+/// A network namespace private to this process and its children. In it, nodes can be partitioned without a firewall and without affecting
+/// other traffic. It needs no cleanup, since it disappears with its last process, however that exits. Requires root or unprivileged user
+/// namespaces.
 /// </summary>
 /// <remarks>
-/// A process with threads cannot move, so this one becomes <c>unshare</c>, which becomes this command again: one process all the time, with the same terminal,
-/// signals and exit code. There, Linux's rule that local addresses are looked up first is moved behind the rules that cut nodes off.
+/// A multithreaded process cannot change namespace, so this process execs <c>unshare</c>, which execs this command again. It stays one
+/// process, with the same terminal, signals and exit code. In the namespace, Linux's routing rule for local addresses is moved after the
+/// rules that cut nodes off.
 /// </remarks>
 internal static class PrivateNetwork
 {
-    /// <summary>Says to the command that it runs in such a network, by naming the one that it came from.</summary>
+    /// <summary>The environment variable that marks the re-executed command. It holds the id of the original namespace.</summary>
     private const string Mark = "COTERIE_LAB_NETWORK_BEFORE";
 
     private const string SetUp = "ip link set lo up && ip rule add pref 100 lookup local && ip rule del pref 0";
@@ -26,8 +27,8 @@ internal static class PrivateNetwork
 
     public static bool IsInside => Environment.GetEnvironmentVariable(Mark) is { Length: > 0 } before && Current() is { } current && current != before;
 
-    /// <summary>Does not return, unless it cannot be.</summary>
-    /// <returns>Why it cannot be, for people.</returns>
+    /// <summary>Re-executes this command in a new network namespace. Returns only on failure.</summary>
+    /// <returns>The error message.</returns>
     public static async Task<string> EnterAsync(IReadOnlyList<string> arguments)
     {
         if (!OperatingSystem.IsLinux())
@@ -40,7 +41,7 @@ internal static class PrivateNetwork
             return $"a partition needs the commands {string.Join(" and ", missing)}, which are not installed (Debian and Ubuntu: apt install util-linux iproute2)";
         }
 
-        // As root without a user namespace; anybody else is root in one of their own, where the system allows it.
+        // Root needs no user namespace. Other users become root in a new one, if the system allows it.
         string[] unshare = Environment.IsPrivilegedProcess ? [Find("unshare")!, "--net"] : [Find("unshare")!, "--user", "--map-root-user", "--net"];
         if (await ErrorOfAsync([.. unshare, "--", Find("sh")!, "-c", SetUp]) is { } problem)
         {
@@ -53,15 +54,15 @@ internal static class PrivateNetwork
         return Become([.. unshare, "--", Find("sh")!, "-c", $"{SetUp} && export {Mark}='{Current()}' && exec \"$@\"", "sh", .. command]);
     }
 
-    /// <summary>Nothing goes from one address to the other any more, nor back: what is sent is thrown away.</summary>
-    /// <exception cref="IOException">It cannot be done.</exception>
+    /// <summary>Drops all packets between the two addresses, in both directions.</summary>
+    /// <exception cref="IOException">A routing rule could not be added.</exception>
     public static async Task CutAsync(IPAddress one, IPAddress other)
     {
         await RuleAsync("add", one, other);
         await RuleAsync("add", other, one);
     }
 
-    /// <exception cref="IOException">It cannot be done.</exception>
+    /// <exception cref="IOException">A routing rule could not be removed.</exception>
     public static async Task HealAsync(IPAddress one, IPAddress other)
     {
         await RuleAsync("del", one, other);
@@ -83,12 +84,12 @@ internal static class PrivateNetwork
 
     private static string? Current() => new FileInfo("/proc/self/ns/net").LinkTarget;
 
-    /// <summary>Where the shell would find it, or among what only root has in its path.</summary>
+    /// <summary>Finds a program in PATH, or in the system directories that may be only in root's PATH.</summary>
     private static string? Find(string tool) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries).Concat(["/usr/sbin", "/sbin", "/usr/bin", "/bin"])
             .Select(directory => Path.Combine(directory, tool)).FirstOrDefault(File.Exists);
 
-    /// <returns>Null: it went well.</returns>
+    /// <returns>Null if the command succeeded, otherwise its standard error.</returns>
     private static async Task<string?> ErrorOfAsync(string[] command)
     {
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardError = true, RedirectStandardOutput = true, UseShellExecute = false };
@@ -98,7 +99,7 @@ internal static class PrivateNetwork
         return process.ExitCode == 0 ? null : error.Trim().ReplaceLineEndings("; ");
     }
 
-    /// <returns>Why not.</returns>
+    /// <returns>The error message if execv fails. On success it does not return.</returns>
     private static string Become(string[] command)
     {
         return Execute(command[0], [.. command, null]) == 0 ? "" : $"{command[0]} cannot be run: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}";

@@ -8,23 +8,23 @@ namespace Coterie.Cli.Lab;
 /// <param name="NotAcked">Writes in each second that failed or are unknown.</param>
 internal sealed record TimelineRow(string Name, IReadOnlyList<int> Acked, IReadOnlyList<int> NotAcked);
 
-/// <summary>Something that happened to a node, in this second.</summary>
+/// <summary>Marks the second in which a node went down or came back.</summary>
 internal readonly record struct TimelineMark(int Second, char Sign);
 
 /// <summary>
-/// Draws a bar for each second, as high as the writes acknowledged in it. Seconds in which writes were not acknowledged are red; where there is no colour,
-/// they have a sign of their own under them. All rows have one scale, so that they can be compared: what was asked for is the full height, and what was
-/// held up before and comes on top of it makes no bar higher.
+/// Draws one bar per second, whose height is the number of writes acknowledged. Seconds with unacknowledged writes are red, or marked with
+/// a sign below if there is no colour. All rows share one scale, for comparison: full height is the target rate, and a burst of delayed
+/// writes cannot exceed it.
 /// </summary>
 internal static class Timeline
 {
-    /// <summary>A node was killed or paused.</summary>
+    /// <summary>The sign for a node that was killed, paused or cut off.</summary>
     public const char Down = '✗';
 
-    /// <summary>It is back.</summary>
+    /// <summary>The sign for a node that is ready again.</summary>
     public const char Up = '▲';
 
-    /// <summary>Writes were not acknowledged.</summary>
+    /// <summary>The sign for a second with unacknowledged writes.</summary>
     public const char Missed = '!';
 
     private const string Heading = "seconds";
@@ -34,8 +34,8 @@ internal static class Timeline
     private const string Red = "\e[31m";
     private const string Plain = "\e[0m";
 
-    /// <param name="full">Writes a second that make a bar of full height.</param>
-    /// <param name="width">Seconds in a line.</param>
+    /// <param name="full">The number of writes per second that gives a bar of full height.</param>
+    /// <param name="width">The number of seconds per line.</param>
     public static IReadOnlyList<string> Render(IReadOnlyList<TimelineRow> rows, IReadOnlyList<TimelineMark> marks, double full, int width, bool color)
     {
         var lines = new List<string>();
@@ -92,7 +92,7 @@ internal static class Timeline
                 isRed = missed;
             }
 
-            // With nothing to be high, red needs something to be red.
+            // An empty bar cannot show red, so draw the sign for missed writes instead.
             var bar = Bar(At(row.Acked, second), full);
             line.Append(color && missed && bar == None ? Missed : bar);
         }
@@ -100,7 +100,7 @@ internal static class Timeline
         return isRed ? line.Append(Plain).ToString() : line.ToString();
     }
 
-    /// <summary>A write or two that fall into the next second, as at any steady pace, make no difference.</summary>
+    /// <summary>Picks the bar by rounding, so that a write or two that slip into the next second do not change its height.</summary>
     private static char Bar(int acked, double full) =>
         acked == 0 ? None : Levels[Math.Clamp((int)Math.Round(acked * Levels.Length / full) - 1, 0, Levels.Length - 1)];
 
@@ -109,7 +109,7 @@ internal static class Timeline
     private static string Signs(int from, int to, Func<int, char> sign) =>
         new string([.. Enumerable.Range(from, to - from).Select(sign)]).TrimEnd();
 
-    /// <summary>Who goes down is more than who comes back in the same second.</summary>
+    /// <summary>Returns the sign for a second. If one node goes down and another comes back in it, Down wins.</summary>
     private static char SignIn(IReadOnlyList<TimelineMark> marks, int second)
     {
         var sign = None;

@@ -6,20 +6,20 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Members;
 
-/// <summary>Watches a node go, once that is decided: says how far it is whenever that changes.</summary>
-/// <param name="contact">Who is asked.</param>
-/// <param name="node">The id of the one that goes.</param>
+/// <summary>Waits for a node that is leaving or being removed, and prints the progress whenever it changes.</summary>
+/// <param name="contact">The node to poll.</param>
+/// <param name="node">The id of the departing node.</param>
 internal sealed class Departure(AdminClient client, IPEndPoint contact, string node)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>For an answer that waits until the members have agreed.</summary>
+    /// <summary>The timeout for requests that wait until the members have committed a membership change.</summary>
     public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(30);
 
     public static Option<bool> CreateNoWait() => new("--no-wait") { Description = "Do not wait until the other nodes have this node's data; 'coterie status' shows the progress" };
 
-    /// <param name="begun">What is said at once.</param>
-    /// <param name="done">What is said when the node is no member any more.</param>
+    /// <param name="begun">The message to print at the start.</param>
+    /// <param name="done">The message to print once the node has stopped being a member.</param>
     public async Task<int> RunAsync(bool waits, string begun, string done, CancellationToken cancellationToken)
     {
         Console.WriteLine($"{begun}; its data is moving to other nodes");

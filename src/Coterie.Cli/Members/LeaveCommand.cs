@@ -6,7 +6,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Members;
 
-/// <summary><c>coterie leave</c>: the node at the contact gives others what it keeps, and ends. With <c>--cancel</c> it stays after all.</summary>
+/// <summary><c>coterie leave</c>: the contact node hands its data to the others and exits. <c>--cancel</c> cancels the departure.</summary>
 internal static class LeaveCommand
 {
     private const string Gone = "A node that has left stays out; it can rejoin with an empty data directory";
@@ -53,7 +53,7 @@ internal static class LeaveCommand
             waits, "The node is leaving", "The node has left, and its process is exiting. Its data directory can be removed", cancellationToken);
     }
 
-    /// <param name="named">Null: the node at the contact.</param>
+    /// <param name="named">The id or an address of the node, or null for the contact node.</param>
     private static async Task<int> StayAsync(AdminClient client, IPEndPoint contact, string? named, CancellationToken cancellationToken)
     {
         string? id = null;

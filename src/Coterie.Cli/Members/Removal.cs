@@ -2,10 +2,10 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Members;
 
-/// <summary>Nodes are removed for good, and what only they may have is given up: what an operator is asked before that, and told if nothing comes of it.</summary>
+/// <summary>The confirmation prompt and error output of the commands that remove nodes permanently, which may lose data.</summary>
 internal static class Removal
 {
-    /// <returns>Null: it is meant. Else the exit code, and why has been said.</returns>
+    /// <returns>Null if the operator confirmed. Otherwise the exit code, after printing the reason.</returns>
     public static async Task<int?> ConfirmAsync(bool isConfirmed, string question)
     {
         if (isConfirmed)

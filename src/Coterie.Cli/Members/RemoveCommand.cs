@@ -6,7 +6,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Members;
 
-/// <summary><c>coterie remove NODE</c>: a node is dead and will not come back; others make the copies that it had.</summary>
+/// <summary><c>coterie remove NODE</c>: removes a permanently dead node. The other nodes rebuild its replicas.</summary>
 internal static class RemoveCommand
 {
     public static Command Create()

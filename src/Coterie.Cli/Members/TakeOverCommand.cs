@@ -6,7 +6,10 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Members;
 
-/// <summary><c>coterie take-over NODE...</c>: so many voters are gone for good that no node can be removed, or join: the members that remain go on without them.</summary>
+/// <summary>
+/// <c>coterie take-over NODE...</c>: makes the remaining members continue without the named nodes, when so many metadata voters are
+/// permanently lost that no node can join or be removed.
+/// </summary>
 internal static class TakeOverCommand
 {
     public static Command Create()
@@ -34,7 +37,9 @@ internal static class TakeOverCommand
         try
         {
             var asked = await AskAsync(client, contact, new TakeOverRequest(ids), cancellationToken);
-            Console.WriteLine($"The other {status.Nodes.Count - ids.Count} of {status.Nodes.Count} nodes will continue without {string.Join(", ", gone.Select(static node => NamedNode.Describe(node!)))}.");
+            Console.WriteLine(
+                $"The other {status.Nodes.Count - ids.Count} of {status.Nodes.Count} nodes will continue without "
+                    + $"{string.Join(", ", gone.Select(static node => NamedNode.Describe(node!)))}.");
             Console.WriteLine("These nodes will be removed for good: make sure they are off. Data that only they may have will be lost:");
             Console.WriteLine("- writes that no other replica has acknowledged, hints that they kept for other nodes, and schema changes that no other node has received");
             foreach (var table in asked.LostTables)

@@ -4,11 +4,11 @@ using Coterie.Model.Keys;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary>What a cluster says of itself.</summary>
-/// <param name="Datacenters">Nodes of each.</param>
+/// <summary>A cluster's name, version and data centres, read from its system tables.</summary>
+/// <param name="Datacenters">The number of nodes in each data centre.</param>
 internal sealed record ClusterInfo(string Name, string Version, IReadOnlyDictionary<string, int> Datacenters)
 {
-    /// <exception cref="FormatException">Its keys are not where both sides would look for them.</exception>
+    /// <exception cref="FormatException">The cluster does not use Murmur3Partitioner, so its row order would differ.</exception>
     public static async Task<ClusterInfo> ReadAsync(CqlReader reader, CancellationToken cancellationToken)
     {
         var local = SchemaRow.Of(await reader.ExecuteAsync("SELECT cluster_name, data_center, partitioner, release_version FROM system.local", cancellationToken))[0];

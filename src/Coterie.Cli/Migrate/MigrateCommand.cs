@@ -9,7 +9,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary><c>coterie migrate</c>: schema and rows of a running Cassandra into a running Coterie, by CQL alone.</summary>
+/// <summary><c>coterie migrate</c>: copies schema and rows from a running Cassandra cluster to Coterie, using only CQL.</summary>
 internal static class MigrateCommand
 {
     private const int ParallelDefault = 4;
@@ -59,7 +59,7 @@ internal static class MigrateCommand
         return command;
     }
 
-    /// <exception cref="FormatException">Not of the form DATACENTER:COPIES.</exception>
+    /// <exception cref="FormatException">A value is not of the form DATACENTER:COPIES.</exception>
     private static Dictionary<string, int> Factors(IEnumerable<string> texts)
     {
         var factors = new Dictionary<string, int>(StringComparer.Ordinal);
@@ -74,7 +74,7 @@ internal static class MigrateCommand
         return factors;
     }
 
-    /// <exception cref="FormatException">One of the two is missing.</exception>
+    /// <exception cref="FormatException">Only one of the user and the password file was given.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     private static CqlCredentials? Credentials(MigrateSettings settings) => (settings.User, settings.PasswordFile) switch
     {

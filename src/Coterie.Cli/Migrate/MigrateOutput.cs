@@ -5,7 +5,7 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary>What a migration says: the plan, a line of progress that is rewritten on a terminal and repeated elsewhere, and what came of it.</summary>
+/// <summary>Prints a migration's plan, progress and results. On a terminal, the progress line is updated in place.</summary>
 internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProvider time)
 {
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
@@ -19,7 +19,7 @@ internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProv
         }
     }
 
-    /// <param name="done">Ranges that an earlier run has copied, which was ended before it was done.</param>
+    /// <param name="done">The number of token ranges that an interrupted earlier run has already copied.</param>
     public void ShowBegin(int done)
     {
         if (done > 0)
@@ -28,7 +28,7 @@ internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProv
         }
     }
 
-    /// <summary>Shows the tally while something goes on, and once more at its end.</summary>
+    /// <summary>Runs a phase and shows its progress periodically, and once more at the end.</summary>
     public async Task WatchAsync(string what, Tally tally, Retries retries, Func<Task> run)
     {
         var started = time.GetTimestamp();
@@ -93,7 +93,7 @@ internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProv
     {
         if (isTerminal)
         {
-            // Back to the beginning of the line, and what was there is cleared.
+            // Return to the start of the line and clear it.
             writer.Write($"\r\e[K{line}");
         }
         else

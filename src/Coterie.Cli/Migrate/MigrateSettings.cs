@@ -1,12 +1,12 @@
 namespace Coterie.Cli.Migrate;
 
-/// <summary>The command line.</summary>
-/// <param name="User">Who the source is told that asks; null: nobody.</param>
-/// <param name="PasswordFile">The password is its first line, so that no list of processes shows it.</param>
-/// <param name="Keyspaces">Empty: all.</param>
-/// <param name="Replication">Copies by data centre; empty: as it fits.</param>
-/// <param name="RowsPerSecond">Null: as fast as it goes.</param>
-/// <param name="VerifyOnly">Nothing is copied.</param>
+/// <summary>The command-line options of <c>coterie migrate</c>.</summary>
+/// <param name="User">The role to log in to the source with, or null for no login.</param>
+/// <param name="PasswordFile">A file whose first line is the password, which keeps it out of process listings.</param>
+/// <param name="Keyspaces">The keyspaces to copy. Empty means all.</param>
+/// <param name="Replication">The replication factor by data centre. If empty, it is derived from the source.</param>
+/// <param name="RowsPerSecond">The limit on rows read from the source per second, or null for no limit.</param>
+/// <param name="VerifyOnly">True to compare without copying.</param>
 internal sealed record MigrateSettings(
     string From, string? User, string? PasswordFile, string To,
     IReadOnlyList<string> Keyspaces, IReadOnlyDictionary<string, int> Replication, double? RowsPerSecond, int Parallel, string StateFile, bool VerifyOnly);

@@ -7,10 +7,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary>One run: schema, rows, comparison. Whatever it has done already is found again and left as it is, so it may be ended at any time and run any number of times.</summary>
+/// <summary>One migration run: copies schema and rows, then compares. It is idempotent, so it can be interrupted and rerun.</summary>
 internal sealed class Migration(MigrateSettings settings, MigrationLinks links, MigrateOutput output, TimeProvider time) : IAsyncDisposable
 {
-    /// <summary>A table with fewer rows is read at once.</summary>
+    /// <summary>A table with fewer rows is read as a single token range.</summary>
     private const int SmallTableRows = 2_000;
 
     private const int LargeTableRanges = 256;
@@ -18,11 +18,11 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
     private readonly CqlReader _source = new(links.Source, links.Retries);
     private readonly CqlReader _target = new(links.Target, links.Retries);
 
-    /// <returns>Whether both sides have the same rows, as far as they are copied.</returns>
-    /// <exception cref="FormatException">The clusters do not fit together as told.</exception>
+    /// <returns>Whether both clusters have the same rows in all copied tables.</returns>
+    /// <exception cref="FormatException">The options do not fit the two clusters.</exception>
     /// <exception cref="InvalidDataException">The state file cannot be used.</exception>
     /// <exception cref="IOException">A server does not answer.</exception>
-    /// <exception cref="CqlErrorException">A server refuses what every migration needs.</exception>
+    /// <exception cref="CqlErrorException">A server rejects a request that every migration needs.</exception>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         var source = await ClusterInfo.ReadAsync(_source, cancellationToken);
@@ -93,10 +93,10 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
 
     private async Task<bool> CopyAsync(List<TableCopy> tables, MigrationProgress progress, CancellationToken cancellationToken)
     {
-        // What was there before must be known before the first row is written.
+        // Persist which target tables already had rows before the first row is written.
         progress.Save();
 
-        // What a run that was ended has copied comes last: it may have changed since, and is only compared where it has not.
+        // Ranges that an interrupted run has already copied come last. They may have changed since; if not, they are only compared.
         var left = tables.SelectMany(static table => table.Progress.Left.Select(range => (table, range)));
         var done = tables.SelectMany(static table => table.Progress.Done.Select(range => (table, range)));
         List<(TableCopy Table, int Range)> ranges = [.. left, .. done];
@@ -111,7 +111,7 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
                 progress.Finish(table.Progress, range);
             }, cancellationToken));
 
-            // Also if a table was given up: it must not keep the next run from copying what has changed in the others.
+            // Set this even if a table failed, which must not keep the next run from copying the changes of the other tables.
             progress.State.IsComplete = true;
         }
         finally

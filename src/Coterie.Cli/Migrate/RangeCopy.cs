@@ -5,10 +5,11 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary>Makes one range of a table in the target what it is in the source.</summary>
+/// <summary>Brings one token range of a target table up to date with the source.</summary>
 /// <remarks>
-/// A row that only the target has is deleted if an earlier run has copied it, and under the write time of that copy: so the deletion never reaches what an application has written
-/// to the target since. What was copied is told by write times where that is certain, and by <see cref="CopiedRows"/> where it is not.
+/// A row that exists only in the target is deleted if an earlier run copied it. The delete uses the write time of that copy, so it never
+/// covers what an application has written to the target since. Copies are identified by write time where that is reliable, and by
+/// <see cref="CopiedRows"/> otherwise.
 /// </remarks>
 /// <param name="copiedUpTo">See <see cref="MigrationState.CopiedUpTo"/>.</param>
 internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCopy table, long copiedUpTo, Tally tally)

@@ -3,11 +3,11 @@ using Coterie.Model;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary>Does something with every range of every table, several at a time.</summary>
+/// <summary>Runs an action on every token range of every table, several in parallel.</summary>
 internal static class RangeLoop
 {
-    /// <summary>A table that cannot be read or written is given up, and the others go on.</summary>
-    /// <exception cref="IOException">A server does not answer any more.</exception>
+    /// <summary>Runs the action. A table that cannot be read or written is marked as failed, and the others continue.</summary>
+    /// <exception cref="IOException">A server has stopped responding.</exception>
     public static Task RunAsync(
         IEnumerable<(TableCopy Table, int Range)> ranges, int parallel, Tally tally, Func<TableCopy, int, CancellationToken, Task> run, CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(ranges, new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = cancellationToken }, async (one, token) =>

@@ -4,10 +4,10 @@ using Coterie.Cli.Migrate.Rows;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary>Reads one range of a table on both sides, and puts rows of the same key together.</summary>
+/// <summary>Reads one token range of a table from both clusters, and pairs the rows by key.</summary>
 internal static class RangeReader
 {
-    /// <summary>Rows that are asked for at once at a given rate: short enough pauses, and few of them.</summary>
+    /// <summary>The number of rows per call to the rate limiter, chosen so that pauses are both short and few.</summary>
     private const int RateStep = 50;
 
     public static async IAsyncEnumerable<(StoredRow? Source, StoredRow? Target)> ReadAsync(

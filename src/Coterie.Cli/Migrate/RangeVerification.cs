@@ -3,7 +3,7 @@ using Coterie.Cli.Migrate.Rows;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary>Compares the rows of one range on both sides, value by value.</summary>
+/// <summary>Compares the rows of one token range in both clusters, value by value.</summary>
 internal static class RangeVerification
 {
     public static async Task RunAsync(MigrationLinks links, TableCopy table, int range, Tally tally, CancellationToken cancellationToken)

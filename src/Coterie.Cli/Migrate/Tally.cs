@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Coterie.Cli.Migrate;
 
-/// <summary>What has been done and found, counted by all ranges that are under way. Examples are kept up to a limit.</summary>
+/// <summary>Thread-safe counters of a copy or verification pass, with a limited number of example differences.</summary>
 internal sealed class Tally(int rangesTotal)
 {
     public const int ExamplesMax = 20;
@@ -23,12 +23,12 @@ internal sealed class Tally(int rangesTotal)
 
     public long TargetRows => Interlocked.Read(ref _targetRows);
 
-    /// <summary>Rows that were written, new ones and others.</summary>
+    /// <summary>Rows that were inserted or updated.</summary>
     public long Changed => Interlocked.Read(ref _changed);
 
     public long Deleted => Interlocked.Read(ref _deleted);
 
-    /// <summary>Rows that are not alike, or that the target has refused.</summary>
+    /// <summary>Rows that differ between the clusters, or that the target rejected.</summary>
     public long Different => Interlocked.Read(ref _different);
 
     public IReadOnlyCollection<string> Examples => _examples;

@@ -6,7 +6,7 @@ using Coterie.Quorum.Reports;
 
 namespace Coterie.Cli.Quorum;
 
-/// <summary><c>coterie quorum</c>: what N, R and W promise, what they survive and what they cost, worked out. It asks no cluster.</summary>
+/// <summary><c>coterie quorum</c>: calculates the guarantees, fault tolerance and cost of N, R and W. It needs no cluster.</summary>
 internal static class QuorumCommand
 {
     private const int TrialsMax = 10_000_000;
@@ -27,8 +27,8 @@ internal static class QuorumCommand
         return command;
     }
 
-    /// <summary>The command without its command line.</summary>
-    /// <param name="words">Null in place of each that was said twice, with what to say of it.</param>
+    /// <summary>Runs the command with already parsed options.</summary>
+    /// <param name="words">The options as text, or null and an error message if two options set the same thing.</param>
     internal static int Run((QuorumWords? Words, string? Problem) words, int trials, ulong seed, bool json, TextWriter output, TextWriter error)
     {
         IReadOnlyList<string> problems = [];

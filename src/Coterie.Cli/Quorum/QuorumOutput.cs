@@ -7,7 +7,7 @@ using Spectre.Console;
 
 namespace Coterie.Cli.Quorum;
 
-/// <summary>For people: the verdict and why, then what it survives, how available it is, and how fast and how stale.</summary>
+/// <summary>Prints a quorum report as text: the verdict and its reason, fault tolerance, availability, latency and staleness.</summary>
 internal static class QuorumOutput
 {
     private static readonly Style Strong = new(foreground: Color.Green, decoration: Decoration.Bold);
@@ -63,7 +63,9 @@ internal static class QuorumOutput
         if (report.Dead.Replicas.Count > 0)
         {
             console.Write(new Text($"with {string.Join(", ", report.Dead.Replicas)} dead: reads {Works(report.Dead.ReadsWork)}, writes {Works(report.Dead.WritesWork)}, "
-                + (report.Dead.DataMayBeLost ? $"and if {(report.Dead.Replicas.Count == 1 ? "it never comes" : "they never come")} back, an acknowledged write may be lost\n" : "and no acknowledged write is lost\n")));
+                + (report.Dead.DataMayBeLost
+                    ? $"and if {(report.Dead.Replicas.Count == 1 ? "it never comes" : "they never come")} back, an acknowledged write may be lost\n"
+                    : "and no acknowledged write is lost\n")));
         }
     }
 
@@ -99,7 +101,7 @@ internal static class QuorumOutput
             $"a write is seen at once by {AtOnce(report.Promise, delays.SeenAtOnce)}{(later.Count > 0 ? ", by " : "")}{string.Join(", by ", later)} ({delays.Model}, {delays.Trials} trials)\n")));
     }
 
-    /// <summary>Where nothing is promised, that every read tried has seen its write is luck.</summary>
+    /// <summary>Describes the share of reads that see a write at once. Without a guarantee, 100 % holds only for the simulation.</summary>
     private static string AtOnce(QuorumPromise promise, double seen) =>
         seen < 1 ? $"{Percentages.Of(seen)} of reads" : promise == QuorumPromise.Strong ? "every read" : "every read that was simulated";
 

@@ -5,8 +5,8 @@ using Coterie.Host.Admin;
 namespace Coterie.Cli.Repair;
 
 /// <summary>
-/// Asks every node to compare what it drives: of each pair of replicas that is the one with the lesser id. One node after the other: two that
-/// knew of a third one's missing row at once would both send it.
+/// Runs repair on every node. Each pair of replicas is compared by the one with the lower id. The nodes run one at a time: otherwise two
+/// could find the same row missing on a third, and both send it.
 /// </summary>
 internal sealed class ClusterRepair(AdminClient client, IPEndPoint contact, IReadOnlyList<PeerReport> nodes, RepairRequest request)
 {
@@ -14,11 +14,11 @@ internal sealed class ClusterRepair(AdminClient client, IPEndPoint contact, IRea
     private readonly List<PairResult> _peers = [];
     private readonly List<UnreachableNode> _unreachable = [];
 
-    /// <summary>The node that compares now, and the nodes that were not asked yet.</summary>
+    /// <summary>The node that is currently repairing, and the nodes that have not started yet.</summary>
     public (PeerReport? Current, IReadOnlyList<PeerReport> Waiting) State { get; private set; } = (null, nodes);
 
-    /// <param name="progress">Told of each node, and of how far its run is; without a run, that it could not be asked.</param>
-    /// <param name="cancellationToken">Ends the watching, not the run.</param>
+    /// <param name="progress">Called with each node and its progress, or with null progress if the node is unreachable.</param>
+    /// <param name="cancellationToken">Stops the polling, but not the repair that is running on a node.</param>
     public async Task<RepairReport> RunAsync(Action<PeerReport, RepairProgress?> progress, CancellationToken cancellationToken)
     {
         var started = Stopwatch.GetTimestamp();

@@ -6,8 +6,8 @@ using Coterie.Host.Start;
 namespace Coterie.Cli.Repair;
 
 /// <summary>
-/// <c>coterie repair --accept-loss NODE</c>: tells every node that one is gone for good. Nobody is told before all that answer have been asked whether they
-/// see it alive: half of the cluster must not give up what the other half can still have.
+/// <c>coterie repair --accept-loss NODE</c>: notifies every node that NODE is permanently lost. It first checks that no reachable node sees
+/// NODE alive: one half of the cluster must not give up data that the other half can still fetch.
 /// </summary>
 internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
 {
@@ -36,8 +36,8 @@ internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
         return complete ? ExitCodes.Success : ExitCodes.Failure;
     }
 
-    /// <summary>Who knows better than that the node is gone; null: nobody does.</summary>
-    /// <param name="nodes">Who is asked.</param>
+    /// <summary>Returns evidence that the node is still alive, as a message, or null if there is none.</summary>
+    /// <param name="nodes">The nodes to ask.</param>
     private async Task<string?> AliveAccordingToAsync(PeerReport gone, IReadOnlyList<PeerReport> nodes, CancellationToken cancellationToken)
     {
         foreach (var node in nodes)
@@ -57,7 +57,7 @@ internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
             }
             catch (IOException)
             {
-                // Who does not answer has no opinion.
+                // Skip a node that does not respond.
             }
         }
 

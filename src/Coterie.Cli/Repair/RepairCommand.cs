@@ -6,7 +6,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Repair;
 
-/// <summary><c>coterie repair</c>: compares replicas now, rather than when it is their turn, and says what was found.</summary>
+/// <summary><c>coterie repair</c>: compares replicas immediately, without waiting for scheduled repair, and reports the result.</summary>
 internal static class RepairCommand
 {
     public static Command Create()

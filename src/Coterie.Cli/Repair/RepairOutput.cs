@@ -7,7 +7,7 @@ using Spectre.Console;
 
 namespace Coterie.Cli.Repair;
 
-/// <summary>Shows a repair: a bar for each node while it goes on, on a terminal; then the figures, as JSON or for people.</summary>
+/// <summary>Shows a repair: a progress bar per node on a terminal, then the totals as JSON or as text.</summary>
 internal sealed class RepairOutput(bool json)
 {
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
@@ -86,7 +86,7 @@ internal sealed class RepairOutput(bool json)
             return;
         }
 
-        // Nothing to drive is all of it.
+        // A node with no ranges to compare still shows a full bar when it is done.
         bar.MaxValue = Math.Max(1, progress.Parts);
         bar.Value = progress.Done ? bar.MaxValue : progress.PartsDone;
         bar.Description = Markup.Escape(string.Create(

@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Cli.Repair;
 
-/// <summary>What <c>repair --json</c> prints: sums, then each pair of replicas and table.</summary>
-/// <param name="DryRun">Only compared.</param>
-/// <param name="Complete">Every pair was compared.</param>
-/// <param name="Unreachable">Nodes that could not be asked, and why: what they drive was not compared.</param>
+/// <summary>The report that <c>repair --json</c> prints: totals, then one result per table and pair of replicas.</summary>
+/// <param name="DryRun">True if replicas were only compared, and no rows were sent.</param>
+/// <param name="Complete">True if every pair of replicas was compared.</param>
+/// <param name="Unreachable">The nodes that could not be reached, and why. The comparisons that they would run were skipped.</param>
 internal sealed record RepairReport(
     bool DryRun,
     bool Complete,
@@ -31,9 +31,9 @@ internal sealed record RepairReport(
         unreachable);
 }
 
-/// <param name="Node">CQL address of the node that drove the comparison.</param>
-/// <param name="Peer">CQL address of the other.</param>
-/// <param name="Failure">Null: all of it was compared.</param>
+/// <param name="Node">The CQL address of the node that ran the comparison.</param>
+/// <param name="Peer">The CQL address of the other replica.</param>
+/// <param name="Failure">Why the comparison is incomplete, or null if it completed.</param>
 internal sealed record PairResult(
     string Keyspace,
     string Table,

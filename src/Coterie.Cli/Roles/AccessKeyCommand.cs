@@ -7,12 +7,17 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Roles;
 
-/// <summary><c>coterie access-key</c>: the keys that sign requests of DynamoDB's API, and the file that seals their secrets.</summary>
+/// <summary>
+/// <c>coterie access-key</c>: manages the keys that sign DynamoDB API requests, and the file that encrypts their secrets.
+/// </summary>
 internal static class AccessKeyCommand
 {
     public static Command Create() => new("access-key", "Create, list and revoke the keys that sign requests of DynamoDB's API")
     {
-        Asking("create", "Create a key for a role and show its secret, this once", new Argument<string?>("ROLE") { Description = "The role whose permissions it has", Arity = ArgumentArity.ExactlyOne }, CreateAsync),
+        Asking(
+            "create", "Create a key for a role and show its secret, this once",
+            new Argument<string?>("ROLE") { Description = "The role whose permissions it has", Arity = ArgumentArity.ExactlyOne },
+            CreateAsync),
         Asking("list", "List keys, without their secrets", new Argument<string?>("ROLE") { Description = "Only this role's keys", Arity = ArgumentArity.ZeroOrOne }, ListAsync),
         Asking("revoke", "Revoke a key for good", new Argument<string?>("ID") { Description = "The key's id", Arity = ArgumentArity.ExactlyOne }, RevokeAsync),
         CreateKeyFile(),
@@ -71,7 +76,7 @@ internal static class AccessKeyCommand
         }
     }
 
-    /// <summary>Only the two variables go to the output, so that it can be sent to a file of them.</summary>
+    /// <summary>Creates a key. Only the two environment variables go to standard output, so it can be redirected to an env file.</summary>
     private static async Task CreateAsync(AccessKeyDesk desk, string? role)
     {
         var key = await desk.CreateAsync(role!);
@@ -90,7 +95,9 @@ internal static class AccessKeyCommand
 
         foreach (var key in keys)
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{key.Id}  {key.CreatedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC  {key.Role}{(key.Problem is null ? "" : $"  ({key.Problem})")}"));
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{key.Id}  {key.CreatedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC  {key.Role}{(key.Problem is null ? "" : $"  ({key.Problem})")}"));
         }
     }
 

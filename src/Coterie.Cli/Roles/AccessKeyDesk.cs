@@ -6,21 +6,21 @@ using Coterie.Host.Admin.AccessKeys;
 
 namespace Coterie.Cli.Roles;
 
-/// <summary>Asks one node about access keys. Every method throws an <see cref="IOException"/> if the node refuses or does not answer.</summary>
-/// <param name="secret">Of the node's data directory; null: the client logs in.</param>
+/// <summary>A client for one node's access-key endpoints. Requests throw <see cref="IOException"/> if refused or unanswered.</summary>
+/// <param name="secret">The operator secret from the node's data directory, or null if the client logs in instead.</param>
 internal sealed class AccessKeyDesk(AdminClient client, IPEndPoint admin, string? secret, CancellationToken cancellationToken)
 {
-    /// <summary>Longer than a node takes to change the metadata and to give up on the nodes that do not answer.</summary>
+    /// <summary>The request timeout. Longer than a node needs to change the metadata and to time out on unresponsive peers.</summary>
     public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>That of the node that runs in this data directory.</summary>
+    /// <summary>Creates a client for the node that runs in the given data directory.</summary>
     public static AccessKeyDesk Of(string dataDirectory, AdminClient client, CancellationToken cancellationToken)
     {
         var node = OperatorFile.Read(dataDirectory);
         return new AccessKeyDesk(client, IPEndPoint.Parse(node.Admin), node.Secret, cancellationToken);
     }
 
-    /// <summary>What SDKs read from their environment.</summary>
+    /// <summary>Formats a key as the environment variables that AWS SDKs read.</summary>
     public static string[] Variables(CreatedAccessKey key) => [$"AWS_ACCESS_KEY_ID={key.Id}", $"AWS_SECRET_ACCESS_KEY={key.Secret}"];
 
     public Task<CreatedAccessKey> CreateAsync(string role) => PostAsync(AccessKeyPaths.Create, new AccessKeyRequest(role), AccessKeyJson.Default.CreatedAccessKey);

@@ -2,12 +2,12 @@ using System.Text;
 
 namespace Coterie.Cli.Roles;
 
-/// <summary>A password, from where no list of processes shows it: a file, a pipe, or the keyboard, without an echo.</summary>
+/// <summary>Reads a password from a file, a pipe or the keyboard (without echo), so that no process listing shows it.</summary>
 internal static class PasswordInput
 {
-    /// <param name="file">Null: it is asked for.</param>
-    /// <param name="isNew">It is asked for twice, since nobody sees what is typed.</param>
-    /// <exception cref="IOException">There is none.</exception>
+    /// <param name="file">The file to read, or null to read standard input.</param>
+    /// <param name="isNew">True to prompt twice, since typing errors are invisible.</param>
+    /// <exception cref="IOException">No password was given, or the two entries differ.</exception>
     public static string Read(string? file, bool isNew)
     {
         if (file is not null)

@@ -6,7 +6,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Roles;
 
-/// <summary><c>coterie role</c>: makes the first role of a cluster, and sets a lost password anew, on the machine of a node. Everything else is CQL's.</summary>
+/// <summary><c>coterie role</c>: creates the first role or resets a lost password, on a node's machine. All else is done in CQL.</summary>
 internal static class RoleCommand
 {
     public static Command Create() => new("role", "Create a cluster's first role or reset a lost password; run it on a node's machine")
@@ -18,7 +18,12 @@ internal static class RoleCommand
     private static Command CreateOne(string verb, string description, bool isNew)
     {
         var name = new Argument<string>("NAME") { Description = "The role's name" };
-        var data = new Option<string>("--data") { Description = "The data directory of a node running on this machine", HelpName = "DIR", DefaultValueFactory = _ => Path.Combine(".coterie", "dev", "node1") };
+        var data = new Option<string>("--data")
+        {
+            Description = "The data directory of a node running on this machine",
+            HelpName = "DIR",
+            DefaultValueFactory = _ => Path.Combine(".coterie", "dev", "node1"),
+        };
         var file = new Option<string?>("--password-file") { Description = "Read the password from the first line of this file instead of prompting for it", HelpName = "FILE" };
         var superuser = new Option<bool>("--superuser") { Description = "Allow the role to do everything" };
         var command = new Command(verb, description) { name, data, file, superuser };

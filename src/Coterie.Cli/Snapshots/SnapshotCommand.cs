@@ -7,10 +7,10 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Snapshots;
 
-/// <summary><c>coterie snapshot</c>: keeps what each node has stored, as it is now, so that a whole cluster can go back to it.</summary>
+/// <summary><c>coterie snapshot</c>: takes a snapshot of every node's data, so that the whole cluster can be rolled back to it.</summary>
 internal static class SnapshotCommand
 {
-    // What is in memory is written out first.
+    // Long, because a node first flushes its in-memory data to disk.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     public static Command Create()
@@ -41,7 +41,7 @@ internal static class SnapshotCommand
         return command;
     }
 
-    /// <summary>What a snapshot or a backup is called that was given no name: in order of time.</summary>
+    /// <summary>Returns the default name of a snapshot or backup: the current UTC time, so that names sort chronologically.</summary>
     public static string NameOfNow() => TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, string? named, SnapshotTask task, bool json, CancellationToken cancellationToken)
@@ -59,7 +59,7 @@ internal static class SnapshotCommand
             nodes = [only];
         }
 
-        // All at once: the closer in time they are, the less is on some replicas only when a cluster goes back to them.
+        // Ask all nodes at once: the closer in time the snapshots are, the fewer writes are on only some replicas after a rollback.
         var before = await EpochsAsync(client, contact, nodes, cancellationToken);
         var answers = await Task.WhenAll(nodes.Select(node => task.AskAsync(client, contact, node, cancellationToken)));
         SnapshotOutput.Show(task, answers, json);
@@ -68,7 +68,7 @@ internal static class SnapshotCommand
             return ExitCodes.Failure;
         }
 
-        // Nodes that go back to different epochs may decide the next one anew, each for itself: two schemas in one cluster.
+        // Nodes restored to different epochs could each decide the next epoch differently, leaving the cluster with two schemas.
         if (task.IsTake && before.Concat(await EpochsAsync(client, contact, nodes, cancellationToken)).Distinct().Count() > 1)
         {
             await Console.Error.WriteLineAsync($"coterie: the schema changed during the snapshot, so it must not be restored: run coterie snapshot --clear {task.Name}, and take another");
@@ -87,7 +87,7 @@ internal static class SnapshotCommand
             }
             catch (IOException)
             {
-                // It is named by what it was asked for.
+                // An unreachable node is reported by the snapshot request itself.
                 return -1;
             }
         }));

@@ -6,7 +6,7 @@ using Coterie.Host.Configuration;
 
 namespace Coterie.Cli.Snapshots;
 
-/// <summary>Shows what the nodes have answered, as JSON or for people.</summary>
+/// <summary>Prints the nodes' responses to a snapshot request, as JSON or as text.</summary>
 internal static class SnapshotOutput
 {
     private static readonly (string Name, bool RightAligned)[] Columns = [("node", false), ("snapshot", false), ("taken", false), ("size", true), ("held", true)];

@@ -4,9 +4,9 @@ using Coterie.Host.Admin.Snapshots;
 
 namespace Coterie.Cli.Snapshots;
 
-/// <summary>What each node is asked about its snapshots.</summary>
-/// <param name="Path">Of its admin address.</param>
-/// <param name="Name">Of the snapshot; null: all of them are asked for.</param>
+/// <summary>The snapshot request to send to each node: take, clear or list.</summary>
+/// <param name="Path">The URL path in the node's admin API.</param>
+/// <param name="Name">The snapshot's name, or null to list all snapshots.</param>
 internal sealed record SnapshotTask(string Path, string? Name)
 {
     private const string TakePath = "/snapshot";
@@ -43,8 +43,8 @@ internal sealed record SnapshotTask(string Path, string? Name)
     }
 }
 
-/// <summary>What a node has answered.</summary>
-/// <param name="Node">CQL address.</param>
-/// <param name="Problem">Why not; null: it has done what it was asked.</param>
-/// <param name="Snapshots">The one that was taken, or all.</param>
+/// <summary>One node's response to a snapshot request.</summary>
+/// <param name="Node">The node's CQL address.</param>
+/// <param name="Problem">The error message, or null on success.</param>
+/// <param name="Snapshots">The snapshot that was taken, or all snapshots of the node.</param>
 internal sealed record NodeSnapshots(string Node, string? Problem, IReadOnlyList<SnapshotReport> Snapshots);

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cli.Start;
 
-/// <summary><c>coterie start</c>: one node in the foreground, the way a service runs it.</summary>
+/// <summary><c>coterie start</c>: runs one node in the foreground, as a service manager would.</summary>
 internal static class StartCommand
 {
     public static Command Create()
@@ -20,7 +20,7 @@ internal static class StartCommand
         return command;
     }
 
-    /// <summary><c>coterie replace NODE</c>: the same, for a node that takes the place of one that is dead.</summary>
+    /// <summary><c>coterie replace NODE</c>: like <c>start</c>, for a new node that replaces a dead one.</summary>
     public static Command CreateReplace()
     {
         var replaced = new Argument<string>("NODE") { Description = "The id of the dead node, or one of its addresses" };
@@ -37,7 +37,7 @@ internal static class StartCommand
         return command;
     }
 
-    /// <summary><c>coterie check-config</c>: whether a node would start with it.</summary>
+    /// <summary><c>coterie check-config</c>: checks whether a node would start with a configuration.</summary>
     public static Command CreateCheck()
     {
         var config = new Argument<string>("FILE") { Description = "A JSON file, as for 'coterie start --config'" };
@@ -56,7 +56,7 @@ internal static class StartCommand
         return command;
     }
 
-    /// <param name="replaced">Names the node whose place this one takes; null: none.</param>
+    /// <param name="replaced">Returns the id or address of the node to replace, or null if there is none.</param>
     private static Command Create(string name, string description, Func<ParseResult, string?> replaced)
     {
         var config = new Option<string?>("--config") { Description = "A JSON file", HelpName = "FILE" };

@@ -8,7 +8,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>What commands that ask a node about itself have in common: where it is, what is shown there, and how it is told that nobody answers.</summary>
+/// <summary>Shared by the commands that use a node's admin API: the address, login and TLS options, and error reporting.</summary>
 internal sealed class AdminContact
 {
     private readonly ServerOptions _shown = new();
@@ -20,7 +20,7 @@ internal sealed class AdminContact
         DefaultValueFactory = _ => "127.0.0.1",
     };
 
-    /// <param name="alias">What else the address may be called.</param>
+    /// <param name="alias">An alternative name for the <c>--contact</c> option.</param>
     public void AddTo(Command command, string? alias = null)
     {
         if (alias is not null)
@@ -36,8 +36,8 @@ internal sealed class AdminContact
     /// <summary>Whether the command line names a node or a role.</summary>
     public bool IsGiven(CommandResult result) => result.GetResult(Contact) is { Implicit: false } || _shown.HasUser(result);
 
-    /// <param name="run">Asks it.</param>
-    /// <param name="patience">For one answer; null: what is enough for a report.</param>
+    /// <param name="run">The body of the command, given the client and the node's admin address.</param>
+    /// <param name="patience">The timeout for each request, or null for the default, which is enough for a report.</param>
     public async Task<int> RunAsync(ParseResult result, Func<AdminClient, IPEndPoint, Task<int>> run, CancellationToken cancellationToken, TimeSpan? patience = null)
     {
         try
@@ -47,7 +47,7 @@ internal sealed class AdminContact
             var admin = await Cql.Contact.ResolveAsync(result.GetValue(Contact)!, DevPlan.AdminPort, cancellationToken);
             if (login is not null && trust is null)
             {
-                // A node that speaks TLS there does not answer this: better known before the password has gone out for everybody to read.
+                // Probe without credentials first. A node that requires TLS fails this request before the password is sent in clear text.
                 using var stranger = new AdminClient();
                 await stranger.GetTextAsync(admin, "/healthz", cancellationToken);
             }

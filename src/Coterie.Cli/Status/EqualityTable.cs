@@ -3,11 +3,11 @@ using Coterie.Host.Configuration;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>For people: one row for each table, then one line for each comparison that failed.</summary>
+/// <summary>Prints when each table's replicas were last known to be equal, then one line per failed comparison.</summary>
 internal static class EqualityTable
 {
-    /// <param name="tables">As the nodes that answered know them.</param>
-    /// <param name="silent">Nodes that did not: what they compare is not known.</param>
+    /// <param name="tables">The repair state of each table, according to the nodes that responded.</param>
+    /// <param name="silent">The nodes that did not respond. The pairs that they compare are not counted.</param>
     public static void Show(IReadOnlyList<TableEquality> tables, IReadOnlyList<string> silent)
     {
         if (tables.Count == 0)

@@ -3,7 +3,7 @@ using Coterie.Cli.Cql;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>For people: one row for each group of a leader-based keyspace.</summary>
+/// <summary>Prints one row for each Raft group of the leader-based keyspaces.</summary>
 internal static class GroupTable
 {
     public static void Show(IReadOnlyList<GroupView> groups)

@@ -2,12 +2,12 @@ using Coterie.Host.Admin;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>A group of replicas that elect a leader, put together from what its members say of themselves.</summary>
-/// <param name="Members">CQL addresses, in order of the nodes' ids.</param>
-/// <param name="Leader">CQL address of the member that leads in the latest term that anyone has heard of; null: none says so.</param>
-/// <param name="Term">The latest that a member is in.</param>
-/// <param name="Committed">The furthest that a member knows.</param>
-/// <param name="Applied">What each member has applied, in the order of <paramref name="Members"/>; null: it does not answer.</param>
+/// <summary>The state of a Raft group, combined from the status reports of its members.</summary>
+/// <param name="Members">The members' CQL addresses, in order of node id.</param>
+/// <param name="Leader">The CQL address of the leader in the highest known term, or null if no member claims to lead in it.</param>
+/// <param name="Term">The highest term of any member.</param>
+/// <param name="Committed">The highest commit index of any member.</param>
+/// <param name="Applied">Each member's applied index, in the order of <paramref name="Members"/>; null if it does not respond.</param>
 internal sealed record GroupView(string Id, IReadOnlyList<string> Members, string? Leader, long Term, long Committed, IReadOnlyList<long?> Applied)
 {
     public static IReadOnlyList<GroupView> Of(IReadOnlyList<NodeView> views)

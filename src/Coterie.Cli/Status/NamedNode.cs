@@ -4,15 +4,15 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>A node as an operator names it.</summary>
+/// <summary>Looks up the node that an operator names by id or address.</summary>
 internal static class NamedNode
 {
-    /// <summary>Null: none, or several.</summary>
+    /// <summary>Returns null if no node matches, or more than one does.</summary>
     public static PeerReport? Find(IReadOnlyList<PeerReport> nodes, string named) =>
         NodeNames.Find(nodes, named, static node => node.Id, static node => new[] { node.CqlAddress, node.PeerAddress, node.AdminAddress }.Select(IPEndPoint.Parse));
 
     public static string Describe(PeerReport node) => $"{node.CqlAddress} ({node.Id})";
 
-    /// <summary>What is said when there is none of this name.</summary>
+    /// <summary>Builds the error message for a name that matches no node.</summary>
     public static string Unknown(IReadOnlyList<PeerReport> nodes, string named) => $"the cluster has no node {named}; its nodes are {string.Join(", ", nodes.Select(Describe))}";
 }

@@ -11,7 +11,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Status;
 
-/// <summary><c>coterie status</c>: the nodes, as each of them sees the others.</summary>
+/// <summary><c>coterie status</c>: shows the nodes of the cluster, and how each of them sees the others.</summary>
 internal static class StatusCommand
 {
     public static Command Create()
@@ -67,7 +67,7 @@ internal static class StatusCommand
         var rows = new List<string[]>();
         foreach (var (node, report) in views)
         {
-            // One letter for each node, in the order of the rows: what it thinks of this one.
+            // One letter per node, in row order, for whether that node sees this one as up.
             var seen = string.Concat(views.Select(view => Opinion(view.Report, node.Id)));
             rows.Add(
             [
@@ -107,7 +107,9 @@ internal static class StatusCommand
 
         foreach (var (node, report) in views.Where(static view => view.Report?.Incomplete > 0))
         {
-            Console.WriteLine($"{node.CqlAddress} has not recovered all the data it lost, and refuses reads of {report!.Incomplete} tables and groups of replicas: do not remove any other node's data until it has");
+            Console.WriteLine(
+                $"{node.CqlAddress} has not recovered all the data it lost, and refuses reads of {report!.Incomplete} tables "
+                    + "and groups of replicas: do not remove any other node's data until it has");
         }
 
         foreach (var (node, report) in views.Where(static view => view.Report?.Disk is not null))
@@ -129,7 +131,10 @@ internal static class StatusCommand
 
         foreach (var (node, report) in views.Where(static view => view.Report?.CertificateEnds - DateTimeOffset.UtcNow < TlsOptions.WarnsBefore))
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{node.CqlAddress} has a certificate that expires on {report!.CertificateEnds:yyyy-MM-dd} (its own or an issuer's): connections to it will fail after that"));
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{node.CqlAddress} has a certificate that expires on {report!.CertificateEnds:yyyy-MM-dd} "
+                    + $"(its own or an issuer's): connections to it will fail after that"));
         }
 
         foreach (var line in views.SelectMany(view => Hints(view.Node, view.Report)))
@@ -153,21 +158,23 @@ internal static class StatusCommand
         where peer.Hints is { Count: > 0 }
         select string.Create(
             CultureInfo.InvariantCulture,
-            $"{node.CqlAddress} keeps {peer.Hints!.Count} {(peer.Hints.Count == 1 ? "write" : "writes")} that {peer.CqlAddress} missed: {ByteSize.Describe(peer.Hints.Bytes)}, the oldest {Duration.Describe(TimeSpan.FromSeconds(peer.Hints.OldestSeconds))} old");
+            $"{node.CqlAddress} keeps {peer.Hints!.Count} {(peer.Hints.Count == 1 ? "write" : "writes")} that {peer.CqlAddress} missed: "
+                + $"{ByteSize.Describe(peer.Hints.Bytes)}, "
+                + $"the oldest {Duration.Describe(TimeSpan.FromSeconds(peer.Hints.OldestSeconds))} old");
 
     private static char Opinion(StatusReport? report, string node) =>
         report?.Nodes.FirstOrDefault(peer => peer.Id == node) is { } peer ? (peer.Up ? 'U' : 'D') : '?';
 }
 
-/// <summary>What <c>coterie status --json</c> prints.</summary>
+/// <summary>The report that <c>coterie status --json</c> prints.</summary>
 internal sealed record ClusterStatus(
     string Cluster, string ClusterId, IReadOnlyList<NodeView> Nodes, IReadOnlyList<TableEquality> Tables, IReadOnlyList<GroupView> Groups);
 
-/// <summary>A node, and what it says itself: null if it does not answer.</summary>
+/// <summary>A node and its own status report, which is null if the node does not respond.</summary>
 internal sealed record NodeView(PeerReport Node, StatusReport? Report)
 {
-    /// <summary>Of every node that the first one knows.</summary>
-    /// <param name="first">What the node at the contact has said.</param>
+    /// <summary>Fetches the status of every node that the contact node knows.</summary>
+    /// <param name="first">The contact node's status report.</param>
     public static Task<NodeView[]> AllAsync(AdminClient client, IPEndPoint contact, StatusReport first, CancellationToken cancellationToken) =>
         Task.WhenAll(first.Nodes.Select(async node =>
         {

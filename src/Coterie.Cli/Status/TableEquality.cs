@@ -2,10 +2,15 @@ using Coterie.Host.Admin;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>How long ago every range of a table was last known to be equal on all of its replicas, put together from what each node knows of the pairs that it drives.</summary>
-/// <param name="SecondsSinceEqual">The longest of all pairs; null: of some pair it is not known since the node that compares it started.</param>
-/// <param name="Pairs">That the nodes that answered compare; none: there is one copy of each row.</param>
-/// <param name="PairsNeverEqual">Of these, those not known to have been equal.</param>
+/// <summary>
+/// How long ago all ranges of a table were last known to be equal on all replicas. It combines the nodes' reports on the pairs of replicas
+/// that they compare.
+/// </summary>
+/// <param name="SecondsSinceEqual">
+/// The maximum over all pairs. Null if some pair has not been found equal since its comparing node started.
+/// </param>
+/// <param name="Pairs">How many pairs of replicas the responding nodes compare. Zero if each row has only one replica.</param>
+/// <param name="PairsNeverEqual">How many of those pairs are not known to have been equal.</param>
 /// <param name="Failures">Pairs whose last comparison failed.</param>
 internal sealed record TableEquality(
     string Keyspace, string Table, double? SecondsSinceEqual, int Pairs, int PairsNeverEqual, IReadOnlyList<PairFailure> Failures)
@@ -28,6 +33,6 @@ internal sealed record TableEquality(
     }
 }
 
-/// <param name="Node">CQL address of the node that drives the comparison.</param>
-/// <param name="Peer">CQL address of the other.</param>
+/// <param name="Node">The CQL address of the node that runs the comparison.</param>
+/// <param name="Peer">The CQL address of the other replica.</param>
 internal sealed record PairFailure(string Node, string Peer, string Reason);

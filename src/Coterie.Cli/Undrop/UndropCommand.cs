@@ -10,10 +10,10 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Undrop;
 
-/// <summary><c>coterie undrop</c>: lists what was dropped or truncated, and brings it back.</summary>
+/// <summary><c>coterie undrop</c>: lists dropped or truncated tables and keyspaces, and restores them.</summary>
 internal static class UndropCommand
 {
-    /// <summary>For an answer that waits until the members have agreed.</summary>
+    /// <summary>The timeout for requests that wait until the members have committed a metadata change.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     public static Command Create()
@@ -41,7 +41,9 @@ internal static class UndropCommand
         });
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
-            (client, admin) => result.GetValue(name) is { } named ? UndropAsync(client, admin, new UndropRequest(named, result.GetValue(to), result.GetValue(forget)), cancellationToken) : ListAsync(client, admin, cancellationToken),
+            (client, admin) => result.GetValue(name) is { } named
+                ? UndropAsync(client, admin, new UndropRequest(named, result.GetValue(to), result.GetValue(forget)), cancellationToken)
+                : ListAsync(client, admin, cancellationToken),
             cancellationToken,
             Patience));
         return command;

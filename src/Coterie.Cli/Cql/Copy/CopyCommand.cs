@@ -5,13 +5,13 @@ using Coterie.Tools.Copy;
 
 namespace Coterie.Cli.Cql.Copy;
 
-/// <summary>Runs COPY, and says on the standard error how far it is: the standard output may be where the rows go.</summary>
+/// <summary>Runs COPY. Progress goes to standard error, because the rows may go to standard output.</summary>
 internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, string keyspaceInUse)
 {
-    /// <returns>False: rows were refused, or it did not come to its end.</returns>
-    /// <exception cref="FormatException">The statement makes no sense, or the file and the table do not go together.</exception>
-    /// <exception cref="CqlErrorException">The server refused.</exception>
-    /// <exception cref="IOException">The file cannot be read or written, or nobody answers.</exception>
+    /// <returns>False if rows were rejected or the copy did not finish.</returns>
+    /// <exception cref="FormatException">The statement is invalid, or the file does not match the table.</exception>
+    /// <exception cref="CqlErrorException">The server rejected a request.</exception>
+    /// <exception cref="IOException">The file cannot be read or written, or the server does not respond.</exception>
     public async Task<bool> RunAsync(string text, CancellationToken cancellationToken)
     {
         var statement = CopyStatement.Parse(text);
@@ -38,7 +38,10 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
 
         if (result.Refused > 0)
         {
-            await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{result.Refused:N0} row{(result.Refused == 1 ? " was" : "s were")} refused: {result.RefusedPath} lists them with the reasons. Correct them, then load that file with COPY FROM."));
+            await Console.Error.WriteLineAsync(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{result.Refused:N0} row{(result.Refused == 1 ? " was" : "s were")} refused: {result.RefusedPath} lists them "
+                    + $"with the reasons. Correct them, then load that file with COPY FROM."));
         }
 
         return result is { Refused: 0, Failure: null };
@@ -63,7 +66,8 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
         {
             await Console.Error.WriteLineAsync(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{export.Formulas:N0} {(export.Formulas == 1 ? "cell begins" : "cells begin")} with =, +, - or @, which a spreadsheet takes for a formula. To keep such cells as text, use ESCAPEFORMULAS = true with both TO and FROM."));
+                $"{export.Formulas:N0} {(export.Formulas == 1 ? "cell begins" : "cells begin")} with =, +, - or @, which a spreadsheet "
+                    + $"takes for a formula. To keep such cells as text, use ESCAPEFORMULAS = true with both TO and FROM."));
         }
 
         return true;

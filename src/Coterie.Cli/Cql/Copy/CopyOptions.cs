@@ -5,10 +5,10 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Cli.Cql.Copy;
 
-/// <summary>The options of COPY, under the names that Cassandra's shell gives them. One that has no meaning here is refused, unless it only says how fast to go about it.</summary>
+/// <summary>Parses the options of COPY, named as in cqlsh. Unsupported options are rejected, unless they only tune speed.</summary>
 internal sealed class CopyOptions
 {
-    /// <summary>How Cassandra's shell divides its work: it changes nothing about what is copied.</summary>
+    /// <summary>Tuning options of cqlsh. They are accepted and ignored, since they do not affect which data is copied.</summary>
     private static readonly string[] WithoutEffect = ["CHUNKSIZE", "MAXBATCHSIZE", "MINBATCHSIZE", "MAXREQUESTS", "NUMPROCESSES", "PAGETIMEOUT", "PREPAREDSTATEMENTS", "REPORTFREQUENCY"];
 
     private readonly Dictionary<string, string> _left;
@@ -16,7 +16,7 @@ internal sealed class CopyOptions
 
     private CopyOptions(CopyStatement statement) => _left = new(statement.Options);
 
-    /// <exception cref="FormatException">An option is not known, or its value makes no sense.</exception>
+    /// <exception cref="FormatException">An option is unknown or has an invalid value.</exception>
     public static ImportOptions ForImport(CopyStatement statement)
     {
         var options = new CopyOptions(statement);
@@ -44,7 +44,7 @@ internal sealed class CopyOptions
         return import;
     }
 
-    /// <exception cref="FormatException">An option is not known, or its value makes no sense.</exception>
+    /// <exception cref="FormatException">An option is unknown or has an invalid value.</exception>
     public static ExportOptions ForExport(CopyStatement statement)
     {
         var options = new CopyOptions(statement);
@@ -94,7 +94,7 @@ internal sealed class CopyOptions
         };
     }
 
-    /// <summary>One ASCII character; also as <c>\t</c> and <c>\\</c>, which Cassandra's shell wants.</summary>
+    /// <summary>Reads an option that is one ASCII character. Also accepts the cqlsh escapes <c>\t</c> and <c>\\</c>.</summary>
     private byte? Sign(string name) => Take<byte?>(name, static text => text switch
     {
         @"\t" => (byte)'\t',

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Coterie.Cli.Cql.Copy;
 
-/// <summary>Rows so far and a second, once a second in the same line of a terminal; elsewhere only at the end.</summary>
+/// <summary>Shows the row count and rate: every second on one line of a terminal, otherwise only at the end.</summary>
 internal sealed class CopyProgress : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

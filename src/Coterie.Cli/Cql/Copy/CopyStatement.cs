@@ -3,15 +3,15 @@ using Coterie.Model;
 
 namespace Coterie.Cli.Cql.Copy;
 
-/// <summary><c>COPY table [(columns)] FROM | TO 'file' [WITH option = value AND …]</c>, as Cassandra's shell has it.</summary>
-/// <param name="Keyspace">Null: the one in use.</param>
-/// <param name="Columns">Null: all.</param>
-/// <param name="Path">Null: standard input or output.</param>
-/// <param name="Options">By their names in capitals.</param>
+/// <summary><c>COPY table [(columns)] FROM | TO 'file' [WITH option = value AND …]</c>, as in cqlsh.</summary>
+/// <param name="Keyspace">Null for the current keyspace.</param>
+/// <param name="Columns">Null for all columns.</param>
+/// <param name="Path">Null for standard input or output.</param>
+/// <param name="Options">The options, keyed by upper-case name.</param>
 internal sealed partial record CopyStatement(
     string? Keyspace, string Table, IReadOnlyList<string>? Columns, bool IsImport, string? Path, IReadOnlyDictionary<string, string> Options)
 {
-    /// <exception cref="FormatException">It is not such a statement; the message says where.</exception>
+    /// <exception cref="FormatException">The text is not a valid COPY statement; the message says where.</exception>
     public static CopyStatement Parse(string text)
     {
         var words = new Words(text);
@@ -41,7 +41,7 @@ internal sealed partial record CopyStatement(
         return new CopyStatement(keyspace, table, columns, isImport, path, options);
     }
 
-    /// <summary>What the statement is made of: words, names and texts in quotes, and signs.</summary>
+    /// <summary>Tokenizes the statement into words, quoted names, quoted strings and punctuation.</summary>
     private sealed partial class Words(string text)
     {
         private int _at;
@@ -71,12 +71,16 @@ internal sealed partial record CopyStatement(
             }
         }
 
-        /// <summary>In small letters if it has no quotes, as CQL has it.</summary>
-        public string Name() => Take("a name", static value => value[0] != '\'' && (char.IsLetter(value[0]) || value[0] is '"' or '_')) is var name && name[0] == '"' ? Unquote(name) : name.ToLowerInvariant();
+        /// <summary>Reads an identifier. As in CQL, an unquoted one is converted to lower case.</summary>
+        public string Name() =>
+            Take("a name", static value => value[0] != '\'' && (char.IsLetter(value[0]) || value[0] is '"' or '_')) is var name && name[0] == '"'
+            ? Unquote(name) : name.ToLowerInvariant();
 
         public string Text() => Unquote(Take("a file in quotes", static value => value[0] == '\''));
 
-        public string Value() => Take("a value", static value => value[0] == '\'' || char.IsLetterOrDigit(value[0]) || value[0] is '-' or '+') is var value && value[0] == '\'' ? Unquote(value) : value;
+        public string Value() =>
+            Take("a value", static value => value[0] == '\'' || char.IsLetterOrDigit(value[0]) || value[0] is '-' or '+') is var value && value[0] == '\''
+            ? Unquote(value) : value;
 
         public List<string> NamesToBracket()
         {

@@ -1,13 +1,13 @@
 namespace Coterie.Cli.Cql.Copy;
 
-/// <summary>Files that statements of the shell name.</summary>
+/// <summary>Helpers for the file paths in shell statements.</summary>
 internal static class FilePath
 {
     public static string Expand(string path) =>
         path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), path[2..]) : path;
 
-    /// <summary>Under another name until it is whole: what is there is replaced by all of the new file, or not at all. Devices and pipes are written to as they are.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <summary>Writes a file atomically, through a temporary file and a rename. Paths under /dev/ are written directly.</summary>
+    /// <exception cref="IOException">The file cannot be written.</exception>
     public static async Task WriteWholeAsync(string path, Func<Stream, Task> write)
     {
         var isFile = !path.StartsWith("/dev/", StringComparison.Ordinal);

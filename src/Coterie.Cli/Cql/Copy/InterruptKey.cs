@@ -1,6 +1,6 @@
 namespace Coterie.Cli.Cql.Copy;
 
-/// <summary>Ctrl-C while something long runs: it ends that, not the shell, in which Ctrl-C is otherwise a key like others.</summary>
+/// <summary>Makes Ctrl-C cancel a long operation without ending the shell, which otherwise reads Ctrl-C as input.</summary>
 internal sealed class InterruptKey : IDisposable
 {
     private readonly CancellationTokenSource _source;

@@ -4,10 +4,10 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Cli.Migrate.Links;
 
-/// <summary>Reads answers page by page over a connection of its own, and goes on after the last page that came when the server or the connection failed.</summary>
+/// <summary>Reads results page by page on its own connection. After a failure, it resumes from the last page received.</summary>
 internal sealed class CqlReader(CqlServer server, Retries retries) : IAsyncDisposable
 {
-    /// <summary>Bounds the memory: this many rows of each side for each range that is under way.</summary>
+    /// <summary>The page size. It bounds memory to this many rows per cluster for each token range in progress.</summary>
     private const int PageRows = 500;
 
     private CqlClientConnection? _connection;
@@ -25,7 +25,7 @@ internal sealed class CqlReader(CqlServer server, Retries retries) : IAsyncDispo
         while (state is not null);
     }
 
-    /// <summary>All that a statement answers: for small tables, and for changes of the schema.</summary>
+    /// <summary>Runs a statement and returns all its pages as one result. For small tables and schema changes.</summary>
     public async Task<CqlResult> ExecuteAsync(string statement, CancellationToken cancellationToken)
     {
         var pages = new List<CqlResult>();
@@ -49,7 +49,7 @@ internal sealed class CqlReader(CqlServer server, Retries retries) : IAsyncDispo
     {
         if (failures > 0)
         {
-            // What answers late to a connection would answer the next request on it. And smaller pages are answered sooner.
+            // Reconnect, or a late response could be taken for that of the next request. Halve the page size: small pages return sooner.
             await DisposeAsync();
             _connection = null;
             _pageRows = Math.Max(1, _pageRows / 2);

@@ -3,7 +3,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Cli.Migrate.Links;
 
-/// <summary>Writes over one connection that all ranges share, with a bounded number of statements under way. A connection that has broken is replaced.</summary>
+/// <summary>Writes over one connection shared by all token ranges, with bounded statements in flight. Reconnects if it breaks.</summary>
 internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDisposable
 {
     private const int UnderWayMax = 512;
@@ -12,7 +12,7 @@ internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDispo
     private readonly SemaphoreSlim _connecting = new(1);
     private PipelinedConnection? _connection;
 
-    /// <exception cref="CqlErrorException">The server refused the statement for good.</exception>
+    /// <exception cref="CqlErrorException">The server rejected the statement with an error that is not retried.</exception>
     public async Task ExecuteAsync(CqlStatement statement, long timestamp, CancellationToken cancellationToken)
     {
         await _places.WaitAsync(cancellationToken);

@@ -2,11 +2,13 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Migrate.Links;
 
-/// <summary>Where the two clusters are, and how hard they may be worked.</summary>
+/// <summary>The source and target clusters of a migration, with its retry policy and rate limit.</summary>
 internal sealed record MigrationLinks(CqlServer Source, CqlServer Target, Retries Retries, RowRate Rate)
 {
-    /// <summary>Tries both once: a server that is away later is waited for, a wrong address is not.</summary>
-    /// <exception cref="IOException">One does not answer.</exception>
+    /// <summary>
+    /// Connects to both clusters once, without retries, so that a wrong address fails at once. Later outages are retried.
+    /// </summary>
+    /// <exception cref="IOException">One of the clusters does not respond.</exception>
     /// <exception cref="CqlErrorException">The password is wrong.</exception>
     public async Task ReachAsync(CancellationToken cancellationToken)
     {

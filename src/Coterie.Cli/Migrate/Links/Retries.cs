@@ -2,7 +2,7 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Migrate.Links;
 
-/// <summary>Does requests again that failed because a server was busy, slow or away for a moment. All that a migration sends may be done twice.</summary>
+/// <summary>Retries requests while a server is busy, slow or briefly down. Every request of a migration is idempotent.</summary>
 internal sealed class Retries(TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -14,9 +14,9 @@ internal sealed class Retries(TimeProvider time)
 
     public long Count => Interlocked.Read(ref _count);
 
-    /// <param name="attempt">Is told how often it has failed, and when to give up.</param>
-    /// <exception cref="IOException">It still failed after two minutes.</exception>
-    /// <exception cref="CqlErrorException">The server refused, and would again.</exception>
+    /// <param name="attempt">Makes one attempt, given the number of failures so far and a token that cancels it on timeout.</param>
+    /// <exception cref="IOException">The request still failed after two minutes.</exception>
+    /// <exception cref="CqlErrorException">The server returned an error that retrying does not resolve.</exception>
     public async Task<T> RunAsync<T>(Func<int, CancellationToken, Task<T>> attempt, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
@@ -32,7 +32,7 @@ internal sealed class Retries(TimeProvider time)
             {
                 if (time.GetElapsedTime(started) > Patience)
                 {
-                    // ReadFailure and what follows it are about this request, not about the server: too many tombstones, for one.
+                    // ReadFailure and higher codes concern this request, not the server: too many tombstones, for example.
                     if (e is CqlErrorException { Code: >= 0x1300 })
                     {
                         throw;
@@ -49,7 +49,7 @@ internal sealed class Retries(TimeProvider time)
 
     public static TimeSpan PauseAfter(int failures) => failures > 10 ? LongestPause : new TimeSpan(Math.Min(LongestPause.Ticks, FirstPause.Ticks << failures));
 
-    /// <summary>Overloaded, starting, unavailable, or too slow; whatever else a server answers, it would answer again.</summary>
+    /// <summary>Whether an error is transient: the server is overloaded, starting, unavailable or slow. Other errors would recur.</summary>
     public static bool IsPassing(Exception exception) =>
         exception is IOException and not CredentialsNeededException or CqlErrorException { Code: 0x0000 or >= 0x1000 and < 0x2000 };
 }

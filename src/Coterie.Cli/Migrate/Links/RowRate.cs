@@ -1,7 +1,7 @@
 namespace Coterie.Cli.Migrate.Links;
 
-/// <summary>Spreads rows over time, so that no more than so many a second are read from the source, whoever reads them.</summary>
-/// <param name="rowsPerSecond">Null: as fast as it goes.</param>
+/// <summary>Limits the rows per second that are read from the source, across all readers.</summary>
+/// <param name="rowsPerSecond">Null for no limit.</param>
 internal sealed class RowRate(double? rowsPerSecond, TimeProvider time)
 {
     private readonly Lock _gate = new();
@@ -11,7 +11,7 @@ internal sealed class RowRate(double? rowsPerSecond, TimeProvider time)
     public Task WaitAsync(int rows, CancellationToken cancellationToken) =>
         Reserve(rows) is var pause && pause > TimeSpan.Zero ? Task.Delay(pause, time, cancellationToken) : Task.CompletedTask;
 
-    /// <summary>How long to wait before these rows; time that nobody used is not made up for.</summary>
+    /// <summary>Reserves time for the rows and returns how long to wait first. Unused time does not allow a later burst.</summary>
     public TimeSpan Reserve(int rows)
     {
         if (rowsPerSecond is not { } rate)

@@ -3,12 +3,14 @@ using System.Buffers.Binary;
 namespace Coterie.Cli.Migrate.Progress;
 
 /// <summary>
-/// The rows of one range whose write times do not tell that they were copied: those that are newer than the first run, and all rows of a table that had some before.
-/// Kept in a file beside the state, because an application that writes to the target already must not lose a row that it alone has written.
+/// Records the copied rows of one token range that cannot be recognized as copies by their write times: rows newer than the first run, and
+/// all rows of a target table that was not empty. They are kept in a file next to the state file, so that the migration never deletes a row
+/// that an application wrote only to the target.
 /// </summary>
 /// <remarks>
-/// Tried in thought and rejected: to take whatever is older than the end of the last run for copied. An application that was switched over during that run would lose rows.
-/// A row is noted before it is written, so that one that was written is always noted; a record that was cut off at the end belongs to a row that was not written.
+/// It is unsafe to treat everything older than the end of the last run as copied: an application that switched over during that run would
+/// lose rows. A row is recorded before it is written, so every written row has a record, and a truncated last record belongs to a row that
+/// was not written.
 /// </remarks>
 internal sealed class CopiedRows
 {
@@ -38,7 +40,7 @@ internal sealed class CopiedRows
         return rows;
     }
 
-    /// <summary>The greatest write time under which the row was copied; null if it was not noted.</summary>
+    /// <summary>Returns the highest write time with which the row was copied, or null if the row is not recorded.</summary>
     public long? TimeOf(UInt128 row) => _times.TryGetValue(row, out var time) ? time : null;
 
     public void Note(IReadOnlyCollection<(UInt128 Row, long Time)> copied)
@@ -57,7 +59,7 @@ internal sealed class CopiedRows
         {
             using var file = new FileStream(_path, new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, Options = FileOptions.WriteThrough });
 
-            // A record that was cut off is written over.
+            // Overwrite a truncated last record.
             file.Position = file.Length - (file.Length % RecordSize);
             file.Write(records.AsSpan(0, at));
         }

@@ -1,6 +1,6 @@
 namespace Coterie.Cli.Migrate.Progress;
 
-/// <summary>The state while a run goes on: ranges report what is done, and it is stored now and then. What is lost of it by a crash is only done again.</summary>
+/// <summary>Tracks the finished token ranges of a run and saves the state periodically. A crash only repeats unsaved work.</summary>
 internal sealed class MigrationProgress(string path, MigrationState state, TimeProvider time)
 {
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(1);
@@ -24,7 +24,7 @@ internal sealed class MigrationProgress(string path, MigrationState state, TimeP
         return new MigrationProgress(path, state, time);
     }
 
-    /// <summary>Where the rows of a range are noted that were copied.</summary>
+    /// <summary>Returns the path of the file that records the copied rows of a token range.</summary>
     public string NotesOf(TableProgress table, int range) => Path.Combine(Directory.CreateDirectory(path + ".rows").FullName, $"{table.TargetId:N}-{range}");
 
     public void Finish(TableProgress table, int range)

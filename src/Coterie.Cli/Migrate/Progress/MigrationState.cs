@@ -2,25 +2,27 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Cli.Migrate.Progress;
 
-/// <summary>What a migration remembers between runs.</summary>
-/// <param name="Source">The name of the source's cluster, and of the target's: a state is not for others.</param>
-/// <param name="Began">Microseconds, a while before the first run: what the target has from before then was copied, or was there before.</param>
+/// <summary>The state that a migration keeps between runs.</summary>
+/// <param name="Source">The source cluster's name. With the target's name, it ties the state to one pair of clusters.</param>
+/// <param name="Began">
+/// A time shortly before the first run, in microseconds. Older data in the target was copied or was already there.
+/// </param>
 internal sealed record MigrationState(int Version, string Source, string Target, long Began)
 {
     public const int CurrentVersion = 1;
 
-    /// <summary>Clocks of applications may be behind this one by so much without their writes to the target being taken for copies.</summary>
+    /// <summary>How far an application's clock may lag behind this one before its writes to the target are mistaken for copies.</summary>
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>Rises with every start: what has no write time of its own is written under a later one than before.</summary>
+    /// <summary>The run number. It gives values without a write time a later timestamp in each run.</summary>
     public int Run { get; set; }
 
-    /// <summary>The last run has copied all that it was to copy, so the next one begins with the first range; else with those that are left.</summary>
+    /// <summary>Whether the last run finished. If so, the next starts with the first range; otherwise with the unfinished ones.</summary>
     public bool IsComplete { get; set; }
 
     public SortedDictionary<string, TableProgress> Tables { get; init; } = new(StringComparer.Ordinal);
 
-    /// <summary>All that is not newer was copied, where a table was empty before.</summary>
+    /// <summary>In a target table that started empty, all data with a write time up to this one was copied.</summary>
     [JsonIgnore]
     public long CopiedUpTo => Began + Run;
 
@@ -39,12 +41,14 @@ internal sealed record MigrationState(int Version, string Source, string Target,
     }
 }
 
-/// <param name="SourceId">With <paramref name="TargetId"/>: a table that was dropped and made anew begins again.</param>
-/// <param name="HadRows">Rows were there before the first run. Then write times do not tell what was copied, and each row that is copied is noted.</param>
-/// <param name="Ranges">Equal parts of the ring that are copied one by one; it stays, for what is done is known by their numbers.</param>
+/// <param name="SourceId">With <paramref name="TargetId"/>, detects a dropped and recreated table, whose copy starts over.</param>
+/// <param name="HadRows">
+/// Whether the target table had rows before the first run. If so, write times do not identify copies, and every copied row is recorded.
+/// </param>
+/// <param name="Ranges">How many equal token ranges the table is copied in. It is fixed, since progress is kept by range index.</param>
 internal sealed record TableProgress(Guid SourceId, Guid TargetId, bool HadRows, int Ranges)
 {
-    /// <summary>The ranges that have been copied since the last run that was complete.</summary>
+    /// <summary>The indexes of the ranges that have been copied since the last complete run.</summary>
     public SortedSet<int> Done { get; init; } = [];
 
     [JsonIgnore]

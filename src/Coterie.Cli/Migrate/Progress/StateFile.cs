@@ -4,11 +4,11 @@ using System.Text.Json;
 
 namespace Coterie.Cli.Migrate.Progress;
 
-/// <summary>The state on disk: a line of JSON, and a line with its SHA-256. It is replaced as a whole, so that it is always the one before or the one after.</summary>
+/// <summary>The migration state on disk: a line of JSON and a line with its SHA-256. The file is replaced atomically.</summary>
 internal static class StateFile
 {
-    /// <summary>Null: there is none yet.</summary>
-    /// <exception cref="InvalidDataException">It is damaged, or of a later version of this program.</exception>
+    /// <summary>Returns null if the file does not exist yet.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged, or was written by a different version of this program.</exception>
     public static MigrationState? Read(string path)
     {
         if (!File.Exists(path))
@@ -20,7 +20,8 @@ internal static class StateFile
         if (lines is not [var json, var sum, ""] || Sum(json) != sum)
         {
             throw new InvalidDataException(
-                $"{path} is damaged, or is not a migration state file. Name another with --state, or remove it: the migration then starts over, and will not delete rows that were deleted in the source in the meantime");
+                $"{path} is damaged, or is not a migration state file. Name another with --state, or remove it: the migration "
+                    + "then starts over, and will not delete rows that were deleted in the source in the meantime");
         }
 
         var state = JsonSerializer.Deserialize(json, MigrationStateJson.Default.MigrationState)!;
@@ -34,7 +35,7 @@ internal static class StateFile
         var json = JsonSerializer.Serialize(state, MigrationStateJson.Default.MigrationState);
         var next = path + ".next";
 
-        // Written through: the new name must not be on the disk before the bytes are.
+        // Use write-through, so that the contents reach the disk before the rename does.
         using (var file = new FileStream(next, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Options = FileOptions.WriteThrough }))
         {
             file.Write(Encoding.UTF8.GetBytes($"{json}\n{Sum(json)}\n"));

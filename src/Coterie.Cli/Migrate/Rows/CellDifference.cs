@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>The same as <see cref="RowDifference"/>, for one column.</summary>
+/// <summary>The part of <see cref="RowDifference"/> that computes the changes for one column.</summary>
 internal static class CellDifference
 {
-    /// <param name="life">The TTL of a value that the source tells none of.</param>
+    /// <param name="life">The TTL to use if the source does not report one for the value.</param>
     public static void Add(List<(Stamp Stamp, CellChange Change)> changes, int column, StoredCell? source, StoredCell? target, CopyTimes times, int life)
     {
         if ((source ?? target)?.Elements is not null)
@@ -25,7 +25,7 @@ internal static class CellDifference
         }
     }
 
-    /// <summary>Null: what the target has stays.</summary>
+    /// <summary>Returns the write time and TTL with which to copy the source's value, or null to keep the target's.</summary>
     private static Stamp? StampFor(StoredCell source, StoredCell? target, CopyTimes times, int life)
     {
         var own = source.Stamp.Time is null ? new Stamp(times.Fresh, life) : source.Stamp;
@@ -40,7 +40,8 @@ internal static class CellDifference
             return own;
         }
 
-        // Elements that are gone from a list leave it no newer than the copy, or its time is not told: the copy is written over, under a time that is just later.
+        // A value can differ without being newer, if a list lost elements or the source reports no write time. Then overwrite the earlier
+        // copy, with a slightly later timestamp.
         return isSame || !(target.Stamp.Time <= times.CopiedUpTo) ? null : own with { Time = Math.Max(times.Fresh, target.Stamp.Time.Value + 1) };
     }
 

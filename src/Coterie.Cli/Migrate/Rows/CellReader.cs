@@ -3,10 +3,12 @@ using Coterie.Model;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>Makes cells of a column's value and of what <c>writetime</c> and <c>ttl</c> say of it: one number, or a list with one for each element.</summary>
+/// <summary>
+/// Builds a cell from a column's value, <c>writetime</c> and <c>ttl</c>. The last two are a number, or a list with one per element.
+/// </summary>
 internal static class CellReader
 {
-    /// <exception cref="MalformedDataException">The elements and their times do not fit together.</exception>
+    /// <exception cref="MalformedDataException">The numbers of elements and of write times differ.</exception>
     public static StoredCell? Read(ValueColumn column, ReadOnlyMemory<byte>? value, ReadOnlyMemory<byte>? time, ReadOnlyMemory<byte>? timeToLive)
     {
         if (value is not { } bytes)
@@ -23,7 +25,7 @@ internal static class CellReader
         return new StoredCell(bytes, Greatest(stamps), column.Kind == CellKind.Elements ? Elements(bytes, stamps, column.IsMap) : null, column.Kind == CellKind.Whole);
     }
 
-    /// <summary>The elements of a collection as one that holds only these.</summary>
+    /// <summary>Serializes the given elements as one collection value.</summary>
     public static ReadOnlyMemory<byte> Join(IReadOnlyCollection<ReadOnlyMemory<byte>> entries)
     {
         var joined = new byte[sizeof(int) + entries.Sum(static entry => entry.Length)];
@@ -38,7 +40,7 @@ internal static class CellReader
         return joined;
     }
 
-    /// <summary>What never expires outlives what does.</summary>
+    /// <summary>Returns the highest write time and the longest TTL. A TTL of 0 (never expires) counts as the longest.</summary>
     private static Stamp Greatest(List<Stamp> stamps) => stamps.Count == 0
         ? default
         : new Stamp(stamps.Max(static stamp => stamp.Time), stamps.Any(static stamp => stamp.TimeToLive == 0) ? 0 : stamps.Max(static stamp => stamp.TimeToLive));
@@ -64,10 +66,10 @@ internal static class CellReader
         return elements;
     }
 
-    /// <summary>A length and as many bytes.</summary>
+    /// <summary>Returns the leading length-prefixed value, including its prefix.</summary>
     private static ReadOnlyMemory<byte> Sized(ReadOnlyMemory<byte> bytes) => bytes[..(sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(bytes.Span))];
 
-    /// <summary>Fields of a user-defined type that are null have no times, and are left out.</summary>
+    /// <summary>Pairs write times with TTLs. Null fields of a user-defined type have no write time and are left out.</summary>
     private static List<Stamp> Stamps(ReadOnlyMemory<byte>? times, ReadOnlyMemory<byte>? timesToLive)
     {
         var (allTimes, allLives) = (Numbers(times), Numbers(timesToLive));

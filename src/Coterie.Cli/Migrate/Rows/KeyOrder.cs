@@ -6,18 +6,18 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>Where rows stand in a table: both sides are read in this order, and rows are matched by it.</summary>
-/// <param name="types">Of the clustering columns.</param>
+/// <summary>Computes a row's position in table order. Both clusters are read in this order, and rows are matched by it.</summary>
+/// <param name="types">The types of the clustering columns.</param>
 internal sealed class KeyOrder(IReadOnlyList<CqlType> types, IReadOnlyList<bool> descending)
 {
     private const byte Empty = 0x20;
     private const byte Present = 0x40;
 
-    /// <exception cref="MalformedDataException">A clustering column is of a type whose order is not known.</exception>
+    /// <exception cref="MalformedDataException">A clustering column has a type whose sort order is unknown.</exception>
     public static KeyOrder Of(TableShape shape, IReadOnlyList<CqlColumn> clustering) => new([.. clustering.Select(static column => TypeOf(column.Type))], shape.Descending);
 
-    /// <param name="partitionKey">The values of its columns.</param>
-    /// <param name="clustering">None of what is static.</param>
+    /// <param name="partitionKey">The values of the partition key columns.</param>
+    /// <param name="clustering">The values of the clustering columns; empty for a static row.</param>
     public RowPlace Place(long token, ReadOnlySpan<ReadOnlyMemory<byte>> partitionKey, ReadOnlySpan<ReadOnlyMemory<byte>> clustering) =>
         new(token, partitionKey.Length == 1 ? partitionKey[0] : Composite(partitionKey), Ordered(clustering));
 

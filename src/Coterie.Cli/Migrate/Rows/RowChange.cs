@@ -2,27 +2,27 @@ namespace Coterie.Cli.Migrate.Rows;
 
 internal enum RowChangeKind
 {
-    /// <summary>Also makes the row be there without any values.</summary>
+    /// <summary>Also writes a row marker, so that the row exists even without values.</summary>
     Insert,
     Update,
     DeleteCells,
     DeleteRow,
 }
 
-/// <summary>What is written to a row under one write time: a statement.</summary>
+/// <summary>One statement's worth of changes to a row, all with the same write time.</summary>
 internal sealed record RowChange(RowChangeKind Kind, StoredRow Row, long Time, int TimeToLive, IReadOnlyList<CellChange> Cells);
 
 internal enum CellChangeKind
 {
     Set,
 
-    /// <summary>Elements of a set or a map are added.</summary>
+    /// <summary>Adds elements to a set or a map.</summary>
     Add,
 
-    /// <summary>Elements are removed: a set of elements, or of a map's keys.</summary>
+    /// <summary>Removes elements. The value is the set of elements or map keys to remove.</summary>
     Remove,
     Delete,
 }
 
-/// <param name="Column">Its place in <see cref="TableShape.Values"/>.</param>
+/// <param name="Column">The column's index in <see cref="TableShape.Values"/>.</param>
 internal readonly record struct CellChange(int Column, CellChangeKind Kind, ReadOnlyMemory<byte> Value);

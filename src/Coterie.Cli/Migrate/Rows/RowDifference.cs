@@ -1,17 +1,17 @@
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>What an earlier run may have written to a row, and when what has no write time of its own is said to be written now.</summary>
-/// <param name="CopiedUpTo">Whatever the target has of the row that is not newer was copied; null: nothing was.</param>
-/// <param name="Fresh">Later than all that was copied, and earlier than what applications have written to the target since.</param>
+/// <summary>The timestamps for copying one row: the bound of earlier copies, and the one for values without a write time.</summary>
+/// <param name="CopiedUpTo">The row's data in the target with a write time up to this one was copied. Null if nothing was.</param>
+/// <param name="Fresh">Later than everything copied so far, but earlier than the applications' writes to the target.</param>
 internal readonly record struct CopyTimes(long? CopiedUpTo, long Fresh);
 
 /// <summary>
-/// What must be written so that the target has a row as the source has it. Everything goes under the write time that it has in the source, so whatever applications
-/// have written to the target since is newer and stays. What the source has no more is deleted under the write time that the target has it with, and only if it was copied.
+/// Computes the writes that make a target row match the source. Values keep their source write times, so later writes by applications to
+/// the target win. Data that is gone from the source is deleted only if it was copied, with its write time in the target.
 /// </summary>
 internal static class RowDifference
 {
-    /// <summary>Whether both sides have the same values. Write times may differ: a list is written whole.</summary>
+    /// <summary>Whether both rows have the same values. Write times are ignored, since a list is copied with a single one.</summary>
     public static bool AreAlike(StoredRow source, StoredRow target) =>
         source.Cells.Zip(target.Cells).All(static pair => pair.First is null ? pair.Second is null : pair.Second is not null && pair.First.Value.Span.SequenceEqual(pair.Second.Value.Span));
 
@@ -33,7 +33,7 @@ internal static class RowDifference
             return [];
         }
 
-        // Without a value there is no write time to be seen, only the row: it has the time of the copy, or an earlier one.
+        // A row without values exposes no write time. Its row marker is no newer than the copy, so use that time.
         var written = target.Cells.OfType<StoredCell>().SelectMany(Times).ToList();
         var copied = written.Where(time => time <= copiedUpTo).ToList();
         return copied.Count == 0 && written.Count > 0 ? [] : [new RowChange(RowChangeKind.DeleteRow, target, copied.Count > 0 ? copied.Max() : copiedUpTo, 0, [])];
@@ -53,14 +53,14 @@ internal static class RowDifference
         return changes;
     }
 
-    /// <summary>Seconds that the row has left; 0 if any value of it stays. Taken for values whose own TTL the source does not tell.</summary>
+    /// <summary>Returns the row's longest remaining TTL, or 0 if any value never expires. Used where the source reports no TTL.</summary>
     private static int LifeOf(StoredRow row)
     {
         var known = row.Cells.OfType<StoredCell>().Where(static cell => cell.Stamp.Time is not null).Select(static cell => cell.Stamp.TimeToLive).ToList();
         return known.Count == 0 || known.Contains(0) ? 0 : known.Max();
     }
 
-    /// <summary>One change for all that has the same write time and TTL, the oldest first.</summary>
+    /// <summary>Groups the cell changes into one row change per write time and TTL, oldest first.</summary>
     private static IReadOnlyList<RowChange> ChangesOf(StoredRow row, List<(Stamp Stamp, CellChange Change)> cells) => cells.Count == 0 ? [] :
     [
         .. cells.GroupBy(static cell => (Time: cell.Stamp.Time!.Value, cell.Stamp.TimeToLive, IsDelete: cell.Change.Kind == CellChangeKind.Delete))
@@ -69,7 +69,7 @@ internal static class RowDifference
                 group.Key.IsDelete ? RowChangeKind.DeleteCells : RowChangeKind.Update, row, group.Key.Time, group.Key.TimeToLive, Joined(group.Select(static cell => cell.Change)))),
     ];
 
-    /// <summary>The elements of one collection that are written together are one value.</summary>
+    /// <summary>Combines the added or removed elements of each collection into one value.</summary>
     private static CellChange[] Joined(IEnumerable<CellChange> changes) =>
     [
         .. changes.GroupBy(static change => (change.Column, change.Kind)).Select(static group => group.Key.Kind is CellChangeKind.Add or CellChangeKind.Remove
@@ -78,8 +78,8 @@ internal static class RowDifference
     ];
 
     /// <summary>
-    /// A row that was inserted is there also when all its values are gone, and CQL does not tell when it was, or if it was. An INSERT is by far the more likely, and mostly it
-    /// came first: so the oldest values are inserted.
+    /// Writes the oldest values with an INSERT. An inserted row has a row marker and outlives its values, but CQL does not reveal whether
+    /// or when a row was inserted. Most rows are, and usually by their first write.
     /// </summary>
     private static IReadOnlyList<RowChange> WithInsert(StoredRow row, IReadOnlyList<RowChange> changes, long fresh) => changes.Count == 0
         ? [new RowChange(RowChangeKind.Insert, row, fresh, 0, [])]

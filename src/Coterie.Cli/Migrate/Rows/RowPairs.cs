@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>Goes along two sides that are in the same order, and puts rows of the same key together. Holds one row of each.</summary>
+/// <summary>Merge-joins the sorted rows of source and target by key. Holds one row of each in memory.</summary>
 internal static class RowPairs
 {
     public static async IAsyncEnumerable<(StoredRow? Source, StoredRow? Target)> MatchAsync(

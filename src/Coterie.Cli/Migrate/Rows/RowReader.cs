@@ -6,10 +6,12 @@ using Coterie.Model;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>The rows of a part of the ring, a page at a time.</summary>
+/// <summary>Reads the rows of a token range, a page at a time.</summary>
 internal sealed class RowReader(CqlReader reader, TableShape shape, KeyOrder order, bool ofSource)
 {
-    /// <exception cref="MalformedDataException">Rows are not in the order that both sides are compared in: going on would delete what is there.</exception>
+    /// <exception cref="MalformedDataException">
+    /// The rows are not in the expected order. Continuing would delete rows that exist.
+    /// </exception>
     public async IAsyncEnumerable<StoredRow> ReadAsync(TokenRange range, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         StoredRow? last = null;
@@ -39,7 +41,7 @@ internal sealed class RowReader(CqlReader reader, TableShape shape, KeyOrder ord
         }
     }
 
-    /// <summary>An answer repeats what is static in each row; here it is one by itself, at the beginning of the partition.</summary>
+    /// <summary>Splits off the static columns, which CQL repeats in every row, as one static row at the start of the partition.</summary>
     private IEnumerable<StoredRow> Rows(ReadOnlyMemory<byte>?[] values, StoredRow? last)
     {
         var token = BinaryPrimitives.ReadInt64BigEndian(values[0]!.Value.Span);
@@ -53,7 +55,7 @@ internal sealed class RowReader(CqlReader reader, TableShape shape, KeyOrder ord
             yield return new StoredRow(partitionKey, partition, IsStatic: true, [.. cells.Select((cell, column) => shape.Values[column].IsStatic ? cell : null)]);
         }
 
-        // A partition that has nothing but static values comes as a row without a key of its own.
+        // A partition with only static values is returned as one row with null clustering columns.
         if (shape.Clustering.Count == 0 || values[1 + shape.PartitionKey.Count] is not null)
         {
             var place = 1 + shape.PartitionKey.Count;

@@ -4,7 +4,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>Changes as statements. The TTL is always said: 0 keeps a value for ever that the table would otherwise give its default.</summary>
+/// <summary>Turns row changes into CQL statements. The TTL is always explicit, so that 0 overrides the table's default TTL.</summary>
 internal static class RowStatements
 {
     public static CqlStatement Of(TableShape shape, RowChange change)

@@ -2,30 +2,30 @@ using System.Security.Cryptography;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>A row as one side has it; or what is static in a partition, which comes before its rows.</summary>
-/// <param name="Key">The values of the key's columns; of what is static, of the partition key's.</param>
-/// <param name="Place">Where it stands in the order of the table.</param>
-/// <param name="Cells">One for each of <see cref="TableShape.Values"/>; null for null, and for static columns of a row.</param>
+/// <summary>A row as read from one cluster, or a partition's static row, which sorts before its other rows.</summary>
+/// <param name="Key">The values of the primary key columns; for a static row, only those of the partition key.</param>
+/// <param name="Place">The row's position in table order.</param>
+/// <param name="Cells">One per <see cref="TableShape.Values"/>. Null for null values, and for the static columns of a regular row.</param>
 internal sealed record StoredRow(IReadOnlyList<ReadOnlyMemory<byte>> Key, RowPlace Place, bool IsStatic, IReadOnlyList<StoredCell?> Cells)
 {
     public long? NewestTime => Cells.Max(static cell => cell?.Stamp.Time);
 }
 
-/// <param name="Time">When it was written, in microseconds; null if the server does not tell.</param>
-/// <param name="TimeToLive">Seconds that are left; 0: for ever.</param>
+/// <param name="Time">The write time in microseconds, or null if the server does not report it.</param>
+/// <param name="TimeToLive">The remaining seconds, or 0 if the value never expires.</param>
 internal readonly record struct Stamp(long? Time, int TimeToLive);
 
-/// <param name="Stamp">Of several cells, the greatest of each.</param>
-/// <param name="Elements">Null if they are not looked at one by one.</param>
+/// <param name="Stamp">The write time and TTL; for a multi-cell column, the maximum of each.</param>
+/// <param name="Elements">The elements of a set or a map, or null if they are not compared individually.</param>
 /// <param name="IsWhole">See <see cref="CellKind.Whole"/>.</param>
 internal sealed record StoredCell(ReadOnlyMemory<byte> Value, Stamp Stamp, IReadOnlyList<StoredElement>? Elements = null, bool IsWhole = false);
 
-/// <param name="Key">The element of a set, or the key of a map, with its length before it.</param>
-/// <param name="Entry">The same, with the value that a map has under it.</param>
+/// <param name="Key">The set element or map key, with its length prefix.</param>
+/// <param name="Entry">The key, followed by its value if the collection is a map.</param>
 internal readonly record struct StoredElement(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Entry, Stamp Stamp);
 
-/// <param name="Partition">The partition key as it is hashed: it decides between keys of one token.</param>
-/// <param name="Clustering">Bytes whose order is that of the clustering columns; none of what is static.</param>
+/// <param name="Partition">The serialized partition key. It orders keys that have the same token.</param>
+/// <param name="Clustering">A byte-comparable encoding of the clustering key; empty for a static row.</param>
 internal readonly record struct RowPlace(long Token, ReadOnlyMemory<byte> Partition, ReadOnlyMemory<byte> Clustering) : IComparable<RowPlace>
 {
     public int CompareTo(RowPlace other)
@@ -35,7 +35,7 @@ internal readonly record struct RowPlace(long Token, ReadOnlyMemory<byte> Partit
         return order != 0 ? order : Clustering.Span.SequenceCompareTo(other.Clustering.Span);
     }
 
-    /// <summary>Stands for the key where keys are remembered.</summary>
+    /// <summary>Returns a 128-bit hash of the primary key, which identifies the row in the record of copied rows.</summary>
     public UInt128 Fingerprint()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

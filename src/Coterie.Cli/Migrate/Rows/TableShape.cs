@@ -10,10 +10,13 @@ internal enum CellKind
     /// <summary>One cell with one write time.</summary>
     Single,
 
-    /// <summary>A set or a map that is not frozen, element by element.</summary>
+    /// <summary>A non-frozen set or map, handled element by element.</summary>
     Elements,
 
-    /// <summary>Many cells that are written at once, under the greatest of their write times: lists, user-defined types, and whatever the source does not tell the write times of.</summary>
+    /// <summary>
+    /// Multiple cells written as one value, with their highest write time: lists, user-defined types, and collections whose write times the
+    /// source does not report.
+    /// </summary>
     Whole,
 }
 
@@ -22,14 +25,16 @@ internal sealed record ValueColumn(string Name, bool IsStatic, CellKind Kind, bo
     public bool IsFrozenCollection { get; init; }
 }
 
-/// <summary>A table as rows are read from it and written to it.</summary>
+/// <summary>A table's column layout, and the CQL statements that read and write its rows.</summary>
 internal sealed class TableShape
 {
     private readonly string _name;
     private readonly bool _sourceTellsMany;
     private readonly string _tokenOfKey;
 
-    /// <param name="sourceTellsMany">The source knows <c>writetime</c> and <c>ttl</c> of columns of many cells: Cassandra since 5.0, Coterie always.</param>
+    /// <param name="sourceTellsMany">
+    /// Whether the source supports <c>writetime</c> and <c>ttl</c> on multi-cell columns: Cassandra 5.0 or later, and Coterie.
+    /// </param>
     public TableShape(TableDefinition table, bool sourceTellsMany)
     {
         _name = SchemaStatements.Name(table.Keyspace, table.Name);
@@ -46,7 +51,9 @@ internal sealed class TableShape
         _tokenOfKey = $"token({string.Join(", ", PartitionKey.Select(CqlText.QuotedName))})";
     }
 
-    /// <summary>The source knows <c>writetime</c> and <c>ttl</c> of frozen collections. Cassandra 3 refused them until CASSANDRA-17628.</summary>
+    /// <summary>
+    /// Whether the source supports <c>writetime</c> and <c>ttl</c> on frozen collections. Cassandra 3 did not before CASSANDRA-17628.
+    /// </summary>
     public bool SourceTellsFrozen { get; init; } = true;
 
     public string FullName { get; }
@@ -57,13 +64,13 @@ internal sealed class TableShape
 
     public IReadOnlyList<bool> Descending { get; }
 
-    /// <summary>All columns that are not of the key; static ones first.</summary>
+    /// <summary>All columns outside the primary key, static ones first.</summary>
     public IReadOnlyList<ValueColumn> Values { get; }
 
-    /// <summary>Whether the answer has write time and TTL after the column's value.</summary>
+    /// <summary>Whether the SELECT returns the column's write time and TTL after its value.</summary>
     public bool IsStamped(ValueColumn column, bool ofSource) => !ofSource || (column.Kind == CellKind.Single ? SourceTellsFrozen || !column.IsFrozenCollection : _sourceTellsMany);
 
-    /// <summary>The rows of the tokens that are greater than the first and not greater than the last.</summary>
+    /// <summary>Builds the SELECT for the rows of a token range (start exclusive, end inclusive).</summary>
     public string Select(TokenRange range, bool ofSource)
     {
         var columns = new List<string> { _tokenOfKey };
@@ -81,7 +88,7 @@ internal sealed class TableShape
         return $"SELECT {string.Join(", ", columns)} FROM {_name} WHERE {_tokenOfKey} > {range.After} AND {_tokenOfKey} <= {range.Last}";
     }
 
-    /// <summary>The keys of some rows.</summary>
+    /// <summary>Builds a SELECT for the primary keys of up to <paramref name="limit"/> rows.</summary>
     public string SelectKeys(int limit) => $"SELECT {string.Join(", ", PartitionKey.Concat(Clustering).Select(CqlText.QuotedName))} FROM {_name} LIMIT {limit}";
 
     public string Insert(IEnumerable<ValueColumn> columns)
@@ -93,7 +100,7 @@ internal sealed class TableShape
     public string Update(IEnumerable<string> assignments, bool isStatic) =>
         $"UPDATE {_name} USING TIMESTAMP ? AND TTL ? SET {string.Join(", ", assignments)} WHERE {Where(isStatic)}";
 
-    /// <param name="columns">None: the whole row.</param>
+    /// <param name="columns">The columns to delete. Empty deletes the whole row.</param>
     public string Delete(IEnumerable<ValueColumn> columns, bool isStatic) =>
         $"DELETE {string.Join(", ", columns.Select(static column => CqlText.QuotedName(column.Name)))} FROM {_name} USING TIMESTAMP ? WHERE {Where(isStatic)}";
 
@@ -109,7 +116,7 @@ internal sealed class TableShape
         return new ValueColumn(column.Name, column.Role == ColumnRole.Static, kind, isMap) { IsFrozenCollection = column.Type.Split('<') is ["frozen", "list" or "set" or "map", ..] };
     }
 
-    /// <summary>Not a list, and not a user-defined type, which is called by its name alone.</summary>
+    /// <summary>Whether a type is stored as one cell. False for non-frozen lists and user-defined types (which are bare names).</summary>
     private static bool IsOneCell(string type) =>
         CqlTypeParser.FindNative(type) is not null || type.StartsWith("frozen<", StringComparison.Ordinal) || type.StartsWith("tuple<", StringComparison.Ordinal) ||
         type.StartsWith("vector<", StringComparison.Ordinal) || type.StartsWith('\'');

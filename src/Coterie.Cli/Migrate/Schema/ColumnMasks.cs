@@ -4,7 +4,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>Cassandra 5.0 gives masked values to a role without the UNMASK permission. They look like any others, so a copy of them would even pass the comparison.</summary>
+/// <summary>
+/// Guards against copying masked values. Cassandra 5.0 returns them to roles without the UNMASK permission. They look like real values, so
+/// a copy of them would even pass verification.
+/// </summary>
 internal static class ColumnMasks
 {
     private const int InvalidCode = 0x2200;
@@ -22,7 +25,8 @@ internal static class ColumnMasks
             if (role is null || !await MayUnmaskAsync(source, role, table, cancellationToken))
             {
                 throw new FormatException(
-                    $"{table.FullName} has masked columns ({columns}), and the copy could get masked values: log in with --from-user as a role that has the UNMASK permission on it, or drop the masks");
+                    $"{table.FullName} has masked columns ({columns}), and the copy could get masked values: "
+                        + "log in with --from-user as a role that has the UNMASK permission on it, or drop the masks");
             }
 
             masks.Add(new SkippedItem("masks of", table.FullName, $"Coterie has none, so every role that may read the table sees the real values of {columns}"));
@@ -44,7 +48,7 @@ internal static class ColumnMasks
         }
     }
 
-    /// <summary>Both lists include what the role inherits.</summary>
+    /// <summary>Whether the role is a superuser or has UNMASK on the table. Both LIST statements include inherited grants.</summary>
     private static async Task<bool> MayUnmaskAsync(CqlReader source, string role, TableDefinition table, CancellationToken cancellationToken)
     {
         try

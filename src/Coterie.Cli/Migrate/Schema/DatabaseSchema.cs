@@ -1,6 +1,6 @@
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>What <c>system_schema</c> says of the keyspaces that are to be copied.</summary>
+/// <summary>The schema of the keyspaces to copy, as read from <c>system_schema</c>.</summary>
 internal sealed record DatabaseSchema(
     IReadOnlyList<KeyspaceDefinition> Keyspaces,
     IReadOnlyList<TypeDefinition> Types,
@@ -10,18 +10,18 @@ internal sealed record DatabaseSchema(
 
 internal sealed record KeyspaceDefinition(string Name, IReadOnlyDictionary<string, string> Replication, bool DurableWrites)
 {
-    /// <summary>Of Coterie alone: writes get their times from the leader, whatever they say themselves.</summary>
+    /// <summary>Coterie only: the Raft leader assigns write timestamps, and ignores those of the client.</summary>
     public bool IsLeaderBased { get; init; }
 }
 
 internal sealed record TypeDefinition(string Keyspace, string Name, IReadOnlyList<(string Name, string Type)> Fields);
 
-/// <param name="Id">Another one if the table was dropped and made anew.</param>
-/// <param name="Options">Names and values as CQL writes them.</param>
+/// <param name="Id">The table's id, which changes if the table is dropped and recreated.</param>
+/// <param name="Options">The option names and values, in CQL syntax.</param>
 internal sealed record TableDefinition(
     string Keyspace, string Name, Guid Id, IReadOnlyList<ColumnDefinition> Columns, IReadOnlyList<(string Name, string Value)> Options)
 {
-    /// <summary>Why it cannot be copied, whatever the other side supports; null if it can be.</summary>
+    /// <summary>Why the table cannot be copied to any target, or null if it can.</summary>
     public string? Obstacle { get; init; }
 
     public string FullName => $"{Keyspace}.{Name}";
@@ -41,12 +41,12 @@ internal enum ColumnRole
     Regular,
 }
 
-/// <param name="Type">As <c>system_schema.columns</c> has it: <c>frozen&lt;map&lt;text, int&gt;&gt;</c>.</param>
+/// <param name="Type">The type as written in <c>system_schema.columns</c>, such as <c>frozen&lt;map&lt;text, int&gt;&gt;</c>.</param>
 internal sealed record ColumnDefinition(string Name, string Type, ColumnRole Role, int Position, bool Descending);
 
-/// <param name="Target">The column, or what is indexed of it: <c>keys(m)</c>.</param>
-/// <param name="ClassName">Of a custom index; null of others.</param>
+/// <param name="Target">The indexed column, or a part of it such as <c>keys(m)</c>.</param>
+/// <param name="ClassName">The class of a custom index; null for other indexes.</param>
 internal sealed record IndexDefinition(string Keyspace, string Table, string Name, string Target, string? ClassName, IReadOnlyDictionary<string, string> Options);
 
-/// <summary>What is not copied, and why.</summary>
+/// <summary>A schema object that is not copied, and the reason.</summary>
 internal sealed record SkippedItem(string Kind, string Name, string Reason);

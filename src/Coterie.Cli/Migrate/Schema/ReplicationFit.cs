@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>How many copies a keyspace gets in the data centres of the target, which need not be those of the source.</summary>
-/// <param name="datacenters">Nodes of each data centre of the target.</param>
-/// <param name="chosen">What the user has said: copies by data centre. Empty: nothing.</param>
+/// <summary>Chooses a keyspace's replication factors for the target's data centres, which may differ from the source's.</summary>
+/// <param name="datacenters">The number of nodes in each data centre of the target.</param>
+/// <param name="chosen">The factors from <c>--replication</c>, by data centre; empty if none were given.</param>
 internal sealed class ReplicationFit(IReadOnlyDictionary<string, int> datacenters, IReadOnlyDictionary<string, int> chosen)
 {
     private const string EveryDatacenter = "replication_factor";
 
-    /// <exception cref="FormatException">It must be said; the message says how.</exception>
+    /// <exception cref="FormatException">The user must give or correct the factors; the message says how.</exception>
     public IReadOnlyDictionary<string, string> Of(KeyspaceDefinition keyspace)
     {
         var factors = chosen.Count > 0 ? chosen : Fitted(keyspace);
@@ -18,7 +18,7 @@ internal sealed class ReplicationFit(IReadOnlyDictionary<string, int> datacenter
             throw new FormatException($"there is no data centre {unknown} in the target, only {Known}");
         }
 
-        // More copies than nodes could never all be written.
+        // Cap each factor at the number of nodes: more replicas could never all be written.
         var result = new Dictionary<string, string>(StringComparer.Ordinal) { ["class"] = "NetworkTopologyStrategy" };
         foreach (var (name, factor) in factors)
         {

@@ -4,22 +4,25 @@ using Coterie.Model.Items;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>Makes in the target what the source has. The target itself is asked what it supports: what it refuses is skipped, with its own words, and so is what needs that.</summary>
+/// <summary>
+/// Recreates the source's schema in the target. An object that the target rejects is skipped and reported with the target's error message,
+/// and so are the objects that depend on it.
+/// </summary>
 internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
 {
     private readonly List<SkippedItem> _skipped = [];
 
-    /// <summary>What is not copied, or not as it was.</summary>
+    /// <summary>The schema objects that were skipped or only partly copied.</summary>
     public IReadOnlyList<SkippedItem> Skipped => _skipped;
 
-    /// <returns>The tables whose rows can be copied: as the source has them, and their ids in the target.</returns>
-    /// <exception cref="FormatException">The copies of a keyspace must be said.</exception>
+    /// <returns>The tables whose rows can be copied: their source definitions and their ids in the target.</returns>
+    /// <exception cref="FormatException">The user must give the replication factors of a keyspace.</exception>
     public async Task<IReadOnlyList<(TableDefinition Table, Guid TargetId)>> ApplyAsync(DatabaseSchema schema, CancellationToken cancellationToken)
     {
         _skipped.AddRange(schema.Others);
         foreach (var keyspace in schema.Keyspaces)
         {
-            // Without leaders, a keyspace of this name would keep DynamoDB's clients from creating tables.
+            // Keep DynamoDB's keyspace leader-based: a leaderless one of this name would stop its clients from creating tables.
             var consistency = keyspace is { Name: ItemSchema.Keyspace, IsLeaderBased: true } ? " AND consistency = 'global'" : "";
             await TryAsync("keyspace", keyspace.Name, SchemaStatements.Create(keyspace with { Replication = replication.Of(keyspace) }) + consistency, cancellationToken);
         }
@@ -43,8 +46,10 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
         return found;
     }
 
-    /// <summary>The tables that both have with the same columns, as things are.</summary>
-    /// <param name="mayAddColumns">Columns that were added in the source since are added here; else the table does not match.</param>
+    /// <summary>Returns the tables that exist in both clusters with matching columns. Creates no tables.</summary>
+    /// <param name="mayAddColumns">
+    /// Whether to add missing columns to the target. If false, a table with missing columns does not match.
+    /// </param>
     public async Task<IReadOnlyList<(TableDefinition Table, Guid TargetId)>> MatchAsync(DatabaseSchema schema, bool mayAddColumns, CancellationToken cancellationToken)
     {
         var present = await SchemaReader.ReadAsync(target, [.. schema.Keyspaces.Select(static keyspace => keyspace.Name)], cancellationToken);
@@ -55,7 +60,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
         {
             if (table.Obstacle is not null || !there.TryGetValue(table.FullName, out var copy))
             {
-                // If it was refused just now, that is why.
+                // If its CREATE was just rejected, keep that as the reason.
                 if (!_skipped.Any(item => item.Name == table.FullName))
                 {
                     _skipped.Add(new SkippedItem("table", table.FullName, table.Obstacle ?? "the target does not have it"));
@@ -93,7 +98,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
         }
     }
 
-    /// <summary>Null: rows fit.</summary>
+    /// <summary>Returns why the target table cannot take the source's rows, or null if it can.</summary>
     private async Task<string?> DifferenceAsync(TableDefinition table, TableDefinition copy, bool mayAddColumns, CancellationToken cancellationToken)
     {
         foreach (var column in table.Columns)
@@ -118,7 +123,9 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             : null;
     }
 
-    /// <summary>Servers differ in how they write what is inside of a type: <c>frozen</c> where it is frozen anyway, quotes around names.</summary>
+    /// <summary>
+    /// Normalizes a type name for comparison. Servers differ in redundant inner <c>frozen</c> and in quotes around names.
+    /// </summary>
     private static string Plain(string type) =>
         (type.StartsWith("frozen<", StringComparison.Ordinal) ? "frozen " : "") +
         type.Replace("frozen<", "", StringComparison.Ordinal).Replace(">", "", StringComparison.Ordinal).Replace("\"", "", StringComparison.Ordinal).Replace(" ", "", StringComparison.Ordinal);

@@ -5,15 +5,15 @@ using Coterie.Model.Items;
 namespace Coterie.Cli.Migrate.Schema;
 
 /// <summary>
-/// Reads the schema from <c>system_schema</c>, which Cassandra has since 3.0. DESCRIBE would give whole statements, but only since 4.0, and with options that are
-/// not for the other side.
+/// Reads the schema from <c>system_schema</c>, which Cassandra has had since 3.0. DESCRIBE would give whole statements, but it needs 4.0
+/// and includes options that do not apply to the target.
 /// </summary>
 internal static class SchemaReader
 {
     private static readonly string[] NotOptions = ["keyspace_name", "table_name", "flags", "id"];
 
-    /// <param name="keyspaces">Empty: all but the system's.</param>
-    /// <exception cref="CqlErrorException">It is no Cassandra of 3.0 or later.</exception>
+    /// <param name="keyspaces">The keyspaces to read. Empty means all but the system keyspaces.</param>
+    /// <exception cref="CqlErrorException">The server is not Cassandra 3.0 or later.</exception>
     public static async Task<DatabaseSchema> ReadAsync(CqlReader reader, IReadOnlyCollection<string> keyspaces, CancellationToken cancellationToken)
     {
         var columns = (await RowsAsync("columns")).ToLookup(static row => (row.Text("keyspace_name"), row.Text("table_name")), Column);
@@ -38,7 +38,7 @@ internal static class SchemaReader
         bool IsWanted(string keyspace) => keyspaces.Count > 0 ? keyspaces.Contains(keyspace) : !IsSystem(keyspace);
     }
 
-    /// <summary>Keyspaces that the server makes for itself; <c>dse_</c> and <c>solr_</c> are of its relatives.</summary>
+    /// <summary>Whether a keyspace is internal to the server. <c>dse_*</c> and <c>solr_admin</c> belong to Cassandra derivatives.</summary>
     private static bool IsSystem(string keyspace) =>
         keyspace == "system" || keyspace.StartsWith("system_", StringComparison.Ordinal) || keyspace.StartsWith("dse_", StringComparison.Ordinal) || keyspace == "solr_admin";
 

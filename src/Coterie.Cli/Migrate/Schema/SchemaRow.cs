@@ -6,14 +6,14 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>A row of a system table, by the names of its columns: which ones there are differs between Cassandra's versions.</summary>
+/// <summary>A row of a system table, accessed by column name because the columns vary between Cassandra versions.</summary>
 internal sealed class SchemaRow(IReadOnlyList<CqlColumn> columns, ReadOnlyMemory<byte>?[] values)
 {
     public static IReadOnlyList<SchemaRow> Of(CqlResult result) => [.. result.Rows.Select(row => new SchemaRow(result.Columns ?? [], row))];
 
     public IEnumerable<string> ColumnNames => columns.Select(static column => column.Name);
 
-    /// <summary>Empty if it is null or there is no such column.</summary>
+    /// <summary>Returns a text value, or "" if it is null or the column does not exist.</summary>
     public string Text(string column) => Value(column) is { } value ? Encoding.UTF8.GetString(value.Span) : "";
 
     public int? Number(string column) => Value(column) is { Length: sizeof(int) } value ? BinaryPrimitives.ReadInt32BigEndian(value.Span) : null;
@@ -28,7 +28,7 @@ internal sealed class SchemaRow(IReadOnlyList<CqlColumn> columns, ReadOnlyMemory
     public IReadOnlyDictionary<string, string> Map(string column) =>
         Elements(column, 2).Chunk(2).ToDictionary(static pair => pair[0], static pair => pair[1], StringComparer.Ordinal);
 
-    /// <summary>The value as a CQL statement has it; null if there is none.</summary>
+    /// <summary>Returns the value as a CQL literal, or null if it is null or the column does not exist.</summary>
     public string? Literal(string column)
     {
         var place = IndexOf(column);

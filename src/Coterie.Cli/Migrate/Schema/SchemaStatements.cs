@@ -4,10 +4,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>Definitions as the CQL that makes them again. Whatever is there already stays: a migration is run many times.</summary>
+/// <summary>Builds the DDL that recreates schema objects. Each CREATE has IF NOT EXISTS, since a migration is run repeatedly.</summary>
 internal static partial class SchemaStatements
 {
-    /// <summary>The options that say what a table means, not how Cassandra stores it.</summary>
+    /// <summary>The options that affect a table's meaning, as opposed to how Cassandra stores it.</summary>
     private static readonly string[] EssentialOptions = ["comment", "default_time_to_live", "gc_grace_seconds"];
 
     public static string Name(string keyspace, string name) => $"{CqlText.QuotedName(keyspace)}.{CqlText.QuotedName(name)}";
@@ -18,7 +18,7 @@ internal static partial class SchemaStatements
     public static string Create(TypeDefinition type) =>
         $"CREATE TYPE IF NOT EXISTS {Name(type.Keyspace, type.Name)} ({string.Join(", ", type.Fields.Select(static field => $"{CqlText.QuotedName(field.Name)} {field.Type}"))})";
 
-    /// <param name="essentialOnly">Without the options that only say how Cassandra stores it.</param>
+    /// <param name="essentialOnly">True to omit the options that only affect how Cassandra stores the table.</param>
     public static string Create(TableDefinition table, bool essentialOnly)
     {
         var text = new StringBuilder($"CREATE TABLE IF NOT EXISTS {Name(table.Keyspace, table.Name)} (");
@@ -47,13 +47,13 @@ internal static partial class SchemaStatements
     public static string AddColumn(TableDefinition table, ColumnDefinition column) =>
         $"ALTER TABLE {Name(table.Keyspace, table.Name)} ADD {CqlText.QuotedName(column.Name)} {column.Type}{(column.Role == ColumnRole.Static ? " static" : "")}";
 
-    /// <summary>Each after those that its fields are of.</summary>
+    /// <summary>Sorts user-defined types so that each comes after the types that its fields use.</summary>
     public static IEnumerable<TypeDefinition> InOrder(IReadOnlyList<TypeDefinition> types)
     {
         var left = types.OrderBy(static type => type.Keyspace, StringComparer.Ordinal).ThenBy(static type => type.Name, StringComparer.Ordinal).ToList();
         while (left.Count > 0)
         {
-            // A type cannot use itself, so one is always ready; were it not so, the server would say why.
+            // Types cannot be cyclic, so one is always ready. If none were, the server would report the error.
             var next = left.FirstOrDefault(type => !left.Any(other => other != type && other.Keyspace == type.Keyspace && Uses(type, other))) ?? left[0];
             left.Remove(next);
             yield return next;
