@@ -69,10 +69,7 @@ internal sealed record BenchReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? FramesPerFlush { get; init; }
 
-    /// <summary>
-    /// <c>--limit</c> only: frames per second of a raw loopback echo in the same run, with the same number of frames per flush. A round
-    /// trip counts as two frames.
-    /// </summary>
+    /// <summary><c>--limit</c> only: frames per second (both ways) of a raw loopback echo with the same frames per flush.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? EchoFramesPerSecond { get; init; }
 }

@@ -48,10 +48,7 @@ internal static class CheckedBench
         }
     }
 
-    /// <summary>
-    /// Builds the report. Times are relative to the start of the load. At a fixed rate, a write counts if it was scheduled within the
-    /// measured period, however late its response is.
-    /// </summary>
+    /// <summary>Times count from the load's start. At a fixed rate, a write counts by its due time, however late it ends.</summary>
     internal static LoadReport Report(BenchSettings settings, IReadOnlyList<LabWrite> writes)
     {
         var to = settings.Warmup + settings.Duration;

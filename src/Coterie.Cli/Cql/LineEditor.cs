@@ -13,9 +13,7 @@ internal sealed class LineEditor
     private int _shown;
     private string _prompt = "";
 
-    /// <summary>
-    /// Returns the line; "" after Ctrl-C, with <paramref name="interrupted"/> set; or null after Ctrl-D on an empty line.
-    /// </summary>
+    /// <summary>Returns the line, "" after Ctrl-C (with <paramref name="interrupted"/> set), or null at end of input.</summary>
     public string? Read(string prompt, out bool interrupted)
     {
         interrupted = false;

@@ -4,9 +4,7 @@ using Coterie.Host.Admin;
 
 namespace Coterie.Cli.Dev;
 
-/// <summary>
-/// The access key of a development cluster's first role. It is saved next to the password, so each start prints the same key.
-/// </summary>
+/// <summary>The access key of a development cluster's first role. It is saved, so that every start prints the same key.</summary>
 internal static class DevAccessKey
 {
     /// <param name="node">A running node that knows the role.</param>

@@ -69,9 +69,7 @@ internal static class DevDirectory
         }
     }
 
-    /// <summary>
-    /// Returns the first role's credentials and their file. The password is random for each cluster, and created on first use.
-    /// </summary>
+    /// <summary>Returns the first role's credentials and their file. A random password is created on first use.</summary>
     public static (CqlCredentials Credentials, string File) FirstRole(string directory)
     {
         var file = Path.Combine(directory, "first-role");

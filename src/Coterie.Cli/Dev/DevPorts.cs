@@ -30,10 +30,7 @@ internal static class DevPorts
         return problems;
     }
 
-    /// <summary>
-    /// Returns why some node cannot bind its DynamoDB port, or null if all can. Many programs use that port, so the cluster then starts
-    /// without the DynamoDB API.
-    /// </summary>
+    /// <summary>Returns why a DynamoDB port is unavailable, or null. Clashes are common, so they only disable that API.</summary>
     public static string? DynamoProblem(ImmutableArray<DevNode> plan) =>
         plan.Select(static node => node.Dynamo is { } address && PortCheck.ProblemWith(address) is { } problem ? $"{address}: {problem}" : null).FirstOrDefault(static problem => problem is not null);
 

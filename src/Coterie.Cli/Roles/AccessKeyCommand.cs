@@ -7,9 +7,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Roles;
 
-/// <summary>
-/// <c>coterie access-key</c>: manages the keys that sign DynamoDB API requests, and the file that encrypts their secrets.
-/// </summary>
+/// <summary><c>coterie access-key</c>: manages DynamoDB API signing keys, and the file that encrypts their secrets.</summary>
 internal static class AccessKeyCommand
 {
     public static Command Create() => new("access-key", "Create, list and revoke the keys that sign requests of DynamoDB's API")

@@ -4,9 +4,7 @@ namespace Coterie.Cli.Migrate.Progress;
 
 /// <summary>The state that a migration keeps between runs.</summary>
 /// <param name="Source">The source cluster's name. With the target's name, it ties the state to one pair of clusters.</param>
-/// <param name="Began">
-/// A time shortly before the first run, in microseconds. Older data in the target was copied or was already there.
-/// </param>
+/// <param name="Began">Microseconds, shortly before the first run. Older target data was copied or was already there.</param>
 internal sealed record MigrationState(int Version, string Source, string Target, long Began)
 {
     public const int CurrentVersion = 1;
@@ -42,9 +40,7 @@ internal sealed record MigrationState(int Version, string Source, string Target,
 }
 
 /// <param name="SourceId">With <paramref name="TargetId"/>, detects a dropped and recreated table, whose copy starts over.</param>
-/// <param name="HadRows">
-/// Whether the target table had rows before the first run. If so, write times do not identify copies, and every copied row is recorded.
-/// </param>
+/// <param name="HadRows">True if the target table was not empty at first. Each copied row is then recorded explicitly.</param>
 /// <param name="Ranges">How many equal token ranges the table is copied in. It is fixed, since progress is kept by range index.</param>
 internal sealed record TableProgress(Guid SourceId, Guid TargetId, bool HadRows, int Ranges)
 {

@@ -3,9 +3,7 @@ using Coterie.Model;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>
-/// Builds a cell from a column's value, <c>writetime</c> and <c>ttl</c>. The last two are a number, or a list with one per element.
-/// </summary>
+/// <summary>Builds a cell from a value and its <c>writetime</c> and <c>ttl</c>, which may be lists with one per element.</summary>
 internal static class CellReader
 {
     /// <exception cref="MalformedDataException">The numbers of elements and of write times differ.</exception>

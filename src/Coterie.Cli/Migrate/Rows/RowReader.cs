@@ -9,9 +9,7 @@ namespace Coterie.Cli.Migrate.Rows;
 /// <summary>Reads the rows of a token range, a page at a time.</summary>
 internal sealed class RowReader(CqlReader reader, TableShape shape, KeyOrder order, bool ofSource)
 {
-    /// <exception cref="MalformedDataException">
-    /// The rows are not in the expected order. Continuing would delete rows that exist.
-    /// </exception>
+    /// <exception cref="MalformedDataException">The rows are out of order. Continuing would delete rows that exist.</exception>
     public async IAsyncEnumerable<StoredRow> ReadAsync(TokenRange range, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         StoredRow? last = null;

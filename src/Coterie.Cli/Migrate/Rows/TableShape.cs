@@ -13,10 +13,7 @@ internal enum CellKind
     /// <summary>A non-frozen set or map, handled element by element.</summary>
     Elements,
 
-    /// <summary>
-    /// Multiple cells written as one value, with their highest write time: lists, user-defined types, and collections whose write times the
-    /// source does not report.
-    /// </summary>
+    /// <summary>Cells written as one value, at their highest write time: lists, UDTs, and columns without write times.</summary>
     Whole,
 }
 
@@ -32,9 +29,7 @@ internal sealed class TableShape
     private readonly bool _sourceTellsMany;
     private readonly string _tokenOfKey;
 
-    /// <param name="sourceTellsMany">
-    /// Whether the source supports <c>writetime</c> and <c>ttl</c> on multi-cell columns: Cassandra 5.0 or later, and Coterie.
-    /// </param>
+    /// <param name="sourceTellsMany">Whether the source gives multi-cell write times and TTLs (Cassandra 5.0+, Coterie).</param>
     public TableShape(TableDefinition table, bool sourceTellsMany)
     {
         _name = SchemaStatements.Name(table.Keyspace, table.Name);
@@ -51,9 +46,7 @@ internal sealed class TableShape
         _tokenOfKey = $"token({string.Join(", ", PartitionKey.Select(CqlText.QuotedName))})";
     }
 
-    /// <summary>
-    /// Whether the source supports <c>writetime</c> and <c>ttl</c> on frozen collections. Cassandra 3 did not before CASSANDRA-17628.
-    /// </summary>
+    /// <summary>Whether the source gives write time and TTL of frozen collections. Cassandra 3 did not until CASSANDRA-17628.</summary>
     public bool SourceTellsFrozen { get; init; } = true;
 
     public string FullName { get; }

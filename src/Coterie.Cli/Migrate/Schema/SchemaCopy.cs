@@ -4,10 +4,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>
-/// Recreates the source's schema in the target. An object that the target rejects is skipped and reported with the target's error message,
-/// and so are the objects that depend on it.
-/// </summary>
+/// <summary>Copies the schema. Objects that the target rejects are skipped with its error, as are those that depend on them.</summary>
 internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
 {
     private readonly List<SkippedItem> _skipped = [];
@@ -47,9 +44,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
     }
 
     /// <summary>Returns the tables that exist in both clusters with matching columns. Creates no tables.</summary>
-    /// <param name="mayAddColumns">
-    /// Whether to add missing columns to the target. If false, a table with missing columns does not match.
-    /// </param>
+    /// <param name="mayAddColumns">True to add missing columns to the target; otherwise such a table does not match.</param>
     public async Task<IReadOnlyList<(TableDefinition Table, Guid TargetId)>> MatchAsync(DatabaseSchema schema, bool mayAddColumns, CancellationToken cancellationToken)
     {
         var present = await SchemaReader.ReadAsync(target, [.. schema.Keyspaces.Select(static keyspace => keyspace.Name)], cancellationToken);
@@ -123,9 +118,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             : null;
     }
 
-    /// <summary>
-    /// Normalizes a type name for comparison. Servers differ in redundant inner <c>frozen</c> and in quotes around names.
-    /// </summary>
+    /// <summary>Normalizes a type name for comparison: servers differ in inner <c>frozen</c> and in quoting names.</summary>
     private static string Plain(string type) =>
         (type.StartsWith("frozen<", StringComparison.Ordinal) ? "frozen " : "") +
         type.Replace("frozen<", "", StringComparison.Ordinal).Replace(">", "", StringComparison.Ordinal).Replace("\"", "", StringComparison.Ordinal).Replace(" ", "", StringComparison.Ordinal);
