@@ -6,17 +6,17 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>What an empty cell of a column of texts is. Of any other type it is null.</summary>
+/// <summary>How an empty CSV cell is read in a text column. In a column of any other type, it is always null.</summary>
 public enum EmptyCell
 {
-    /// <summary>Null; with quotes, the empty text.</summary>
+    /// <summary>Null if the cell is unquoted, and the empty string if it is quoted.</summary>
     ByQuotes,
     Null,
     Text,
 }
 
-/// <summary>Cells of a file to values of the wire and back.</summary>
-/// <param name="nullText">What stands for null, if it has no quotes, besides an empty cell.</param>
+/// <summary>Converts between CSV cells and values of the CQL protocol.</summary>
+/// <param name="nullText">The text that means null when it is unquoted, in addition to an empty cell.</param>
 public sealed class CellCodec(ValueFormat format, string nullText, EmptyCell empty)
 {
     private const int UnsetLength = -2;
@@ -25,11 +25,11 @@ public sealed class CellCodec(ValueFormat format, string nullText, EmptyCell emp
     private readonly ArrayBufferWriter<byte> _value = new();
     private readonly StringBuilder _text = new();
 
-    /// <summary>How many texts were written that a spreadsheet would take for formulas.</summary>
+    /// <summary>The number of exported text cells that a spreadsheet would treat as formulas.</summary>
     public long Formulas { get; private set; }
 
-    /// <summary>Appends a [value]. Null is sent as a value that is not set: it leaves no tombstone in a new row, and what is there in an old one.</summary>
-    /// <exception cref="FormatException">The text is no value of the type.</exception>
+    /// <summary>Appends a protocol [value]. Null is sent as unset, so it writes no tombstone and keeps any existing value.</summary>
+    /// <exception cref="FormatException">The text is not a valid value of the type.</exception>
     public void Encode(WireType type, ReadOnlySpan<byte> text, bool isQuoted, IBufferWriter<byte> destination)
     {
         if (IsNull(type, text, isQuoted))
@@ -52,7 +52,7 @@ public sealed class CellCodec(ValueFormat format, string nullText, EmptyCell emp
         destination.Write(_value.WrittenSpan);
     }
 
-    /// <param name="isName">Says whether a cell could be taken for a header's. It is then quoted.</param>
+    /// <param name="isName">Tests whether a cell could be mistaken for a column name in a header. Such a cell is quoted.</param>
     public void Write(CsvWriter destination, WireType type, ReadOnlyMemory<byte>? value, Func<string, bool>? isName = null)
     {
         if (value is not { Span: var cell })
@@ -90,7 +90,7 @@ public sealed class CellCodec(ValueFormat format, string nullText, EmptyCell emp
         return !isText || empty == EmptyCell.Null || (empty == EmptyCell.ByQuotes && !isQuoted);
     }
 
-    /// <summary>Also behind apostrophes, so that text that begins with one of its own comes back unchanged.</summary>
+    /// <summary>Whether text looks like a formula, ignoring leading apostrophes so that those survive a round trip.</summary>
     private static bool IsFormula(ReadOnlySpan<byte> text) => text.TrimStart((byte)'\'') is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@', ..];
 
     private static void WriteLength(IBufferWriter<byte> destination, int length)

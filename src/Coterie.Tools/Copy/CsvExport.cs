@@ -7,7 +7,7 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Writes the rows of a table into a file, from which <see cref="CsvImport"/> reads the same values.</summary>
+/// <summary>Exports the rows of a table to a CSV file, from which <see cref="CsvImport"/> reads back the same values.</summary>
 public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTable table, ExportOptions options)
 {
     private const int FlushBytes = 256 * 1024;
@@ -21,9 +21,9 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
     /// <inheritdoc cref="CellCodec.Formulas"/>
     public long Formulas => _codec.Formulas;
 
-    /// <exception cref="FormatException">The encoding lacks a character.</exception>
-    /// <exception cref="CqlErrorException">The server refused, or did not manage.</exception>
-    /// <exception cref="IOException">The file cannot be written, or nobody answers.</exception>
+    /// <exception cref="FormatException">The file's encoding cannot represent a character.</exception>
+    /// <exception cref="CqlErrorException">The server rejected a read or could not complete it.</exception>
+    /// <exception cref="IOException">The file cannot be written, or the server does not respond.</exception>
     public Task RunAsync(Stream file, CancellationToken cancellationToken) =>
         RunAsync(file, new TokenRangeScan(server, level, table, _columns, options).PagesAsync(cancellationToken), cancellationToken);
 

@@ -4,38 +4,39 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>What has come of it.</summary>
-/// <param name="RefusedPath">The file with the rows that were refused; null: none was.</param>
-/// <param name="Failure">Why it ended before the file did; null: it did not.</param>
+/// <summary>The outcome of a CSV import.</summary>
+/// <param name="RefusedPath">The file with the rejected rows, or null if there were none.</param>
+/// <param name="Failure">Why the import stopped before the end of the file, or null if it did not.</param>
 public sealed record ImportResult(long Written, long Refused, string? RefusedPath, string? Failure);
 
-/// <summary>Writes the rows of a file into a table. A row that cannot be written is put aside with the reason, and the others go on.</summary>
+/// <summary>Imports a CSV file into a table. Rejected rows go to a separate file with the reason, and the import continues.</summary>
 /// <remarks>
-/// One loop reads and encodes; what it has sent and nobody has answered is bounded, so memory does not grow with the file. Timestamps rise from row to row: of two rows with one key the later one stands, in whatever order they arrive,
-/// and a file that is read again writes over what it wrote.
+/// A single loop reads and encodes rows. The rows in flight are bounded, so memory does not grow with the file. Timestamps increase from
+/// row to row, so the later of two rows with the same key wins in any order of arrival, and importing a file again overwrites the earlier
+/// import.
 /// </remarks>
 public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTable table, ImportOptions options)
 {
     private Func<long> _written = static () => 0;
     private Func<long> _refused = static () => 0;
 
-    /// <summary>So far.</summary>
+    /// <summary>The number of rows written so far.</summary>
     public long Written => _written();
 
-    /// <summary>So far.</summary>
+    /// <summary>The number of rows rejected so far.</summary>
     public long Refused => _refused();
 
-    /// <param name="refusedPath">Where rows that are refused go.</param>
-    /// <exception cref="FormatException">The file and the table do not go together; nothing was written.</exception>
-    /// <exception cref="CqlErrorException">The server refuses such rows as a whole; nothing was written.</exception>
-    /// <exception cref="IOException">The file cannot be read, or nobody answers.</exception>
+    /// <param name="refusedPath">The file to write rejected rows to.</param>
+    /// <exception cref="FormatException">The file does not match the table; nothing was written.</exception>
+    /// <exception cref="CqlErrorException">The server rejects the INSERT statement itself; nothing was written.</exception>
+    /// <exception cref="IOException">The file cannot be read, or the server does not respond.</exception>
     public async Task<ImportResult> RunAsync(Stream file, string refusedPath, CancellationToken cancellationToken)
     {
         await using var connections = new RowConnections(server, level);
         return await RunAsync(file, refusedPath, await TypesAsync(cancellationToken), connections, cancellationToken);
     }
 
-    /// <param name="types">Of all the table's columns, by name.</param>
+    /// <param name="types">The types of all the table's columns, by name.</param>
     internal async Task<ImportResult> RunAsync(Stream file, string refusedPath, IReadOnlyDictionary<string, WireType> types, IRowWriter writer, CancellationToken cancellationToken)
     {
         var reader = new CsvReader(await CsvEncoding.AsUtf8Async(file, options.Encoding, cancellationToken), new CsvDialect(options.Delimiter ?? (byte)',', options.Quote, options.Escape));
@@ -52,7 +53,7 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
             : sender.Failure ?? (isWhole ? null : $"more than {options.RefusedMax} rows were refused"));
     }
 
-    /// <summary>Until all are answered. False: there were too many that were refused.</summary>
+    /// <summary>Sends all rows and waits for the responses. Returns false if too many rows were rejected.</summary>
     private async Task<bool> SendAllAsync(Rows rows, RowSender sender, CancellationToken cancellationToken)
     {
         var sorter = new RowSorter(sender, GoesOn);
@@ -70,7 +71,7 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
         }
         finally
         {
-            // What was read before the last bad row is written, also where the file cannot be read any further.
+            // Write the rows that were already read, even after too many bad rows or an error in reading the file.
             await sorter.DrainAsync();
         }
 
@@ -86,15 +87,15 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
         return table.Columns.Zip(markers).ToDictionary(static pair => pair.First.Name, static pair => pair.Second.Type);
     }
 
-    /// <summary>The rows of the file, without what comes before them.</summary>
+    /// <summary>Reads and encodes the data rows of the file, after skipping titles, the header and SKIPROWS.</summary>
     private sealed class Rows(CsvReader reader, long recordsBefore, RowEncoder encoder, RefusedRows refused)
     {
         private long _recordsLeft = recordsBefore;
 
         public long Read { get; private set; }
 
-        /// <param name="row">Null: it was refused.</param>
-        /// <returns>False: there is no other one.</returns>
+        /// <param name="row">The encoded row, or null if it was rejected.</param>
+        /// <returns>False at the end of the file.</returns>
         public bool TryRead(out OutgoingRow? row)
         {
             row = null;

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>The directives of strftime that Cassandra's shell takes in DATETIMEFORMAT: <c>%d/%m/%Y %H:%M</c>.</summary>
+/// <summary>Formats and parses times with the strftime directives of cqlsh's DATETIMEFORMAT, such as <c>%d/%m/%Y %H:%M</c>.</summary>
 public sealed class DateTimePattern
 {
     private const string Known = "YymbdHIMSfpzs%";
@@ -13,7 +13,7 @@ public sealed class DateTimePattern
     private readonly string _pattern;
     private bool? _isNumeric;
 
-    /// <exception cref="FormatException">It has a directive that is not known.</exception>
+    /// <exception cref="FormatException">The pattern has an unknown directive.</exception>
     public DateTimePattern(string pattern)
     {
         _pattern = pattern;
@@ -26,10 +26,10 @@ public sealed class DateTimePattern
         }
     }
 
-    /// <summary>Its times look like numbers of milliseconds.</summary>
+    /// <summary>Whether the pattern produces only digits, which could be mistaken for a number of milliseconds.</summary>
     internal bool IsNumeric => _isNumeric ??= Format(DateTimeOffset.UnixEpoch).All(char.IsAsciiDigit);
 
-    /// <summary>Its dates look like ISO 8601, but are not.</summary>
+    /// <summary>Whether the pattern starts with year and day, so that its dates look like ISO 8601 but are not.</summary>
     internal bool HasDayAfterYear => _pattern.StartsWith("%Y-%d", StringComparison.Ordinal);
 
     public string Format(DateTimeOffset time)
@@ -43,7 +43,10 @@ public sealed class DateTimePattern
         return text.ToString();
     }
 
-    /// <summary>What is not in the text is as in 1970-01-01T00:00:00Z. False: the text is not of this form, or such a time does not exist. Without separators, no digit may be left out.</summary>
+    /// <summary>
+    /// Parses a time; missing fields default to 1970-01-01T00:00:00Z. Returns false if the text does not match the pattern or the time does
+    /// not exist. If the pattern has no separators, every field needs all its digits.
+    /// </summary>
     public bool TryParse(string text, out DateTimeOffset time) =>
         TryRead(text, out time) && (!IsNumeric || _pattern == "%s" || _pattern.Contains("%f", StringComparison.Ordinal) || Format(time).Length == text.Length);
 
@@ -168,7 +171,7 @@ public sealed class DateTimePattern
             {
                 'Y' => _year = (int)number,
 
-                // As POSIX has it: 69 to 99 are of the last century.
+                // As in POSIX, 69 to 99 mean 1969 to 1999.
                 'y' => _year = (int)number + (number < 69 ? 2000 : 1900),
                 'm' => _month = (int)number,
                 'd' => _day = (int)number,

@@ -5,14 +5,15 @@ using Coterie.Model;
 namespace Coterie.Tools.Copy;
 
 /// <summary>
-/// Dates and times as people and spreadsheets write them: <c>2026-04-13</c>, <c>2026/04/13</c>, <c>20260413</c>, <c>13.4.2026</c>, <c>13-Apr-2026</c>, <c>April 13, 2026</c>, and <c>13/4/2026</c> or <c>4/13/2026</c> where only one of the two makes a date.
-/// What could be two dates is refused: nobody would notice the wrong one.
+/// Parses dates and times as people and spreadsheets write them: <c>2026-04-13</c>, <c>2026/04/13</c>, <c>20260413</c>, <c>13.4.2026</c>,
+/// <c>13-Apr-2026</c>, <c>April 13, 2026</c>, and <c>13/4/2026</c> or <c>4/13/2026</c> if only one reading is a valid date. Ambiguous dates
+/// are rejected, since a wrong guess would go unnoticed.
 /// </summary>
 internal static partial class DateTimeText
 {
     private const int LengthMax = 64;
 
-    /// <summary>Beside a given format, a shorter number is more likely a date than a time before 1973.</summary>
+    /// <summary>If a format is given, a number with fewer digits is more likely a date than milliseconds before 1973.</summary>
     private const int MillisecondDigits = 12;
     private const long EpochDay = 1L << 31;
 
@@ -21,7 +22,7 @@ internal static partial class DateTimeText
     private const long CycleDays = 146_097;
     private const long NanosecondsPerSecond = 1_000_000_000;
 
-    /// <summary>Milliseconds since the epoch, which a whole number is itself. Without a zone: UTC.</summary>
+    /// <summary>Parses a timestamp into Unix milliseconds. A plain integer is taken as milliseconds. The default zone is UTC.</summary>
     public static long Timestamp(string text, DateTimePattern? pattern)
     {
         if (pattern is not null && pattern.TryParse(text, out var time))
@@ -31,7 +32,8 @@ internal static partial class DateTimeText
 
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var milliseconds))
         {
-            return pattern is not null && (pattern.IsNumeric || text.Length < MillisecondDigits) && milliseconds > 0 && milliseconds <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? throw Misfit()
+            return pattern is not null && (pattern.IsNumeric || text.Length < MillisecondDigits)
+                && milliseconds > 0 && milliseconds <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? throw Misfit()
                 : text.Length == 8 && IsCompactDate(text) ? throw new FormatException("it may be a date or a number of milliseconds: set DATETIMEFORMAT") : milliseconds;
         }
 
@@ -41,7 +43,7 @@ internal static partial class DateTimeText
         return date.ToUnixTimeMilliseconds() + (NanosecondsOf(match) / 1_000_000) - ((match.Groups["zs"].Value == "-" ? -zone : zone) * 60_000);
     }
 
-    /// <summary>Days, 2^31 being 1970-01-01.</summary>
+    /// <summary>Parses a CQL date: a number of days, where 2^31 is 1970-01-01.</summary>
     public static uint Date(string text, DateTimePattern? pattern)
     {
         if (ExpandedForm().Match(text) is { Success: true } expanded)
@@ -64,7 +66,7 @@ internal static partial class DateTimeText
         return (uint)((time.ToUnixTimeMilliseconds() / 86_400_000) + EpochDay - (time.ToUnixTimeMilliseconds() % 86_400_000 < 0 ? 1 : 0));
     }
 
-    /// <summary>A year before 1 or after 9999 has a sign, as in ISO 8601.</summary>
+    /// <summary>Formats a CQL date. A year before 1 or after 9999 gets a sign, as in ISO 8601.</summary>
     public static string OfDate(uint day)
     {
         var (cycles, rest) = Math.DivRem(day - EpochDay, CycleDays);
@@ -73,12 +75,12 @@ internal static partial class DateTimeText
         return string.Create(CultureInfo.InvariantCulture, $"{(year is 0 or > 9999 ? "+" : "")}{year:0000}-{date:MM-dd}");
     }
 
-    /// <summary>Nanoseconds since midnight, which a whole number is itself.</summary>
+    /// <summary>Parses a time of day into nanoseconds since midnight. A plain integer is taken as nanoseconds.</summary>
     public static long TimeOfDay(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var nanoseconds)
         ? nanoseconds
         : NanosecondsOf(Match(TimeForm(), text, "a time of day such as 17:05:00.000000000"));
 
-    /// <summary>Beside a given format, only ISO 8601 is read, which COPY TO uses for dates whatever the format.</summary>
+    /// <summary>Matches the built-in forms; with a format set, only ISO 8601, which COPY TO always uses for dates.</summary>
     private static Match Unformatted(string text, DateTimePattern? pattern, string wanted) =>
         pattern is null || (text is [_, _, _, _, '-', ..] && !pattern.HasDayAfterYear) ? Match(DateTimeForm(), text, wanted) : throw Misfit();
 

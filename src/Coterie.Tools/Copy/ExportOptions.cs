@@ -4,10 +4,10 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>How a file is written.</summary>
+/// <summary>The options of a CSV export (COPY TO).</summary>
 public sealed record ExportOptions
 {
-    /// <summary>Null: all of the table.</summary>
+    /// <summary>The columns to export, or null for all.</summary>
     public IReadOnlyList<string>? Columns { get; init; }
 
     public CsvDialect Dialect { get; init; } = CsvDialect.Standard;
@@ -24,13 +24,13 @@ public sealed record ExportOptions
 
     public long RowsMax { get; init; } = long.MaxValue;
 
-    /// <summary>Of the tokens after this one.</summary>
+    /// <summary>The exclusive start of the token range to export.</summary>
     public long FirstToken { get; init; } = long.MinValue;
 
-    /// <summary>Up to this one, and with it.</summary>
+    /// <summary>The inclusive end of the token range to export.</summary>
     public long LastToken { get; init; } = long.MaxValue;
 
-    /// <summary>How often a page is asked for.</summary>
+    /// <summary>The maximum number of attempts to read one page.</summary>
     public int AttemptsMax { get; init; } = 10;
 
     internal int PageRowsAllowed => Math.Clamp(PageRows, 1, Limits.PageRowsMax);

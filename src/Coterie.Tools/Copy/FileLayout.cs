@@ -4,19 +4,19 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>What stands where in a file, and how its values are written. <see cref="LayoutDetection"/> finds it.</summary>
-/// <param name="RecordsBefore">Titles and the header.</param>
-/// <param name="FieldNames">Of every field: the column's name, or what the header has.</param>
-/// <param name="Columns">Which fields are taken, and for which columns.</param>
+/// <summary>How a CSV file's fields map to columns, and how its values are formatted. Found by <see cref="LayoutDetection"/>.</summary>
+/// <param name="RecordsBefore">The number of records before the data: title lines and the header.</param>
+/// <param name="FieldNames">The name of each field: that of its column, or else the text in the header.</param>
+/// <param name="Columns">The fields to import, each with its column.</param>
 public sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnlyList<string> FieldNames, IReadOnlyList<(int Field, TableColumn Column)> Columns)
 {
-    /// <summary>The column in which a file of refused rows says why: passed over, so that such a file can be read when its rows have been corrected.</summary>
+    /// <summary>The column that holds the reason in a file of rejected rows. Imports skip it, so a corrected file can be loaded.</summary>
     public const string ReasonColumn = "refused";
 
     public ValueFormat Values { get; init; } = new();
 
     /// <param name="named">The columns that the statement lists; null if it lists none.</param>
-    /// <exception cref="FormatException">The header has a name that the table lacks.</exception>
+    /// <exception cref="FormatException">The header names a column that the table does not have.</exception>
     internal static FileLayout ByHeader(CsvDialect dialect, IReadOnlyList<string> header, CopyTable table, IReadOnlyList<TableColumn>? named, ImportOptions options)
     {
         var columns = header.Select(table.ColumnCalled).ToList();
@@ -28,7 +28,7 @@ public sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnly
                 throw new FormatException($"{lacking}. To skip it: SKIPCOLS='{Quoted.Of(unknown)}', or name the columns to import: COPY table (a, b, c) FROM ...");
             }
 
-            // As in cqlsh, the statement's list counts, unless the header contradicts it.
+            // As in cqlsh, the statement's column list takes precedence, unless the header contradicts it.
             if (named.Except(columns).FirstOrDefault() is { } missing)
             {
                 return options.HasHeader == true && named.Count == columns.Count && named.Zip(columns).All(static pair => pair.Second is null || pair.Second == pair.First)
@@ -41,13 +41,15 @@ public sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnly
             dialect,
             RecordsBefore: 1,
             [.. header.Select((name, field) => columns[field]?.Name ?? name)],
-            [.. columns.Index().Where(one => one.Item is { } column && named?.Contains(column) != false && !options.SkippedColumns.Contains(column.Name)).Select(static one => (one.Index, one.Item!))]);
+            [.. columns.Index()
+                .Where(one => one.Item is { } column && named?.Contains(column) != false && !options.SkippedColumns.Contains(column.Name))
+                .Select(static one => (one.Index, one.Item!))]);
     }
 
     internal static FileLayout ByPosition(CsvDialect dialect, IReadOnlyList<TableColumn> columns, ImportOptions options) =>
         new(dialect, RecordsBefore: 0, [.. columns.Select(static column => column.Name)], [.. columns.Index().Where(one => !options.SkippedColumns.Contains(one.Item.Name))]);
 
-    /// <exception cref="FormatException">A column is there twice, or a key is missing.</exception>
+    /// <exception cref="FormatException">A column appears twice, or a partition key column is missing.</exception>
     internal FileLayout Checked(CopyTable table)
     {
         if (Columns.GroupBy(static one => one.Column).FirstOrDefault(static group => group.Count() > 1) is { } twice)

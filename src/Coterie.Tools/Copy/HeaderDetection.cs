@@ -4,15 +4,15 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Tells a header from a row in which a value is spelled like the name of the key column.</summary>
-/// <param name="byPosition">How the records are read if there is no header.</param>
+/// <summary>Finds a CSV file's header, and distinguishes it from a data row with a value that equals a key column's name.</summary>
+/// <param name="byPosition">The layout that applies if there is no header.</param>
 internal sealed class HeaderDetection(IReadOnlyList<CsvRecord> records, FileLayout byPosition, CopyTable table, RecordFit fit, ImportOptions options)
 {
-    /// <summary>A header is looked for among this many records.</summary>
+    /// <summary>The number of leading records that are searched for a header.</summary>
     public const int RecordsMax = 20;
 
     /// <summary>The header's index among the records; -1 if there is none.</summary>
-    /// <exception cref="FormatException">A record could be either.</exception>
+    /// <exception cref="FormatException">A record could be either a header or a row.</exception>
     public int Find() => options.HasHeader == false ? -1 : Enumerable.Range(0, Math.Min(records.Count, RecordsMax)).FirstOrDefault(IsHeader, -1);
 
     private bool IsHeader(int index)
@@ -30,7 +30,7 @@ internal sealed class HeaderDetection(IReadOnlyList<CsvRecord> records, FileLayo
             return false;
         }
 
-        // A title fills one cell. Anything that fills more, and fits, is a row, which must not be skipped on a guess.
+        // A title fills one cell. An earlier record that fills more and fits the table is a row, which must not be skipped on a guess.
         if (records.Take(index).FirstOrDefault(above => fit.Of(above, byPosition) == 1 && above.Filled.Count() >= Math.Min(2, byPosition.FieldNames.Count)) is { } row)
         {
             return hasOnlyNames && record.Filled.Count() > 1
@@ -45,12 +45,17 @@ internal sealed class HeaderDetection(IReadOnlyList<CsvRecord> records, FileLayo
         return !fit.CellsOf(record, byPosition, static type => type is not (WireTypeId.Varchar or WireTypeId.Ascii)).Any() && (options.HasHeader ?? throw Ambiguous(record));
     }
 
-    /// <summary>COPY TO quotes a value that is spelled like a key column. Other programs that quote a header without need also quote other text.</summary>
+    /// <summary>
+    /// Whether the quotes mark the record as data. COPY TO quotes a value that equals a key column's name, whereas programs that quote a
+    /// header needlessly also quote other text.
+    /// </summary>
     private bool IsQuotedAsValue(CsvRecord record) =>
         record.Cells.Any(cell => cell.IsQuoted && table.IsKeyCalled(cell.Text))
         && records.SelectMany(static one => one.Cells).All(cell =>
             !cell.IsQuoted || cell.Text.Length == 0 || table.IsKeyCalled(cell.Text) || CsvWriter.NeedsQuotes(Encoding.UTF8.GetBytes(cell.Text), byPosition.Dialect));
 
     private FormatException Ambiguous(CsvRecord record) => new(
-        $"line {record.Line} may be a header or a row, because the table has no column '{Model.Quoted.Of(record.Filled.First(name => table.ColumnCalled(name) is null && !options.Skips(name)))}': set HEADER to true or false");
+        $"line {record.Line} may be a header or a row, because the table has no column "
+            + $"'{Model.Quoted.Of(record.Filled.First(name => table.ColumnCalled(name) is null && !options.Skips(name)))}': "
+            + "set HEADER to true or false");
 }

@@ -3,10 +3,10 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>How a file is read. What is null is found out from its beginning.</summary>
+/// <summary>The options of a CSV import (COPY FROM). Format options that are null are detected from the start of the file.</summary>
 public sealed record ImportOptions
 {
-    /// <summary>Null: all of the table, or those that the header names.</summary>
+    /// <summary>The columns to import. Null means those that the header names, or all if there is no header.</summary>
     public IReadOnlyList<string>? Columns { get; init; }
 
     public byte? Delimiter { get; init; }
@@ -21,33 +21,33 @@ public sealed record ImportOptions
 
     public char? DecimalSeparator { get; init; }
 
-    /// <summary>All but the decimal separator.</summary>
+    /// <summary>The format of values, except for the decimal separator, which has its own option.</summary>
     public ValueFormat Values { get; init; } = new();
 
     public string Null { get; init; } = "";
 
     public EmptyCell Empty { get; init; }
 
-    /// <summary>Columns of the file that are not taken.</summary>
+    /// <summary>The columns of the file that are not imported.</summary>
     public IReadOnlySet<string> SkippedColumns { get; init; } = new HashSet<string>();
 
     public long SkippedRows { get; init; }
 
     public long RowsMax { get; init; } = long.MaxValue;
 
-    /// <summary>Seconds; null: as the table has it.</summary>
+    /// <summary>The TTL in seconds, or null for the table's default.</summary>
     public int? TimeToLive { get; init; }
 
-    /// <summary>After more rows than this have been refused, the rest is left.</summary>
+    /// <summary>The import stops once more rows than this have been rejected.</summary>
     public long RefusedMax { get; init; } = long.MaxValue;
 
-    /// <summary>How often a row is sent to a cluster that is overloaded or not there.</summary>
+    /// <summary>The maximum number of attempts to send a row to an overloaded or unreachable cluster.</summary>
     public int AttemptsMax { get; init; } = 10;
 
-    /// <summary>Rows that are sent and not answered.</summary>
+    /// <summary>The maximum number of rows that await a response.</summary>
     public int InFlightMax { get; init; } = 2_048;
 
-    /// <summary>Gets a line for the user about what was detected or skipped.</summary>
+    /// <summary>Receives messages for the user about the detected format and skipped lines.</summary>
     public Action<string> Report { get; init; } = static _ => { };
 
     /// <summary>Whether a field with this name in the header is left out.</summary>

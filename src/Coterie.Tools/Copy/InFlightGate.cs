@@ -1,6 +1,6 @@
 namespace Coterie.Tools.Copy;
 
-/// <summary>Lets one producer go on while not too much is on its way, counted and in bytes. What is alone may have any size.</summary>
+/// <summary>Backpressure for a single producer: limits the count and bytes in flight. An item that is alone may be of any size.</summary>
 internal sealed class InFlightGate(int countMax, long bytesMax)
 {
     private readonly Lock _gate = new();
@@ -27,7 +27,7 @@ internal sealed class InFlightGate(int countMax, long bytesMax)
         released?.SetResult();
     }
 
-    /// <summary>Until nothing is on its way.</summary>
+    /// <summary>Waits until nothing is in flight.</summary>
     public Task DrainAsync() => WaitAsync(() => _count == 0, count: 0, bytes: 0);
 
     private async Task WaitAsync(Func<bool> isEnough, int count, int bytes)
@@ -48,7 +48,7 @@ internal sealed class InFlightGate(int countMax, long bytesMax)
             await waiting;
         }
 
-        // Nobody else enters meanwhile, and who leaves makes only more room.
+        // No need to check again: there is only one producer, and Leave only frees capacity.
         lock (_gate)
         {
             _count += count;

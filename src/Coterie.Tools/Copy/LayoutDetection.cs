@@ -4,8 +4,11 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Detects what the options leave open: the delimiter, the header and the decimal separator. It reads the file's beginning with each delimiter, and takes the reading that fits the table best.</summary>
-/// <param name="types">Of all the table's columns, by name.</param>
+/// <summary>
+/// Detects the delimiter, header and decimal separator if the options do not set them. It parses the start of the file with each delimiter,
+/// and picks the reading that best fits the table.
+/// </summary>
+/// <param name="types">The types of all the table's columns, by name.</param>
 internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<string, WireType> types, ImportOptions options)
 {
     private const int FittedRecordsMax = 50;
@@ -14,7 +17,7 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
     private readonly RecordFit _fit = new(types, options);
     private readonly List<TableColumn>? _named = options.Columns?.Select(table.Column).ToList();
 
-    /// <summary>Reports what it has found, and each line that will be skipped.</summary>
+    /// <summary>Detects the layout, and reports it to the user together with each line that will be skipped.</summary>
     /// <exception cref="FormatException">The file does not fit the table; the message says what to do.</exception>
     public FileLayout Find(ReadOnlyMemory<byte> sample)
     {
@@ -64,21 +67,24 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
         }
         catch (FormatException e)
         {
-            // The key's name was found with this delimiter.
+            // The key column's name was found with this delimiter, so count the reading as a full fit.
             return new Reading(layout, records, 1, e);
         }
     }
 
-    /// <param name="hasNames">A header with the columns' names counts as one record that fits.</param>
+    /// <param name="hasNames">Whether there is a header with the columns' names. It counts as one record that fits.</param>
     private Reading Fitted(FileLayout layout, List<CsvRecord> records, bool hasNames) =>
         new(layout, records, records.Skip(layout.RecordsBefore).Select(record => _fit.Of(record, layout)).Concat(hasNames ? [1] : []).DefaultIfEmpty().Average(), null);
 
-    /// <summary>A quote in the middle of a cell shows that this reading has cut a quoted field, and so is not the right one.</summary>
+    /// <summary>Whether this reading has numbers with commas, and no mid-cell quote that shows a wrongly split field.</summary>
     private bool HasDecimalCommas(Reading reading) =>
         reading.Records.Any(record => _fit.CellsOf(record, reading.Layout, IsNumber).Any(static text => text.Contains(',', StringComparison.Ordinal)))
         && !reading.Records.SelectMany(static record => record.Cells).Any(cell => !cell.IsQuoted && cell.Text.Contains($",{(char)options.Quote}", StringComparison.Ordinal));
 
-    /// <summary><c>1,250</c> and <c>1.250</c> decide nothing, since either may be a thousand. A value that does not fit the result is refused, never read as another number.</summary>
+    /// <summary>
+    /// Detects the decimal separator. <c>1,250</c> and <c>1.250</c> are no evidence, since either may contain a thousands separator. A
+    /// value that does not fit the result is rejected, never read as another number.
+    /// </summary>
     private ValueFormat FormatOf(IEnumerable<CsvRecord> rows, FileLayout layout)
     {
         if ((options.DecimalSeparator ?? options.Values.ThousandsSeparator switch { null => null, '.' => ',', _ => '.' }) is { } given)
@@ -97,7 +103,7 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
         };
     }
 
-    /// <summary>Whether the separator can only be the decimal one: it is there once, and either follows the other or cannot separate thousands.</summary>
+    /// <summary>Whether a separator must be decimal: it occurs once, after the other if any, and cannot mark thousands.</summary>
     private static bool IsDecimal(string text, char separator, char other) =>
         text.IndexOf(separator) is var at and >= 0 && at == text.LastIndexOf(separator) && text.LastIndexOf(other) < at && !NumberText.MayBeThousands(text);
 

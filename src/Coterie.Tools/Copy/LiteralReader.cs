@@ -9,8 +9,9 @@ using Coterie.Model.Wire;
 namespace Coterie.Tools.Copy;
 
 /// <summary>
-/// Reads collections, tuples, vectors and values of user-defined types as CQL writes them: <c>{'a': [1, 2]}</c>. Also texts, dates and others without quotes, as Cassandra's shell and people write them,
-/// up to the next bracket or comma. Numbers in them have a point, whatever the file has.
+/// Parses CQL literals of collections, tuples, vectors and user-defined types, such as <c>{'a': [1, 2]}</c>. Elements such as text and
+/// dates may be unquoted, as cqlsh and people write them; they then end at the next bracket or comma. Numbers inside a literal always use a
+/// decimal point, whatever the file's decimal separator.
 /// </summary>
 internal ref struct LiteralReader(ReadOnlySpan<byte> text)
 {
@@ -21,7 +22,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
 
     public static bool IsFor(WireType type) => type.Id is WireTypeId.List or WireTypeId.Set or WireTypeId.Map or WireTypeId.Tuple or WireTypeId.UserDefined || type.Dimensions > 0;
 
-    /// <exception cref="FormatException">The text is no value of the type.</exception>
+    /// <exception cref="FormatException">The text is not a valid value of the type.</exception>
     public static void Encode(WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination)
     {
         if (!Utf8.IsValid(text))
@@ -114,7 +115,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
         Expect(')');
     }
 
-    /// <summary>Fields in any order; those that are missing are null.</summary>
+    /// <summary>Reads a user-defined type's fields, in any order. Missing fields are null.</summary>
     private void ReadUserDefined(WireType type, IBufferWriter<byte> destination)
     {
         var fields = new byte[]?[type.Fields!.Count];

@@ -7,7 +7,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Wire values as CQL writes them, whole and exact, so that <see cref="LiteralReader"/> reads the same bytes. <see cref="ValueText"/> is for eyes: it escapes.</summary>
+/// <summary>
+/// Formats protocol values as exact CQL literals, which <see cref="LiteralReader"/> parses back to the same bytes. In contrast,
+/// <see cref="ValueText"/> escapes characters for display.
+/// </summary>
 internal static class LiteralWriter
 {
     public static void Write(StringBuilder text, WireType type, ReadOnlySpan<byte> value)
@@ -35,7 +38,7 @@ internal static class LiteralWriter
         }
     }
 
-    /// <summary>Without quotes.</summary>
+    /// <summary>Formats a scalar value without quotes.</summary>
     public static string Scalar(WireTypeId type, ReadOnlySpan<byte> value) => (type, value.Length) switch
     {
         (not WireTypeId.Blob, 0) => Encoding.ASCII.GetString(ScalarText.Empty),

@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Months by their English names, whole or by the first three letters, in any case.</summary>
+/// <summary>Parses English month names, in full or as three letters, ignoring case.</summary>
 internal static class MonthNames
 {
     private const int ShortLength = 3;
 
-    /// <summary>The number of the month whose name begins there. Null: none does.</summary>
+    /// <summary>Reads a month name at the position and returns its number (1 to 12), or null if there is none.</summary>
     public static int? Take(string text, ref int at)
     {
         var end = at;

@@ -6,19 +6,19 @@ using Coterie.Model;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Numbers with the separators of the country that they were written in.</summary>
+/// <summary>Parses numbers with locale-specific decimal and thousands separators.</summary>
 internal static partial class NumberText
 {
-    // Longer numbers are refused rather than spent time on: reading them takes more than linear time.
+    // Longer numbers are rejected, because parsing them takes more than linear time.
     private const int DigitsMax = 10_000;
 
     private const char TypographicMinus = '\u2212';
 
-    /// <summary>Whether its only separator, a point or a comma, could separate thousands.</summary>
+    /// <summary>Whether the number's only separator, a point or a comma, could be a thousands separator.</summary>
     public static bool MayBeThousands(string number) => Thousands().IsMatch(number);
 
-    /// <summary>The same number as programs write it: a point, no separators of thousands, no space around.</summary>
-    /// <exception cref="FormatException">It has separators other than the ones said, or in other places.</exception>
+    /// <summary>Converts a number to invariant form: a decimal point, no thousands separators, no surrounding space.</summary>
+    /// <exception cref="FormatException">The number's separators do not match the format, or are misplaced.</exception>
     public static string Normalize(string text, ValueFormat format)
     {
         var number = text.Trim();
@@ -40,8 +40,8 @@ internal static partial class NumberText
             : number.Replace(format.DecimalSeparator, '.');
     }
 
-    /// <summary>Also of a number with a fraction of zeros, as programs write whole numbers that they keep as floating ones.</summary>
-    /// <exception cref="FormatException">It is not a whole number.</exception>
+    /// <summary>Parses an integer. Also accepts a zero fraction such as 3.0, which programs write for integers stored as floats.</summary>
+    /// <exception cref="FormatException">The text is not an integer.</exception>
     public static BigInteger Whole(string text, ValueFormat format)
     {
         var number = Normalize(text, format);
@@ -52,10 +52,10 @@ internal static partial class NumberText
             : throw new FormatException("it is not a whole number");
     }
 
-    /// <exception cref="FormatException">It is not a number.</exception>
+    /// <exception cref="FormatException">The text is not a number.</exception>
     public static double Floating(string text, ValueFormat format) => Normalize(text, format) switch
     {
-        // .NET's own has another sign than the one that Java has and drivers send: it would be another key.
+        // double.NaN has a different sign bit from the NaN that Java and the drivers send, so it would be a different key.
         "NaN" or "nan" => BitConverter.Int64BitsToDouble(0x7FF8_0000_0000_0000),
         "Infinity" or "inf" => double.PositiveInfinity,
         "-Infinity" or "-inf" => double.NegativeInfinity,
@@ -63,8 +63,8 @@ internal static partial class NumberText
         _ => throw new FormatException("it is not a number"),
     };
 
-    /// <summary>Scale in four bytes, then the unscaled number: 1.50 is 150 with scale 2.</summary>
-    /// <exception cref="FormatException">It is not a number.</exception>
+    /// <summary>Encodes a CQL decimal: a four-byte scale, then the unscaled integer. 1.50 is 150 with scale 2.</summary>
+    /// <exception cref="FormatException">The text is not a number.</exception>
     public static byte[] Decimal(string text, ValueFormat format)
     {
         var number = Normalize(text, format);
@@ -91,7 +91,7 @@ internal static partial class NumberText
         return bytes;
     }
 
-    /// <summary>Groups of three digits, or 1,5 with the wrong separator said would be 15.</summary>
+    /// <summary>Removes thousands separators. Groups must have three digits, or a wrong option would turn 1,5 into 15.</summary>
     private static string WithoutThousands(string number, char thousands, char point)
     {
         var whole = number.Split(point)[0];

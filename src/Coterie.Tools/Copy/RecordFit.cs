@@ -10,7 +10,7 @@ internal sealed class RecordFit(IReadOnlyDictionary<string, WireType> types, Imp
 {
     private readonly CellCodec[] _codecs = [.. ".,".Select(point => new CellCodec(options.Values with { DecimalSeparator = point }, options.Null, options.Empty))];
 
-    /// <summary>0 if the number of fields is wrong. Otherwise from 0.5 to 1, by the share of cells that are values of their columns.</summary>
+    /// <summary>Scores a record: 0 if its field count is wrong, otherwise 0.5 to 1 by its share of valid cells.</summary>
     public double Of(CsvRecord record, FileLayout layout)
     {
         var count = layout.FieldNames.Count;
@@ -18,7 +18,7 @@ internal sealed class RecordFit(IReadOnlyDictionary<string, WireType> types, Imp
             : (1 + layout.Columns.Select(one => IsValue(record.Cells[one.Field], types[one.Column.Name]) ? 1.0 : 0).DefaultIfEmpty().Average()) / 2;
     }
 
-    /// <summary>The cells of a record that are not empty, and whose column has one of these types.</summary>
+    /// <summary>Returns the non-empty cells of a record whose columns have a wanted type.</summary>
     public IEnumerable<string> CellsOf(CsvRecord record, FileLayout layout, Func<WireTypeId, bool> isWanted) => layout.Columns
         .Where(one => one.Field < record.Cells.Count && isWanted(types[one.Column.Name].Id))
         .Select(one => record.Cells[one.Field].Text.Trim())

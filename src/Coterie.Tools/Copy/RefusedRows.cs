@@ -6,7 +6,8 @@ using Coterie.Tools.Csv;
 namespace Coterie.Tools.Copy;
 
 /// <summary>
-/// The file of rows that were refused: each as it was, behind a field that says why. The file is made with its first row, under a name that is free: somebody may be correcting the last one.
+/// Writes the file of rejected rows: each row verbatim, after a field with the reason. The file is created at the first rejection, under an
+/// unused name, since the user may still be correcting an earlier one.
 /// </summary>
 internal sealed class RefusedRows(string path, CsvDialect dialect, IReadOnlyList<string> fieldNames) : IDisposable
 {
@@ -16,7 +17,7 @@ internal sealed class RefusedRows(string path, CsvDialect dialect, IReadOnlyList
 
     public long Count { get; private set; }
 
-    /// <summary>Null: no row was refused.</summary>
+    /// <summary>The path of the file, or null if no row was rejected.</summary>
     public string? Path { get; private set; }
 
     /// <exception cref="IOException">The file cannot be written.</exception>

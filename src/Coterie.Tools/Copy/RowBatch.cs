@@ -3,13 +3,14 @@ using Coterie.Model.Ids;
 namespace Coterie.Tools.Copy;
 
 /// <summary>
-/// Rows that go to the cluster in one message, which takes it and the client much less than a message for each. They have one timestamp together, and of two values of one cell the later must stand: so no two
-/// have one key, and those of a partition, which come one after the other, the same static values.
+/// Rows that are sent in one request, which is much cheaper for the cluster and the client than one request each. They share a timestamp,
+/// yet the later of two values for a cell must win. So no two rows may have the same key, and the rows of a partition, which are
+/// consecutive, must have the same static values.
 /// </summary>
-/// <param name="isOfOnePartition">Others do not come in.</param>
+/// <param name="isOfOnePartition">True to accept only rows of a single partition.</param>
 internal sealed class RowBatch(int countMax, bool isOfOnePartition)
 {
-    /// <summary>Cassandra refuses batches from 50 KiB on.</summary>
+    /// <summary>Cassandra rejects batches of 50 KiB or more.</summary>
     private const int ValueBytesMax = 32 * 1024;
 
     private readonly List<OutgoingRow> _rows = new(countMax);
@@ -18,15 +19,15 @@ internal sealed class RowBatch(int countMax, bool isOfOnePartition)
 
     public IReadOnlyList<OutgoingRow> Rows => _rows;
 
-    /// <summary>Of the rows, with what they were made of.</summary>
+    /// <summary>The size of the rows, including their original CSV text.</summary>
     public int Bytes { get; private set; }
 
-    /// <summary>Of the first row's partition.</summary>
+    /// <summary>The token of the first row's partition.</summary>
     public Token Token => _rows[0].Place.Token;
 
     public bool IsFull => _rows.Count >= countMax || _valueBytes >= ValueBytesMax;
 
-    /// <summary>False: it must go in another one.</summary>
+    /// <summary>Returns false if the row must go into another batch.</summary>
     public bool TryAdd(OutgoingRow row)
     {
         if (_rows.Count > 0 && (IsFull || _valueBytes + row.Values.Length > ValueBytesMax || _keys.Contains(row.Place.KeyHash) || !Suits(row.Place, _rows[^1].Place)))

@@ -3,22 +3,22 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Writes rows.</summary>
+/// <summary>Sends encoded rows to the cluster.</summary>
 internal interface IRowWriter
 {
-    /// <param name="rows">No two of them have one key.</param>
-    /// <param name="timestamp">Microseconds, of all.</param>
-    /// <exception cref="CqlErrorException">The server refused the rows, or did not manage.</exception>
-    /// <exception cref="IOException">The connection broke, and the next rows have another one.</exception>
+    /// <param name="rows">The rows, which all have different keys.</param>
+    /// <param name="timestamp">The write timestamp of all the rows, in microseconds.</param>
+    /// <exception cref="CqlErrorException">The server rejected the rows or could not write them.</exception>
+    /// <exception cref="IOException">The connection broke. Later calls use a new one.</exception>
     Task WriteAsync(IReadOnlyList<OutgoingRow> rows, long timestamp);
 }
 
-/// <summary>Some connections to one node, each made again for the next rows if it has broken.</summary>
+/// <summary>A small pool of connections to one node. A broken connection is reopened on its next use.</summary>
 internal sealed class RowConnections(CqlServer server, ConsistencyLevel level) : IRowWriter, IAsyncDisposable
 {
     private const int Connections = 4;
 
-    /// <summary>So many go over one connection before the next has its turn: they go out together.</summary>
+    /// <summary>How many rows go to one connection before moving on to the next, so that they are flushed together.</summary>
     private const int RowsInTurn = 64;
 
     private readonly Lock _gate = new();

@@ -8,19 +8,19 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>A row on its way to the cluster, with what is needed to send it again or to say why it was refused.</summary>
-/// <param name="Values">Of the statement's markers, as EXECUTE has them.</param>
+/// <summary>An encoded row, with the data needed to retry it or to report its rejection.</summary>
+/// <param name="Values">The values for the statement's bind markers, encoded as in an EXECUTE message.</param>
 internal sealed record OutgoingRow(long Line, string Statement, ReadOnlyMemory<byte> Values, ReadOnlyMemory<byte> Raw, RowPlace Place)
 {
     public int Bytes => Values.Length + Raw.Length;
 }
 
-/// <summary>Makes the values of an INSERT from the fields of a record.</summary>
+/// <summary>Encodes the fields of a CSV record as the bound values of an INSERT.</summary>
 internal sealed class RowEncoder
 {
     private readonly FileLayout _layout;
 
-    /// <summary>Without the header's empty cells at its end.</summary>
+    /// <summary>The number of fields, not counting empty cells at the end of the header.</summary>
     private readonly int _namedCount;
     private readonly CellCodec _codec;
     private readonly IReadOnlyDictionary<string, WireType> _types;
@@ -29,7 +29,7 @@ internal sealed class RowEncoder
     private readonly int[] _clustering;
     private readonly ArrayBufferWriter<byte> _values = new();
 
-    /// <param name="types">Of the columns, by name.</param>
+    /// <param name="types">The types of the columns, by name.</param>
     public RowEncoder(CopyTable table, FileLayout layout, CellCodec codec, IReadOnlyDictionary<string, WireType> types, int? timeToLive)
     {
         _layout = layout;
@@ -49,12 +49,12 @@ internal sealed class RowEncoder
         return $"INSERT INTO {table.QuotedName} ({string.Join(", ", names)}) VALUES ({string.Join(", ", names.Select(static _ => "?"))}){(timeToLive is { } seconds ? $" USING TTL {seconds}" : "")}";
     }
 
-    /// <exception cref="FormatException">A field is no value of its column; the message is for whoever has the file.</exception>
+    /// <exception cref="FormatException">A field is not a valid value for its column. The message is meant for the user.</exception>
     public OutgoingRow Encode(CsvReader record)
     {
         CheckFieldCount(record);
 
-        // A partition that has static columns and no row.
+        // If all clustering fields are empty, the record is a partition with static values and no rows.
         var insert = _static is not null && Array.TrueForAll(_clustering, field => record.Field(field, out var isQuoted).IsEmpty && !isQuoted) ? _static : _whole;
         _values.ResetWrittenCount();
         BinaryPrimitives.WriteUInt16BigEndian(_values.GetSpan(sizeof(ushort)), (ushort)insert.Columns.Count);
@@ -78,7 +78,7 @@ internal sealed class RowEncoder
             throw new FormatException(problem);
         }
 
-        // Spreadsheets write delimiters for columns that have nothing in them.
+        // Allow extra empty fields: spreadsheets write delimiters for empty columns.
         var hasMore = Enumerable.Range(0, record.FieldCount).Skip(_namedCount).Any(field => !record.Field(field, out _).IsEmpty);
         if (hasMore || record.FieldCount < _layout.FieldNames.Count)
         {
@@ -109,7 +109,7 @@ internal sealed class RowEncoder
     {
         public IReadOnlyList<(int Field, TableColumn Column)> Columns { get; } = columns;
 
-        /// <summary>Which bytes of the values are the value of each column, without its length.</summary>
+        /// <summary>The byte range of each column's value in the encoded values, without its length prefix.</summary>
         public Range[] Parts { get; } = new Range[columns.Count];
 
         public RowPlaces Places { get; } = new(table, [.. columns.Select(static one => one.Column)]);

@@ -5,13 +5,13 @@ using Coterie.Model.Keys;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Where a row belongs.</summary>
-/// <param name="Token">Of its partition.</param>
-/// <param name="KeyHash">Of its whole key.</param>
-/// <param name="StaticHash">Of the values that it writes to static columns, which all rows of a partition share.</param>
+/// <summary>The token and hashes by which a row is sorted and batched.</summary>
+/// <param name="Token">The token of the row's partition.</param>
+/// <param name="KeyHash">A hash of the row's full primary key.</param>
+/// <param name="StaticHash">A hash of the row's values for static columns, which all rows of a partition share.</param>
 internal readonly record struct RowPlace(Token Token, long KeyHash, long StaticHash);
 
-/// <summary>Finds the places of rows in the values that are sent for them.</summary>
+/// <summary>Computes the token and hashes of a row from its encoded values.</summary>
 internal sealed class RowPlaces
 {
     private readonly int[] _partitionKey;
@@ -19,7 +19,7 @@ internal sealed class RowPlaces
     private readonly int[] _static;
     private readonly ArrayBufferWriter<byte> _joined = new();
 
-    /// <param name="columns">Whose values are sent, in their order.</param>
+    /// <param name="columns">The columns whose values are sent, in that order.</param>
     public RowPlaces(CopyTable table, IReadOnlyList<TableColumn> columns)
     {
         _partitionKey = IndexesOf(static column => column.Kind == ColumnKind.PartitionKey);
@@ -29,7 +29,7 @@ internal sealed class RowPlaces
         int[] IndexesOf(Func<TableColumn, bool> isWanted) => [.. table.Columns.Where(column => isWanted(column) && columns.Contains(column)).Select(column => columns.ToList().IndexOf(column))];
     }
 
-    /// <param name="parts">Which of the bytes are the value of each column.</param>
+    /// <param name="parts">The byte range of each column's value.</param>
     public RowPlace Find(ReadOnlySpan<byte> values, ReadOnlySpan<Range> parts)
     {
         var token = Partitioner.TokenOf(Join(_partitionKey, values, parts));
@@ -37,7 +37,7 @@ internal sealed class RowPlaces
         return new RowPlace(token, key.Value, _static.Length == 0 ? 0 : Partitioner.TokenOf(Join(_static, values, parts)).Value);
     }
 
-    /// <summary>As a partition key is hashed.</summary>
+    /// <summary>Serializes the columns' values in the form in which a partition key is hashed.</summary>
     private ReadOnlySpan<byte> Join(int[] columns, ReadOnlySpan<byte> values, ReadOnlySpan<Range> parts)
     {
         if (columns is [var only])

@@ -4,15 +4,19 @@ using Coterie.Model.Ids;
 namespace Coterie.Tools.Copy;
 
 /// <summary>
-/// Has many rows written at once, in batches. What a cluster does not do because it is overloaded or not there is tried again, later and later; each batch has its timestamp from the start, so one that is written twice is written once.
+/// Writes rows in concurrent batches. If the cluster is overloaded or unreachable, a batch is retried with exponential backoff. It keeps
+/// its timestamp across attempts, so retries are idempotent.
 /// </summary>
-/// <param name="table">With a leader, a batch is of one partition. If the cluster assigns the timestamps, batches that share a partition go one after the other.</param>
+/// <param name="table">
+/// The target table. If it is leader-based, each batch holds a single partition. If the cluster assigns the timestamps, batches that share
+/// a partition are sent sequentially.
+/// </param>
 internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTable table, Action<OutgoingRow, string> refuse, TimeProvider time) : IDisposable
 {
     private const long InFlightBytesMax = 32 * 1024 * 1024;
     private const int BatchRowsMax = 32;
 
-    /// <summary>So many are under way at least: the cluster works on some while others travel.</summary>
+    /// <summary>The minimum number of batches that fit in flight, so that the cluster works on some while others are in transit.</summary>
     private const int BatchesInFlight = 16;
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
@@ -29,13 +33,16 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
 
     public long Written => Interlocked.Read(ref _written);
 
-    /// <summary>By the server.</summary>
+    /// <summary>The number of rows that the server rejected.</summary>
     public long Refused => Interlocked.Read(ref _refused);
 
-    /// <summary>Why nothing more can be written; null: it can.</summary>
+    /// <summary>The error that has stopped all further writes, or null.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Comes back when there is room for another one. Of two rows with one key the later stands, if no others come between them or all before are answered.</summary>
+    /// <summary>
+    /// Adds a row, and completes when there is room for the next. Of two rows with the same key the later wins, provided that no other rows
+    /// come between them or that all earlier rows have been answered.
+    /// </summary>
     public async Task SendAsync(OutgoingRow row)
     {
         if (_batch is { } before && !before.TryAdd(row))
@@ -58,7 +65,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
         }
     }
 
-    /// <summary>Until all are answered.</summary>
+    /// <summary>Sends the pending batch and waits for all responses.</summary>
     public async Task DrainAsync()
     {
         if (_batch is { } last)
@@ -70,7 +77,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
         await _gate.DrainAsync();
     }
 
-    /// <summary>Tries nothing again from now on.</summary>
+    /// <summary>Cancels all further retries.</summary>
     public void Stop() => _stopping.Cancel();
 
     public void Dispose() => _stopping.Dispose();
@@ -82,7 +89,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
         await _gate.EnterAsync(batch.Rows.Count, batch.Bytes);
         var before = (table.IsLeaderBased || table.HasServerTimestamps) && batch.Token == _last.Token ? _last.Written : Task.CompletedTask;
 
-        // The gate waits for it: what it holds there it gives back at its end, whatever happens.
+        // Not awaited here: the write always leaves the gate when it ends, so draining the gate waits for it.
         _last = (batch.Rows[^1].Place.Token, WriteAfterAsync(before, batch, _timestamp++));
     }
 
@@ -95,7 +102,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or OperationCanceledException)
         {
-            // The rows that are refused cannot be written down, or somebody has had enough.
+            // The file of rejected rows cannot be written, or the import was cancelled.
             Failure ??= e.Message;
         }
         finally
@@ -104,7 +111,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
         }
     }
 
-    /// <summary>Until they are written, refused for good, or given up.</summary>
+    /// <summary>Writes the rows, retrying until they succeed, are rejected permanently, or run out of attempts.</summary>
     private async Task WriteAsync(IReadOnlyList<OutgoingRow> rows, long timestamp)
     {
         var pause = FirstPause;
@@ -123,7 +130,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
             }
             catch (CqlErrorException) when (rows.Count > 1)
             {
-                // One of them is to blame, or the batch: each by itself.
+                // Either one row or the batch as a whole was rejected. Retry each row on its own.
                 await Task.WhenAll(rows.Select(row => WriteAsync([row], timestamp)));
                 return;
             }

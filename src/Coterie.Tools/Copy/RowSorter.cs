@@ -1,10 +1,10 @@
 namespace Coterie.Tools.Copy;
 
 /// <summary>
-/// Sends rows in the order of their tokens, many thousands at a time, while the next are gathered. What is written one after the other then lies side by side in the nodes' memory and files, which takes them half of the work,
-/// and rows of one partition go in one batch.
+/// Sorts rows by token in large chunks, and sends one chunk while the next is collected. Consecutive writes are then adjacent in the nodes'
+/// memory and files, which halves their work, and the rows of a partition share a batch.
 /// </summary>
-/// <param name="goesOn">Asked before each row; the rest is left when it says no.</param>
+/// <param name="goesOn">Checked before each row. Once it returns false, the remaining rows are not sent.</param>
 internal sealed class RowSorter(RowSender sender, Func<bool> goesOn)
 {
     private const int RowsMax = 65_536;
@@ -14,7 +14,7 @@ internal sealed class RowSorter(RowSender sender, Func<bool> goesOn)
     private long _bytes;
     private Task _sending = Task.CompletedTask;
 
-    /// <summary>Comes back when there is room for another one.</summary>
+    /// <summary>Adds a row, and completes when there is room for the next.</summary>
     public async Task AddAsync(OutgoingRow row)
     {
         _gathered.Add(row);
@@ -25,7 +25,7 @@ internal sealed class RowSorter(RowSender sender, Func<bool> goesOn)
         }
     }
 
-    /// <summary>Until all are answered.</summary>
+    /// <summary>Sends the remaining rows and waits for all responses.</summary>
     public async Task DrainAsync()
     {
         await SendGatheredAsync();
@@ -41,10 +41,10 @@ internal sealed class RowSorter(RowSender sender, Func<bool> goesOn)
 
     private async Task SendAsync(List<OutgoingRow> rows)
     {
-        // Whoever reads the next ones does not wait for these.
+        // Yield, so that the caller reads the next chunk while this one is sorted and sent.
         await Task.Yield();
 
-        // Rows of one partition stay as they were in the file.
+        // The rows of a partition keep their order in the file.
         rows.Sort(static (a, b) => a.Place.Token.CompareTo(b.Place.Token) is var order and not 0 ? order : a.Line.CompareTo(b.Line));
         foreach (var row in rows)
         {

@@ -12,12 +12,12 @@ using Coterie.Model.Types;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>From the text of one value that is no collection to the bytes that the wire has (native protocol v4 §6).</summary>
+/// <summary>Encodes the text of a non-collection value in its wire format (native protocol v4 §6).</summary>
 internal static partial class ScalarText
 {
     public static ReadOnlySpan<byte> Empty => "0x"u8;
 
-    /// <exception cref="FormatException">The text is no value of the type; the message says what it lacks, after the text itself.</exception>
+    /// <exception cref="FormatException">The text is not a valid value of the type; the message says why.</exception>
     public static void Encode(WireType type, ReadOnlySpan<byte> text, ValueFormat format, IBufferWriter<byte> destination)
     {
         switch (type.Id)
@@ -29,7 +29,7 @@ internal static partial class ScalarText
                 destination.Write(Ascii.IsValid(text) ? text : throw new FormatException("it has characters that are not ASCII"));
                 break;
 
-            // The shortest way for what most files are full of.
+            // Fast paths for the most common types.
             case WireTypeId.Int when Utf8Parser.TryParse(text, out int number, out var length) && length == text.Length:
                 BinaryPrimitives.WriteInt32BigEndian(destination.GetSpan(sizeof(int)), number);
                 destination.Advance(sizeof(int));
@@ -42,7 +42,7 @@ internal static partial class ScalarText
                 destination.Advance(16);
                 break;
 
-            // A value of no bytes, which old clients could store and CQL writes as blobAsInt(0x).
+            // An empty (zero-byte) value, which old clients could store and which CQL writes as blobAsInt(0x).
             case not WireTypeId.Blob when text.SequenceEqual(Empty):
                 break;
             default:
@@ -139,7 +139,7 @@ internal static partial class ScalarText
 
     private static SearchValues<char> HexDigits { get; } = SearchValues.Create("0123456789abcdefABCDEF");
 
-    /// <summary>IPAddress alone would take 010.0.0.1 for an octal number, and 1 for an address.</summary>
+    /// <summary>Parses an IP address strictly. IPAddress alone would read 010.0.0.1 as octal, and accept 1 as an address.</summary>
     private static byte[] Inet(string text)
     {
         var parts = text.Split('.');
@@ -195,7 +195,9 @@ internal static partial class ScalarText
     }
 
     [GeneratedRegex(
-        @"\A-?((?<y>[0-9]{1,20})y)?((?<mo>[0-9]{1,20})mo)?((?<w>[0-9]{1,20})w)?((?<d>[0-9]{1,20})d)?((?<h>[0-9]{1,20})h)?((?<m>[0-9]{1,20})m)?((?<s>[0-9]{1,20})s)?((?<ms>[0-9]{1,20})ms)?((?<us>[0-9]{1,20})(us|µs))?((?<ns>[0-9]{1,20})ns)?\z",
+        @"\A-?((?<y>[0-9]{1,20})y)?((?<mo>[0-9]{1,20})mo)?((?<w>[0-9]{1,20})w)?((?<d>[0-9]{1,20})d)?"
+            + @"((?<h>[0-9]{1,20})h)?((?<m>[0-9]{1,20})m)?((?<s>[0-9]{1,20})s)?"
+            + @"((?<ms>[0-9]{1,20})ms)?((?<us>[0-9]{1,20})(us|µs))?((?<ns>[0-9]{1,20})ns)?\z",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
     private static partial Regex DurationForm();
 }

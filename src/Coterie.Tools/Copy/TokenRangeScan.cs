@@ -7,7 +7,8 @@ using Coterie.Model.Schema;
 namespace Coterie.Tools.Copy;
 
 /// <summary>
-/// Reads a table in the order of its tokens. Some ranges are read ahead, each over its own connection, and no more than a page or two of each is held: the pages come out as one scan would give them, in less time.
+/// Reads a table in token order. For speed it prefetches a few token ranges, each on its own connection and with at most two pages
+/// buffered. The pages come out in the same order as from a single scan.
 /// </summary>
 internal sealed class TokenRangeScan(CqlServer server, ConsistencyLevel level, CopyTable table, IReadOnlyList<TableColumn> columns, ExportOptions options)
 {
@@ -16,8 +17,8 @@ internal sealed class TokenRangeScan(CqlServer server, ConsistencyLevel level, C
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
-    /// <exception cref="CqlErrorException">The server refused, or did not manage in as many attempts as there are.</exception>
-    /// <exception cref="IOException">Nobody answers.</exception>
+    /// <exception cref="CqlErrorException">The server rejected a read, or failed it in every attempt.</exception>
+    /// <exception cref="IOException">The server does not respond.</exception>
     public async IAsyncEnumerable<CqlResult> PagesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -50,7 +51,7 @@ internal sealed class TokenRangeScan(CqlServer server, ConsistencyLevel level, C
 
     private long Bound(int range) => (long)(options.FirstToken + (((Int128)options.LastToken - options.FirstToken) * range / Ranges));
 
-    /// <summary>Ends the channel, with what went wrong if anything did.</summary>
+    /// <summary>Reads one token range into the channel, then completes the channel, with the exception if the read failed.</summary>
     private async Task ReadAsync(long after, long last, ChannelWriter<CqlResult> pages, CancellationToken cancellationToken)
     {
         try

@@ -1,23 +1,23 @@
 namespace Coterie.Tools.Copy;
 
-/// <summary>How values are written in a file, as far as that differs from one to the next.</summary>
+/// <summary>The formatting of numbers, booleans and dates, which varies between CSV files.</summary>
 public sealed record ValueFormat
 {
     public char DecimalSeparator { get; init; } = '.';
 
-    /// <summary>The file may have points between thousands, so <c>1.250</c> is refused.</summary>
+    /// <summary>True if the file may use points as thousands separators, so that <c>1.250</c> is rejected.</summary>
     public bool IsPointAmbiguous { get; init; }
 
-    /// <summary>Null: numbers have none.</summary>
+    /// <summary>Null if numbers have no thousands separators.</summary>
     public char? ThousandsSeparator { get; init; }
 
     public string True { get; init; } = "true";
 
     public string False { get; init; } = "false";
 
-    /// <summary>Null: ISO 8601, and what cannot be read in two ways.</summary>
+    /// <summary>The DATETIMEFORMAT pattern. If null, ISO 8601 and other unambiguous forms are accepted.</summary>
     public DateTimePattern? DateTime { get; init; }
 
-    /// <summary>Text that a spreadsheet would take for a formula has an apostrophe in front.</summary>
+    /// <summary>True if text that a spreadsheet would treat as a formula is prefixed with an apostrophe.</summary>
     public bool EscapesFormulas { get; init; }
 }

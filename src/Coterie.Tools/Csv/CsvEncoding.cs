@@ -4,14 +4,14 @@ using System.Text;
 
 namespace Coterie.Tools.Csv;
 
-/// <summary>Makes UTF-8 of a file in whatever encoding it is. Not said, it is UTF-8 or, by its byte-order mark or the zeros between its letters, UTF-16.</summary>
+/// <summary>Transcodes a file to UTF-8. By default it assumes UTF-8, or UTF-16 if a byte-order mark or zero bytes show it.</summary>
 public static class CsvEncoding
 {
-    /// <summary>The encoding throws for what it cannot convert, instead of replacing it.</summary>
+    /// <summary>Looks up an encoding by name. It throws on data that it cannot convert, instead of replacing it.</summary>
     /// <exception cref="FormatException">There is no such encoding.</exception>
     public static Encoding Named(string name)
     {
-        // Python's names, as in Cassandra's shell, beside those of the IANA.
+        // Accept Python's encoding names, as cqlsh does, as well as the IANA names.
         if (name.ToUpperInvariant() is "UTF8" or "UTF-8" or "UTF-8-SIG")
         {
             return new UTF8Encoding(encoderShouldEmitUTF8Identifier: name.EndsWith("SIG", StringComparison.OrdinalIgnoreCase));
@@ -35,8 +35,8 @@ public static class CsvEncoding
         }
     }
 
-    /// <param name="source">It may be a pipe.</param>
-    /// <param name="encoding">Null: it is detected.</param>
+    /// <param name="source">The input, which need not be seekable.</param>
+    /// <param name="encoding">Null to detect the encoding.</param>
     public static async Task<Stream> AsUtf8Async(Stream source, Encoding? encoding, CancellationToken cancellationToken)
     {
         var pipe = PipeReader.Create(source, new StreamPipeReaderOptions(bufferSize: 64 * 1024, leaveOpen: true));
@@ -46,7 +46,7 @@ public static class CsvEncoding
         return encoding is null or UTF8Encoding ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), encoding, Encoding.UTF8);
     }
 
-    /// <summary>UTF-8 text may have a zero too, but then not beside each line end.</summary>
+    /// <summary>Detects UTF-16, or returns null. UTF-8 text may contain zero bytes too, but not next to every line end.</summary>
     private static Encoding? Detect(ReadOnlySpan<byte> first) => first switch
     {
         [0xFF, 0xFE, ..] => Named("utf-16"),

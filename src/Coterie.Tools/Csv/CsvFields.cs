@@ -6,15 +6,15 @@ internal enum CsvOutcome
 {
     Record,
 
-    /// <summary>The record goes on behind the bytes that there are.</summary>
+    /// <summary>The record continues past the available bytes.</summary>
     NeedsMore,
 
-    /// <summary>The text has ended inside quotes.</summary>
+    /// <summary>The input ended inside a quoted field.</summary>
     OpenQuote,
     TextAfterQuote,
 }
 
-/// <summary>Finds the fields of one record. Pure: bytes in, places of fields out.</summary>
+/// <summary>Splits one CSV record into fields. It does no I/O: it takes bytes and finds the fields' offsets.</summary>
 internal sealed class CsvFields(CsvDialect dialect)
 {
     private readonly SearchValues<byte> _plainEnds = SearchValues.Create(dialect.HasEscape ? [dialect.Delimiter, (byte)'\n', (byte)'\r', dialect.Escape] : [dialect.Delimiter, (byte)'\n', (byte)'\r']);
@@ -40,8 +40,8 @@ internal sealed class CsvFields(CsvDialect dialect)
 
     public void Clear() => _fields.Clear();
 
-    /// <param name="isLast">Nothing comes after these bytes.</param>
-    /// <param name="length">With the line end.</param>
+    /// <param name="isLast">True if these bytes are the end of the input.</param>
+    /// <param name="length">The length of the record, including its line end.</param>
     public CsvOutcome Read(ReadOnlySpan<byte> text, bool isLast, out int length)
     {
         _fields.Clear();
@@ -87,7 +87,7 @@ internal sealed class CsvFields(CsvDialect dialect)
         return field.IsEscaped ? Unescape(text, isQuoted) : text;
     }
 
-    /// <summary>Spaces around quotes, as people type them after a comma, are not part of the field.</summary>
+    /// <summary>Reads one field. Spaces around its quotes, as people type them after a comma, are not part of it.</summary>
     private CsvOutcome ReadField(ReadOnlySpan<byte> text, ref int at, bool isLast)
     {
         var quote = AfterSpaces(text, at);

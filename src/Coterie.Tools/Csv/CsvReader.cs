@@ -4,11 +4,12 @@ using Coterie.Model;
 namespace Coterie.Tools.Csv;
 
 /// <summary>
-/// Reads records of UTF-8 text from a stream, one after the other, in memory of the size of the largest. Lines end with LF, CR LF or CR; records without anything in them are passed over.
+/// Reads UTF-8 CSV records from a stream, using only as much memory as the largest record needs. Lines may end with LF, CR LF or CR. Blank
+/// records are skipped.
 /// </summary>
 /// <remarks>
-/// A quote that is opened and not closed would make one record of the rest of the file. Where the quotes of a record make no sense, its first line alone is the record, with a
-/// <see cref="Problem"/>, and the next one begins behind it.
+/// An unclosed quote would turn the rest of the file into one record. So if a record's quotes are malformed, only its first line is
+/// returned, with a <see cref="Problem"/>, and reading resumes on the next line.
 /// </remarks>
 public sealed class CsvReader(Stream source, CsvDialect dialect)
 {
@@ -25,10 +26,10 @@ public sealed class CsvReader(Stream source, CsvDialect dialect)
     private bool _hasBegun;
     private long _nextLine = 1;
 
-    /// <summary>In which the record begins, counted from 1.</summary>
+    /// <summary>The line on which the current record starts, counted from 1.</summary>
     public long Line { get; private set; }
 
-    /// <summary>Why the record has no fields; null: it has.</summary>
+    /// <summary>Why the current record could not be split into fields, or null if it could.</summary>
     public string? Problem { get; private set; }
 
     public int FieldCount => _fields.Count;
@@ -36,7 +37,10 @@ public sealed class CsvReader(Stream source, CsvDialect dialect)
     /// <summary>The record as it was written, without its line end.</summary>
     public ReadOnlySpan<byte> Raw => _buffer.AsSpan(_start - _rawLength, _rawLength).TrimEnd("\r\n"u8);
 
-    /// <summary>The beginning of the file, before the first record is read. It ends with a whole record, or with a whole line if quotes make no sense in this dialect.</summary>
+    /// <summary>
+    /// Returns a sample from the start of the file; call it before reading any record. The sample ends with a whole record, or with a whole
+    /// line if its quotes are malformed in this dialect.
+    /// </summary>
     public ReadOnlyMemory<byte> Peek()
     {
         while (!_hasEnded && _end < Limits.RowBytesMax && _fields.Read(_buffer.AsSpan(_start, _end - _start), isLast: false, out _) == CsvOutcome.NeedsMore)
@@ -53,13 +57,13 @@ public sealed class CsvReader(Stream source, CsvDialect dialect)
         return _hasEnded ? sample : sample[..(outcome == CsvOutcome.NeedsMore && whole > 0 ? whole : sample.Span.LastIndexOfAny((byte)'\n', (byte)'\r') + 1)];
     }
 
-    /// <summary>For what is read from now on.</summary>
+    /// <summary>Sets the dialect for all following records.</summary>
     public void Use(CsvDialect found) => _fields = new CsvFields(found);
 
-    /// <summary>A field without its quotes; good until another one is asked for.</summary>
+    /// <summary>Returns a field without its quotes. The span is valid until the next call.</summary>
     public ReadOnlySpan<byte> Field(int index, out bool isQuoted) => _fields.Get(_buffer.AsSpan(_start - _rawLength, _rawLength), index, out isQuoted);
 
-    /// <summary>False: there is no other record.</summary>
+    /// <summary>Advances to the next record. Returns false at the end of the file.</summary>
     /// <exception cref="IOException">The source cannot be read.</exception>
     public bool TryRead()
     {
@@ -134,7 +138,7 @@ public sealed class CsvReader(Stream source, CsvDialect dialect)
             Array.Resize(ref _buffer, _buffer.Length * 2);
         }
 
-        // As much as there is room for: a record that is not complete is read again from its beginning.
+        // Fill the whole buffer, because an incomplete record is parsed again from its start after each read.
         var room = _buffer.AsSpan(_end);
         var read = Read(room);
         _end += read;

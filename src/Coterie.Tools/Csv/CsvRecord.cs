@@ -4,7 +4,7 @@ namespace Coterie.Tools.Csv;
 
 internal readonly record struct CsvCell(string Text, bool IsQuoted);
 
-/// <summary>A record from the beginning of a file, decoded so that its layout can be detected. It has no cells if its quotes make no sense.</summary>
+/// <summary>A record from the start of a file, decoded for layout detection. It has no cells if its quotes are malformed.</summary>
 internal sealed record CsvRecord(long Line, string Text, IReadOnlyList<CsvCell> Cells)
 {
     public IEnumerable<string> Filled => Cells.Select(static cell => cell.Text.Trim()).Where(static text => text.Length > 0);

@@ -2,14 +2,14 @@ using System.Buffers;
 
 namespace Coterie.Tools.Csv;
 
-/// <summary>Writes records of UTF-8 text. Lines end with LF; the spreadsheets that want CR LF read them, too.</summary>
+/// <summary>Writes UTF-8 CSV records. Lines end with LF, which spreadsheets that prefer CR LF also accept.</summary>
 public sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dialect)
 {
     private static readonly SearchValues<byte> Special = SearchValues.Create([.. CsvDialect.Delimiters, (byte)'\n', (byte)'\r', 0]);
 
     private bool _isFirst = true;
 
-    /// <param name="isQuoted">Also if nothing in it needs quotes: a reader tells a text that looks like null from null by them.</param>
+    /// <param name="isQuoted">True to force quotes, by which a reader distinguishes null from text that looks like null.</param>
     public void Write(ReadOnlySpan<byte> field, bool isQuoted = false)
     {
         if (!_isFirst)
@@ -34,7 +34,10 @@ public sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dialec
         _isFirst = true;
     }
 
-    /// <summary>Also for what a reader could detect as another delimiter or as a byte-order mark, and for space at either end, which some readers strip.</summary>
+    /// <summary>
+    /// Whether a field must be quoted. This includes anything that a reader could detect as another delimiter or a byte-order mark, and
+    /// leading or trailing space, which some readers strip.
+    /// </summary>
     internal static bool NeedsQuotes(ReadOnlySpan<byte> field, CsvDialect dialect) =>
         field.ContainsAny(Special) || field.ContainsAny(dialect.Delimiter, dialect.Quote, dialect.Escape) || field is [<= (byte)' ', ..] or [.., <= (byte)' '] or [0xEF, 0xBB, 0xBF, ..];
 

@@ -1,22 +1,21 @@
 namespace Coterie.Tools.Histories;
 
 /// <summary>
-/// Decides whether a history of one register is linearizable: whether each call can be given a moment between its sending and its answer at which it took effect,
-/// so that every read returns what was written last (Herlihy and Wing, 1990).
+/// Checks whether the history of one register is linearizable: whether each call can be assigned an instant between its request and its
+/// response, such that every read returns the latest write (Herlihy and Wing, 1990).
 /// </summary>
 /// <remarks>
-/// The search of Wing and Gong (1993) with Lowe's memory of what has been tried (2017): take any call that was sent before the first answer which is still
-/// missing, and go back when none can be taken. That every write has a value of its own makes it fast, since then
-/// a write without an answer was done before the first call that found its value returned, and if none did, it makes no difference whether it was done;
-/// a read of the current value can be taken at once;
-/// and a value must not be overwritten while calls that find it are to come.
+/// Uses the backtracking search of Wing and Gong (1993) with Lowe's memoization (2017): linearize any call that was sent before the
+/// earliest response of the remaining calls, and backtrack if none fits. Unique write values allow three shortcuts. An unanswered write
+/// took effect before the first call that observed its value returned, and can be ignored if none did. A read of the current value can be
+/// linearized at once. A value must not be overwritten while calls that observe it remain.
 /// </remarks>
 public static class LinearizableRegister
 {
-    /// <exception cref="ArgumentException">Two writes have one value, or one writes zero.</exception>
+    /// <exception cref="ArgumentException">Two writes have the same value, or one writes zero.</exception>
     public static bool Holds(IEnumerable<RegisterCall> history) => new Search(Answered([.. history])).Run();
 
-    /// <summary>Only calls with an answer, which have the same linearizations.</summary>
+    /// <summary>Returns an equivalent history in which every call has a response time.</summary>
     private static List<RegisterCall> Answered(List<RegisterCall> history)
     {
         var written = new HashSet<long> { RegisterCall.Nothing };
@@ -39,7 +38,7 @@ public static class LinearizableRegister
                 found[finder.Value] = finder.Returned;
                 if (open.TryGetValue(finder.Value, out var write) && write.Expected is { } expected)
                 {
-                    // It was done, and so what it expected was there.
+                    // The unanswered write was observed, so it was applied, and so it observed its expected value.
                     finders.Enqueue((expected, finder.Returned));
                 }
             }
@@ -49,13 +48,13 @@ public static class LinearizableRegister
         return answered;
     }
 
-    /// <summary>The value that must be there for it.</summary>
+    /// <summary>The register value that the call observed: a read's result or a compare-and-set's expected value, else null.</summary>
     private static long? Finds(RegisterCall call) => call.IsWrite ? call.Expected : call.Value;
 
-    /// <summary>How far a linearization has come.</summary>
-    /// <param name="Prefix">All calls before this one are taken.</param>
-    /// <param name="Beyond">Those that are taken of the rest, in order.</param>
-    /// <param name="Value">Of the register.</param>
+    /// <summary>A partial linearization: the calls linearized so far, and the resulting value.</summary>
+    /// <param name="Prefix">All calls with a lower index are linearized.</param>
+    /// <param name="Beyond">The indexes of the later calls that are also linearized, in ascending order.</param>
+    /// <param name="Value">The register's value after these calls.</param>
     private sealed record State(int Prefix, IReadOnlyList<int> Beyond, long Value)
     {
         public bool IsTaken(int call) => call < Prefix || Beyond.Contains(call);
@@ -63,10 +62,10 @@ public static class LinearizableRegister
 
     private sealed class Search
     {
-        /// <summary>By when they were sent.</summary>
+        /// <summary>The calls, sorted by the time at which they were sent.</summary>
         private readonly RegisterCall[] _calls;
 
-        /// <summary>Calls by the value that must be there for them.</summary>
+        /// <summary>The indexes of the calls, by the register value that they observed.</summary>
         private readonly ILookup<long, int> _finders;
         private readonly HashSet<(int Prefix, long Value, string Beyond)> _tried = [];
 
@@ -93,7 +92,7 @@ public static class LinearizableRegister
                     continue;
                 }
 
-                // The one that must be done first is tried first.
+                // Push in descending order of response time, so that the write that returned first is tried first.
                 var left = _finders[state.Value].Where(finder => !state.IsTaken(finder)).ToList();
                 foreach (var write in Candidates(state).Where(call => MayFollow(call, left)).OrderByDescending(call => _calls[call].Returned))
                 {
@@ -104,7 +103,7 @@ public static class LinearizableRegister
             return false;
         }
 
-        /// <param name="left">All calls that are not taken and find the current value.</param>
+        /// <param name="left">The calls that observed the current value and are not linearized yet.</param>
         private bool MayFollow(int call, List<int> left) =>
             _calls[call].IsWrite && (_calls[call].Expected is null ? left.Count == 0 : left.Count == 1 && left[0] == call);
 
@@ -118,7 +117,7 @@ public static class LinearizableRegister
             return state;
         }
 
-        /// <summary>Calls that were sent before the first answer that is still missing.</summary>
+        /// <summary>Returns the remaining calls that can come next: those sent before the earliest remaining response.</summary>
         private List<int> Candidates(State state)
         {
             var candidates = new List<int>();

@@ -1,12 +1,12 @@
 namespace Coterie.Tools.Histories;
 
-/// <summary>One read or write of a register, as the client that made it saw it.</summary>
-/// <param name="Value">Written or read. Each write has a value of its own, which is not zero; zero was read where nothing had been written.</param>
-/// <param name="Called">When it was sent, in any unit.</param>
-/// <param name="Returned">When its answer was there; null: there was none, and it may be done at any time after it was sent, or never.</param>
-/// <param name="Expected">Of a write: it was done only because this was there (compare-and-set). One that was not done for that reason is a read of what was there.</param>
+/// <summary>One read or write of a register, as seen by its client.</summary>
+/// <param name="Value">The value written or read. Written values are unique and non-zero; zero means never written.</param>
+/// <param name="Called">The time at which the request was sent, in any unit.</param>
+/// <param name="Returned">The response time, or null if unanswered: the call may then take effect at any later time, or never.</param>
+/// <param name="Expected">A compare-and-set's expected value. A failed one is recorded as a read of the actual value.</param>
 public sealed record RegisterCall(bool IsWrite, long Value, long Called, long? Returned, long? Expected = null)
 {
-    /// <summary>What a register is before anything is written to it.</summary>
+    /// <summary>The value of a register before its first write.</summary>
     public const long Nothing = 0;
 }

@@ -1,10 +1,10 @@
 namespace Coterie.Tools.Histories;
 
-/// <summary>Finds in a history that is not linearizable a part of it that is not either, and of which nothing can be left out.</summary>
+/// <summary>Shrinks a non-linearizable history to a minimal part that is still not linearizable.</summary>
 public static class ShortestViolation
 {
-    /// <summary>By when they were sent; null: the history is linearizable.</summary>
-    /// <exception cref="ArgumentException">Two writes have one value, or one writes zero.</exception>
+    /// <summary>Returns the violating calls in the order in which they were sent, or null if the history is linearizable.</summary>
+    /// <exception cref="ArgumentException">Two writes have the same value, or one writes zero.</exception>
     public static IReadOnlyList<RegisterCall>? Of(IReadOnlyCollection<RegisterCall> history)
     {
         if (LinearizableRegister.Holds(history))
@@ -14,14 +14,15 @@ public static class ShortestViolation
 
         var part = UntilFirst([.. history]);
 
-        // A value goes with its write and all of its reads: reads of what nobody wrote would be another violation. Who expected it expects nothing, which is easier.
+        // Remove a value's write and reads together, since a read of an unwritten value would be a new violation. A compare-and-set that
+        // expected the value becomes a plain write, which is easier to linearize.
         part = Without(part, part.Select(static call => call.Value).Distinct().ToList(), static (call, left) =>
             left.Contains(call.Value) ? null : call.Expected is { } expected && left.Contains(expected) ? call with { Expected = null } : call);
         part = Without(part, part.Where(static call => !call.IsWrite).ToList(), static (call, left) => left.Contains(call) ? null : call);
         return [.. part.OrderBy(static call => call.Called)];
     }
 
-    /// <summary>What clients knew when the violation had come about: a history that is linearizable is so at all earlier times.</summary>
+    /// <summary>Cuts the history at its first violation, by binary search: prefixes of a linearizable history are linearizable.</summary>
     private static List<RegisterCall> UntilFirst(List<RegisterCall> history)
     {
         var answers = history.Where(static call => call.Returned is not null).Select(static call => call.Returned!.Value).Distinct().Order().ToList();
@@ -40,8 +41,8 @@ public static class ShortestViolation
         .. history.Where(call => call.Called <= time && (call.IsWrite || call.Returned <= time)).Select(call => call.Returned <= time ? call : call with { Returned = null }),
     ];
 
-    /// <summary>Leaves out what can be left out: halves first, then ever smaller parts.</summary>
-    /// <param name="keep">What becomes of a call when these are left out; null: it is left out.</param>
+    /// <summary>Removes as much as possible while the violation remains: halves first, then ever smaller chunks.</summary>
+    /// <param name="keep">Maps a call to what remains of it when the given items are removed, or to null to remove the call.</param>
     private static List<RegisterCall> Without<T>(List<RegisterCall> part, List<T> all, Func<RegisterCall, HashSet<T>, RegisterCall?> keep)
     {
         for (var size = Math.Max(1, all.Count / 2); ; size /= 2)

@@ -18,7 +18,7 @@ public enum LabAction
     Pause,
     Resume,
 
-    /// <summary>A network partition. No messages pass between the node and its peers until <see cref="Join"/>; clients reach all.</summary>
+    /// <summary>A network partition: the node cannot reach its peers until <see cref="Join"/>. Clients reach all nodes.</summary>
     CutOff,
     Join,
 

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Tools.Lab;
 
-/// <summary>One completed round of a scripted lab: a fault and the recovery from it. Times count from the start of the lab.</summary>
+/// <summary>One completed round of a scripted lab: a fault and the recovery. Times are relative to the start of the lab.</summary>
 /// <param name="Node">The CQL address of the node.</param>
 /// <param name="From">When the fault was injected.</param>
 /// <param name="Back">When the fault was undone.</param>
@@ -12,7 +12,7 @@ public readonly record struct LabRound(int Round, string Node, TimeSpan From, Ti
 /// <summary>The statistics of one finished stream of writes. <c>coterie lab --json</c> prints the properties in this order.</summary>
 public sealed record LabFigures
 {
-    /// <summary>The warm-up time after the start and after each recovery. It does not count as calm.</summary>
+    /// <summary>The warm-up time after the start and after each recovery. It is excluded from the fault-free (calm) statistics.</summary>
     public static readonly TimeSpan Settling = TimeSpan.FromSeconds(2);
 
     private const int ExamplesMax = 20;
@@ -25,7 +25,7 @@ public sealed record LabFigures
     /// <summary>Writes that may or may not have been applied.</summary>
     public long Unknown { get; init; }
 
-    /// <summary>This count and the next four come from <see cref="LabFindings"/>, which describes them.</summary>
+    /// <summary>Acknowledged writes that were lost. <see cref="LabFindings"/> describes this count and the next four.</summary>
     public long Lost { get; init; }
 
     public long Returned { get; init; }
@@ -41,16 +41,16 @@ public sealed record LabFigures
     /// <summary>The median of <see cref="GapsMs"/>. With an even number of rounds, it is the mean of the middle two.</summary>
     public double MedianGapMs { get; init; }
 
-    /// <summary>The longest gap that overlaps the recovery of a node.</summary>
+    /// <summary>The longest gap between acknowledgements that overlaps the recovery of a node.</summary>
     public double ReturnGapMs { get; init; }
 
-    /// <summary>The longest gap in calm periods, which shows the machine's own noise.</summary>
+    /// <summary>The longest gap between acknowledgements in fault-free periods, which shows the machine's own noise.</summary>
     public double CalmGapMs { get; init; }
 
-    /// <summary>The median latency in calm periods.</summary>
+    /// <summary>The median latency in fault-free periods.</summary>
     public double P50Ms { get; init; }
 
-    /// <summary>The 99th percentile of the latency in calm periods.</summary>
+    /// <summary>The 99th percentile of the latency in fault-free periods.</summary>
     public double P99Ms { get; init; }
 
     /// <summary>The 99.9th percentile of the latency of all acknowledged writes.</summary>
@@ -106,7 +106,7 @@ public sealed record LabFigures
         };
     }
 
-    /// <summary>The longest gap that overlaps the interval. A gap that is open at either end is cut off at the interval's bound.</summary>
+    /// <summary>The longest gap between acknowledgements that overlaps the interval. Open-ended gaps are clipped to it.</summary>
     /// <param name="answers">The times of the acknowledgements, sorted.</param>
     public static TimeSpan LongestGap(List<TimeSpan> answers, TimeSpan from, TimeSpan to) => LabTimeline.Gaps(answers, from, from, to)
         .TakeWhile(gap => gap.Begin < to).Select(static gap => gap.End - gap.Begin).DefaultIfEmpty().Max();

@@ -1,6 +1,6 @@
 namespace Coterie.Tools.Lab;
 
-/// <summary>What was found of the writes of a lab when they were looked for. Safe from any thread.</summary>
+/// <summary>The result of verifying a lab's writes by reading them back. Thread-safe.</summary>
 public sealed class LabFindings
 {
     private readonly Lock _gate = new();
@@ -10,7 +10,7 @@ public sealed class LabFindings
     private long _unknownFound;
     private long _failedFound;
 
-    /// <summary>What was acknowledged and is not there as it was written.</summary>
+    /// <summary>The acknowledged writes that are missing or changed.</summary>
     public IReadOnlyList<string> Lost
     {
         get
@@ -22,7 +22,7 @@ public sealed class LabFindings
         }
     }
 
-    /// <summary>What is there and must not be: removed, expired, or never written.</summary>
+    /// <summary>The values that are present but should not be: deleted, expired or never written.</summary>
     public IReadOnlyList<string> Returned
     {
         get
@@ -34,19 +34,19 @@ public sealed class LabFindings
         }
     }
 
-    /// <summary>Acknowledged, and the cluster does not say whether it is there: counted as lost by whoever judges.</summary>
+    /// <summary>The number of acknowledged writes that could not be read back. Like lost writes, they fail the verification.</summary>
     public long Unread => Interlocked.Read(ref _unread);
 
-    /// <summary>Of those with an unknown outcome, those that were done.</summary>
+    /// <summary>The number of writes with an unknown outcome that turned out to be applied.</summary>
     public long UnknownFound => Interlocked.Read(ref _unknownFound);
 
-    /// <summary>The cluster had said that nothing was done, and it was.</summary>
+    /// <summary>The number of writes that the cluster reported as not applied, but that are present.</summary>
     public long FailedFound => Interlocked.Read(ref _failedFound);
 
     public bool IsRight => Lost.Count == 0 && Returned.Count == 0 && Unread == 0 && FailedFound == 0;
 
-    /// <param name="what">The write, for people.</param>
-    /// <param name="isThere">Null: not known.</param>
+    /// <param name="what">A description of the write, for messages.</param>
+    /// <param name="isThere">Whether the write was found, or null if it could not be read.</param>
     public void Add(string what, LabOutcome outcome, bool? isThere)
     {
         switch (outcome)

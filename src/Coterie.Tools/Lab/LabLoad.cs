@@ -4,20 +4,20 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Tools.Lab;
 
-/// <summary>How much is written, and how.</summary>
-/// <param name="Rate">Writes a second; null: as fast as they are answered.</param>
+/// <summary>The target servers, write rate and client settings of a lab's load.</summary>
+/// <param name="Rate">Writes per second, or null to write as fast as the responses arrive.</param>
 public sealed record LabLoad(IReadOnlyList<IPEndPoint> Servers, double? Rate)
 {
-    /// <summary>Null: the servers ask for none.</summary>
+    /// <summary>Null if the servers require no login.</summary>
     public CqlCredentials? Credentials { get; init; }
 
     public ConsistencyLevel Level { get; init; } = ConsistencyLevel.Quorum;
 
-    /// <summary>A read at QUORUM meets what a majority has acknowledged; what fewer have takes all of them.</summary>
+    /// <summary>The level for reading writes back: QUORUM if a majority acknowledged them, so that both overlap, otherwise ALL.</summary>
     public ConsistencyLevel ReadLevel => Level is ConsistencyLevel.Quorum or ConsistencyLevel.EachQuorum or ConsistencyLevel.All ? ConsistencyLevel.Quorum : ConsistencyLevel.All;
 
     public int ConnectionsPerNode { get; init; } = 2;
 
-    /// <summary>Writes in flight; what is due beyond waits its turn, and its latency counts meanwhile.</summary>
+    /// <summary>The maximum number of writes in flight. Further writes wait, and the wait counts towards their latency.</summary>
     public int InFlightMax { get; init; } = 4_000;
 }

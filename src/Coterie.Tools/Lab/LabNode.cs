@@ -2,7 +2,7 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Tools.Lab;
 
-/// <summary>A node as a driver has it: some connections, each opened again when it is lost.</summary>
+/// <summary>A pool of connections to one node, as in a driver. A lost connection is reopened.</summary>
 internal sealed class LabNode : IAsyncDisposable
 {
     private static readonly TimeSpan ReconnectPause = TimeSpan.FromMilliseconds(200);
@@ -22,7 +22,7 @@ internal sealed class LabNode : IAsyncDisposable
 
     public int Connected => _connections.Count(static one => one is not null);
 
-    /// <summary>Of the connections that there are; null: there is none.</summary>
+    /// <summary>The number of requests in flight on all open connections, or null if none is open.</summary>
     public int? InFlight
     {
         get
@@ -40,7 +40,7 @@ internal sealed class LabNode : IAsyncDisposable
         }
     }
 
-    /// <summary>The one with the least in flight; null: there is none.</summary>
+    /// <summary>The open connection with the fewest requests in flight, or null if none is open.</summary>
     public PipelinedConnection? Connection
     {
         get
@@ -79,7 +79,7 @@ internal sealed class LabNode : IAsyncDisposable
             }
             catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
             {
-                // It is not there, or not yet; or the lab ends.
+                // The node is down or not up yet, or the lab is stopping.
             }
 
             Volatile.Write(ref _connections[index], null);

@@ -2,22 +2,22 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Tools.Lab;
 
-/// <summary>What a client knows of a write of its own.</summary>
+/// <summary>The outcome of a write, as its client knows it.</summary>
 public enum LabOutcome : byte
 {
     /// <summary>No answer yet.</summary>
     Pending,
 
-    /// <summary>The cluster has said that it is done.</summary>
+    /// <summary>The cluster reported the write as applied.</summary>
     Acknowledged,
 
-    /// <summary>The cluster has said that nothing was done.</summary>
+    /// <summary>The cluster reported the write as not applied.</summary>
     Failed,
 
-    /// <summary>It may have been done or not, and may still be.</summary>
+    /// <summary>The write may or may not have been applied, and may still be applied later.</summary>
     Unknown,
 }
 
-/// <summary>An outcome, and why it is none better.</summary>
-/// <param name="WasTriedWithoutAnswer">A node that did not answer was asked, too: what it was asked may still be done, after whatever comes next.</param>
+/// <summary>The outcome of a request, with its result or the reason why it was not acknowledged.</summary>
+/// <param name="WasTriedWithoutAnswer">True if an attempt got no response. It may still be applied, even after later writes.</param>
 public readonly record struct LabAnswer(LabOutcome Outcome, string? Reason, CqlResult? Result = null, bool WasTriedWithoutAnswer = false);

@@ -7,9 +7,9 @@ using Coterie.Tools.Workloads;
 namespace Coterie.Tools.Lab;
 
 /// <summary>
-/// A client of several nodes that does with statements which may be done twice what drivers do with them: it stamps each by its own clock, asks the node with the
-/// least in flight, and when a connection breaks or does not answer, it asks the next with the same stamp. A node that says that it cannot do it (Unavailable) is
-/// believed when another says so, too. Any other error that a node answers with goes to the caller.
+/// A multi-node client that retries idempotent statements as drivers do. It assigns a client-side timestamp and sends to the node with the
+/// fewest requests in flight. If the connection breaks or times out, it retries on the next node with the same timestamp. Overloaded and
+/// IsBootstrapping are retried on the next node too, and Unavailable once. Any other error is returned to the caller.
 /// </summary>
 public sealed class LabSession : IAsyncDisposable
 {
@@ -17,21 +17,21 @@ public sealed class LabSession : IAsyncDisposable
     private const int Overloaded = 0x1001;
     private const int IsBootstrapping = 0x1002;
 
-    /// <summary>Longer than a node waits by itself, so that its own answer is preferred.</summary>
+    /// <summary>Longer than a node's own request timeout, so that the node's error arrives first.</summary>
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(5);
 
     private readonly LabNode[] _nodes;
     private int _next;
     private long _lastTimestamp;
 
-    /// <param name="credentials">Null: the nodes ask for none.</param>
+    /// <param name="credentials">Null if the nodes require no login.</param>
     public LabSession(IReadOnlyList<IPEndPoint> servers, int connectionsPerNode, CqlCredentials? credentials = null) =>
         _nodes = [.. servers.Select(server => new LabNode(new CqlServer(server) { Credentials = credentials }, connectionsPerNode))];
 
-    /// <summary>Nodes that it has a connection to.</summary>
+    /// <summary>The number of nodes with at least one open connection.</summary>
     public int Connected => _nodes.Count(static node => node.Connected > 0);
 
-    /// <param name="write">A statement that may be done twice.</param>
+    /// <param name="write">An idempotent statement.</param>
     public async Task<LabAnswer> AskAsync(WorkloadWrite write, ConsistencyLevel level)
     {
         var asked = new HashSet<LabNode>();
@@ -43,7 +43,7 @@ public sealed class LabSession : IAsyncDisposable
             asked.Add(node);
             if (node.Connection is not { } connection)
             {
-                // Lost since it was chosen.
+                // The connection was lost after the node was chosen.
                 continue;
             }
 
@@ -54,12 +54,12 @@ public sealed class LabSession : IAsyncDisposable
             }
             catch (CqlErrorException e) when (e.Code is Overloaded or IsBootstrapping || (e.Code == Unavailable && unavailable is null))
             {
-                // Nothing was done there.
+                // This node applied nothing, so try the next.
                 unavailable = e.Code == Unavailable ? e : unavailable;
             }
             catch (CqlErrorException e)
             {
-                // That this node did nothing does not say what another did before.
+                // Unavailable proves failure only if no earlier attempt went unanswered: another node may have applied it.
                 return new LabAnswer(e.Code == Unavailable && lost.Length == 0 ? LabOutcome.Failed : LabOutcome.Unknown, e.CodeName, null, lost.Length > 0);
             }
             catch (IOException)
@@ -85,7 +85,7 @@ public sealed class LabSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Microseconds, each later than the one before.</summary>
+    /// <summary>Returns a strictly increasing timestamp in microseconds.</summary>
     private long NextTimestamp()
     {
         while (true)

@@ -35,12 +35,12 @@ public sealed class LabStream
 
 /// <summary>The state of one stream of writes at one moment.</summary>
 /// <param name="Waiting">Writes that were sent and have no answer yet.</param>
-/// <param name="LongestGapMs">The longest gap, including the current one. The two seconds after the first write are left out.</param>
+/// <param name="LongestGapMs">The longest gap between acknowledgements so far, ignoring the first two seconds of writes.</param>
 /// <param name="CurrentGapMs">The time since the last acknowledgement.</param>
 /// <param name="FirstBar">The index of the first bar. Each bar covers a tenth of a second.</param>
 /// <param name="Bars">Acknowledged writes per bar.</param>
 /// <param name="RedBars">Failed or unknown writes per bar.</param>
-/// <param name="Gaps">The gaps that are long enough to draw.</param>
+/// <param name="Gaps">The gaps between acknowledgements that are long enough to draw.</param>
 /// <param name="Finding">The result of verifying the writes, or null before that.</param>
 public sealed record LabStreamReport(
     long Acknowledged,
@@ -58,7 +58,7 @@ public sealed record LabStreamReport(
     public static LabStreamReport Nothing { get; } = new(0, 0, 0, 0, 0, 0, 0, [], [], [], null);
 }
 
-/// <param name="To">Null while the gap lasts.</param>
+/// <param name="To">The end of the gap in seconds, or null while it lasts.</param>
 public sealed record LabGap(double From, double? To);
 
 /// <param name="Lost">Acknowledged writes that are missing or changed.</param>

@@ -8,12 +8,12 @@ namespace Coterie.Tools.Lab;
 /// </summary>
 public sealed class LabTimeline
 {
-    /// <summary>A report has the bars of the last minute.</summary>
+    /// <summary>The number of bars in a report, which cover the last minute.</summary>
     public const int BarsShown = 600;
 
     public const int BarsPerSecond = 10;
 
-    /// <summary>The shortest gap that is drawn. It is several times the normal interval between writes.</summary>
+    /// <summary>The shortest gap between acknowledgements that is drawn. It is several times the normal interval between writes.</summary>
     public static readonly TimeSpan GapDrawn = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan Bar = TimeSpan.FromSeconds(1) / BarsPerSecond;
@@ -92,7 +92,7 @@ public sealed class LabTimeline
         }
     }
 
-    /// <summary>The cost of each fault so far. Each gap is counted in full, and is charged to one fault.</summary>
+    /// <summary>Returns the longest write outage caused by each fault so far. Each gap counts in full, towards one fault only.</summary>
     /// <param name="faults">The faults in the order of their start.</param>
     /// <param name="now">The current time, or the end of the run. An open gap ends here.</param>
     public IReadOnlyList<LabCost> CostsOf(IReadOnlyList<LabFault> faults, TimeSpan now)
@@ -137,7 +137,7 @@ public sealed class LabTimeline
         && (begin <= faults[place - 1].From
             || (faults[place].From - begin >= GapDrawn && begin <= CountedUntil(faults, place - 1, now)));
 
-    /// <summary>A gap that began just before the next fault, and outlasts its start, is charged to that fault.</summary>
+    /// <summary>Whether a gap is charged to the next fault instead: it began just before that fault and lasted into it.</summary>
     private static bool IsOfTheNextFault(IReadOnlyList<LabFault> faults, int place, TimeSpan begin, TimeSpan end) =>
         place + 1 < faults.Count && end > faults[place + 1].From && faults[place + 1].From - begin < GapDrawn;
 
@@ -194,12 +194,12 @@ public sealed class LabTimeline
     }
 }
 
-/// <summary>The cost of a fault to one stream.</summary>
-/// <param name="LongestGap">The longest gap that is charged to the fault.</param>
-/// <param name="IsInOutage">The fault began during an outage that is charged to an earlier fault.</param>
+/// <summary>The effect of a fault on one stream of writes.</summary>
+/// <param name="LongestGap">The longest gap between acknowledgements that is charged to the fault.</param>
+/// <param name="IsInOutage">True if the fault began during an outage that is charged to an earlier fault.</param>
 public readonly record struct LabCost(TimeSpan LongestGap, bool IsInOutage);
 
-/// <summary>A fault of a node, injected or observed. Times count from the start of the writes.</summary>
+/// <summary>A fault of a node, injected or observed. Times are relative to the start of the writes.</summary>
 public sealed class LabFault(string node, string what, bool led, TimeSpan from)
 {
     public string Node => node;

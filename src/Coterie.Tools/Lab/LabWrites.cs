@@ -3,15 +3,13 @@ using Coterie.Tools.Workloads;
 
 namespace Coterie.Tools.Lab;
 
-/// <summary>One write of a lab, and how it ended. Times are since the lab began.</summary>
-/// <param name="Number">Of the stream that it is in.</param>
-/// <param name="Due">When it was to be sent, whether or not the cluster kept up; latency counts from here.</param>
-/// <param name="Ended">When the client knew its outcome.</param>
+/// <summary>One write of a lab and its outcome. Times are relative to the start of the lab.</summary>
+/// <param name="Number">The write's sequence number in its stream.</param>
+/// <param name="Due">The scheduled send time, whether or not the cluster kept up. Latency is measured from it.</param>
+/// <param name="Ended">The time at which the client learned the outcome.</param>
 public readonly record struct LabWrite(long Number, TimeSpan Due, TimeSpan Ended, LabOutcome Outcome, string? Reason);
 
-/// <summary>
-/// A stream of writes of one workload at a steady rate or as fast as they are answered, each remembered with its outcome; afterwards, what the table holds of them.
-/// </summary>
+/// <summary>Sends a workload's writes, at a fixed rate or in a closed loop, records each outcome, and verifies them afterwards.</summary>
 public sealed class LabWrites : IAsyncDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(1);
@@ -27,7 +25,7 @@ public sealed class LabWrites : IAsyncDisposable
     private readonly List<LabWrite> _writes = [];
     private readonly List<Task> _unanswered = [];
 
-    /// <param name="began">When the lab began, by <see cref="Stopwatch"/>.</param>
+    /// <param name="began">The start of the lab, as a <see cref="Stopwatch"/> timestamp.</param>
     public LabWrites(IWorkload workload, LabLoad load, long began)
     {
         _workload = workload;
@@ -38,10 +36,10 @@ public sealed class LabWrites : IAsyncDisposable
         _reader = new WorkloadReader(_session, load.ReadLevel);
     }
 
-    /// <summary>Told of each write when its outcome is known, one after another and in the order of their ends; must not take long. Null: nobody is.</summary>
+    /// <summary>Optional. Called as each write ends, one call at a time and in that order. It must return quickly.</summary>
     public Action<LabWrite>? Ended { get; init; }
 
-    /// <summary>How many were sent so far.</summary>
+    /// <summary>The number of writes sent so far.</summary>
     public int Count
     {
         get
@@ -53,10 +51,10 @@ public sealed class LabWrites : IAsyncDisposable
         }
     }
 
-    /// <summary>Since the lab began.</summary>
+    /// <summary>The time since the start of the lab.</summary>
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_began);
 
-    /// <summary>All that were sent so far, in their order.</summary>
+    /// <summary>All writes sent so far, in the order in which they were sent.</summary>
     public IReadOnlyList<LabWrite> Written
     {
         get
@@ -68,7 +66,7 @@ public sealed class LabWrites : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until it has a connection to so many nodes, or as long as makes sense: one that is not there now may come later.</summary>
+    /// <summary>Waits for connections to this many nodes. A timeout is not an error, since a missing node may come up later.</summary>
     public async Task ConnectedAsync(int nodes, CancellationToken cancellationToken)
     {
         using var patience = new CancellationTokenSource(ConnectPatience);
@@ -78,14 +76,14 @@ public sealed class LabWrites : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes until it is told to stop, then waits for what is in flight.</summary>
+    /// <summary>Writes until <paramref name="stop"/> is cancelled, then waits for the requests in flight.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         await (_load.Rate is { } rate ? RunAtAsync(rate, stop) : RunAtOnceAsync(stop));
         await Task.WhenAll(_unanswered);
     }
 
-    /// <summary>Looks for all that was written.</summary>
+    /// <summary>Reads all writes back and verifies them.</summary>
     public async Task<LabFindings> CheckAsync(CancellationToken cancellationToken)
     {
         var findings = new LabFindings();
@@ -138,7 +136,7 @@ public sealed class LabWrites : IAsyncDisposable
         }
     }
 
-    /// <summary>What has failed is not forgotten: it must come out.</summary>
+    /// <summary>Drops the tasks that succeeded. Faulted ones are kept, so that their exceptions surface.</summary>
     private void Forget() => _unanswered.RemoveAll(static write => write.IsCompletedSuccessfully);
 
     private async Task WriteAsync(long number, TimeSpan due)

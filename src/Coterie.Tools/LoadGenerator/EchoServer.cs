@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Coterie.Tools.LoadGenerator;
 
 /// <summary>
-/// Sends back what comes, as it is: one thread, one system call to wait, one to read and one to write for as many frames as have gathered.
-/// There is nothing cheaper to hold a server of frames against.
+/// A raw echo server, the cheapest possible baseline for a frame-based server. It uses one thread, and one system call each to wait, to
+/// read and to write, however many frames have arrived.
 /// </summary>
 public sealed class EchoServer : IDisposable
 {
@@ -64,7 +64,7 @@ public sealed class EchoServer : IDisposable
         }
         catch (SocketException)
         {
-            // It was reset while it waited.
+            // The connection was reset before it was accepted.
         }
     }
 
@@ -81,7 +81,7 @@ public sealed class EchoServer : IDisposable
             return false;
         }
 
-        // Blocking, so that what the other side has not read yet waits in the kernel and not here.
+        // Send is blocking, so that data the client has not read yet is buffered in the kernel, not here.
         for (var at = 0; at < count;)
         {
             at += client.Send(_buffer.AsSpan(at, count - at), SocketFlags.None, out error);

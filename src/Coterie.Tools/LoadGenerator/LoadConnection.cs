@@ -8,8 +8,8 @@ using Coterie.Protocol;
 namespace Coterie.Tools.LoadGenerator;
 
 /// <summary>
-/// One connection with many requests in flight, driven by the one thread of <see cref="LoadLoop"/>. What is sent between two waits goes out
-/// in one system call.
+/// A pipelined connection, driven by the single thread of <see cref="LoadLoop"/>. All requests queued between two polls are sent in one
+/// system call.
 /// </summary>
 internal sealed class LoadConnection
 {
@@ -42,8 +42,8 @@ internal sealed class LoadConnection
 
     public int InFlight => _startedAt.Length - _freeCount;
 
-    /// <summary>Connects and starts up, blocking.</summary>
-    /// <exception cref="IOException">It did not work.</exception>
+    /// <summary>Connects, sends STARTUP and logs in. Blocks the calling thread.</summary>
+    /// <exception cref="IOException">The connection or the handshake failed.</exception>
     public void Connect()
     {
         var socket = new Socket(_server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = 5_000 };
@@ -56,7 +56,7 @@ internal sealed class LoadConnection
                 answer = Ask(socket, frame => credentials.Write(frame, stream: 0));
             }
 
-            // The raw echo of the limit gives STARTUP back as it was.
+            // The echo server of bench --limit replies with the STARTUP frame itself.
             if (answer is not (Opcode.Ready or Opcode.AuthSuccess or Opcode.Startup))
             {
                 throw answer == Opcode.Authenticate ? new CredentialsNeededException() : new IOException($"answered {answer} to STARTUP");
@@ -98,7 +98,7 @@ internal sealed class LoadConnection
         _sendingBytes += template.Length;
     }
 
-    /// <summary>Sends what the kernel takes.</summary>
+    /// <summary>Sends as many queued bytes as the kernel accepts without blocking.</summary>
     /// <exception cref="IOException">The connection broke.</exception>
     public void Flush()
     {
@@ -185,7 +185,7 @@ internal sealed class LoadConnection
         }
     }
 
-    /// <summary>Sends a frame, and takes the answer whole.</summary>
+    /// <summary>Sends a frame, blocks until the whole response is read, and returns its opcode.</summary>
     private static Opcode Ask(Socket socket, Action<FrameWriter> write)
     {
         var frame = new FrameWriter();

@@ -4,13 +4,11 @@ using HdrHistogram;
 
 namespace Coterie.Tools.LoadGenerator;
 
-/// <summary>
-/// Makes load from one thread over non-blocking sockets, and measures it.
-/// </summary>
+/// <summary>Generates and measures load from a single thread, over non-blocking sockets.</summary>
 /// <remarks>
-/// At a fixed rate every request has a time at which it is due, whether or not the servers keep up, and its latency counts from then: a stall
-/// is seen by all requests that fell into it, not by one for each stream (coordinated omission; Gil Tene's wrk2 works the same way). Without a
-/// rate the loop is closed: an answer triggers the next request, and latencies say only how long the servers took.
+/// At a fixed rate, each request has a scheduled time, whether or not the servers keep up, and its latency is measured from then. So a
+/// stall shows in every request that was due during it, not only in one per stream. This avoids coordinated omission, as Gil Tene's wrk2
+/// does. Without a rate the loop is closed: each response triggers the next request, and latencies show only the service time.
 /// </remarks>
 public sealed class LoadLoop
 {
@@ -70,7 +68,7 @@ public sealed class LoadLoop
         return Report(Math.Max(seconds, 0.001));
     }
 
-    /// <summary>Writes every row once, as fast as it goes, so that there is something to read. Errors are counted; the rows are then missing.</summary>
+    /// <summary>Writes every row once at full speed, to prepare for reads. Failed writes are counted, not retried.</summary>
     public LoadReport Fill(CancellationToken cancellationToken)
     {
         ConnectAll();
@@ -89,8 +87,8 @@ public sealed class LoadLoop
     private static long Ticks(TimeSpan time) => (long)(time.TotalSeconds * Stopwatch.Frequency);
 
     /// <summary>
-    /// What was due within the time belongs to the measurement, however late it is answered: leaving it out would hide a stall at the end.
-    /// What is not answered even now is an error.
+    /// Waits for the requests that were due in the measured period. They count however late their responses are, since omitting them would
+    /// hide a stall at the end. Those that are still unanswered at the timeout count as errors.
     /// </summary>
     private void AwaitLate(long start, double rate, CancellationToken cancellationToken)
     {
@@ -196,7 +194,7 @@ public sealed class LoadLoop
 
     private bool HasMoreToIssue() => _sequentialKey < 0 || _sequentialKey < _options.Rows;
 
-    /// <summary>Sends what is due, as long as a stream is free; what cannot be sent yet stays due. Returns how long until the next is due.</summary>
+    /// <summary>Queues the due requests while a stream id is free; the rest stay due. Returns the time until the next is due.</summary>
     private TimeSpan IssueDue(long now, long start, double rate)
     {
         var ticksEach = Stopwatch.Frequency / rate;
@@ -296,7 +294,7 @@ public sealed class LoadLoop
     private static double Milliseconds(LongHistogram latencies, double percentile) =>
         latencies.TotalCount == 0 ? 0 : latencies.GetValueAtPercentile(percentile) / 1000.0;
 
-    /// <summary>xorshift64* (Vigna, 2014): which keys are asked for need not be secret, only even and cheap.</summary>
+    /// <summary>xorshift64* (Vigna, 2014). The choice of keys must be uniform and cheap, but need not be unpredictable.</summary>
     private ulong NextRandom()
     {
         _random ^= _random >> 12;

@@ -11,17 +11,17 @@ public enum LoadWorkload
     Mixed,
 }
 
-/// <summary>What load to make.</summary>
+/// <summary>The options of the load generator.</summary>
 public sealed record LoadOptions
 {
     public required LoadWorkload Workload { get; init; }
 
     public required ConsistencyLevel Consistency { get; init; }
 
-    /// <summary>Connections go to these in turn.</summary>
+    /// <summary>The nodes to connect to. Connections are assigned to them round-robin.</summary>
     public required IReadOnlyList<IPEndPoint> Servers { get; init; }
 
-    /// <summary>Null: the servers ask for none.</summary>
+    /// <summary>Null if the servers require no login.</summary>
     public CqlCredentials? Credentials { get; init; }
 
     public required int Connections { get; init; }
@@ -29,7 +29,7 @@ public sealed record LoadOptions
     /// <summary>Requests in flight on each connection.</summary>
     public required int InFlight { get; init; }
 
-    /// <summary>Requests a second over all connections; null: each answer is followed by the next request at once.</summary>
+    /// <summary>Requests per second over all connections. Null for a closed loop, where each response triggers the next request.</summary>
     public required double? Rate { get; init; }
 
     public required TimeSpan Warmup { get; init; }
@@ -40,10 +40,10 @@ public sealed record LoadOptions
 
     public required long Rows { get; init; }
 
-    /// <summary>The statement that writes names the value before the key, as UPDATE does.</summary>
+    /// <summary>True if the write statement binds the value before the key, as UPDATE does.</summary>
     public bool ValueFirst { get; init; }
 
-    /// <summary>Of the prepared statements; equal on all nodes, since it is a function of the text.</summary>
+    /// <summary>The id of the prepared write statement. It depends only on the text, so it is the same on all nodes.</summary>
     public required ReadOnlyMemory<byte> WriteId { get; init; }
 
     public required ReadOnlyMemory<byte> ReadId { get; init; }

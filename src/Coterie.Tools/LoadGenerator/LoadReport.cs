@@ -1,6 +1,6 @@
 namespace Coterie.Tools.LoadGenerator;
 
-/// <summary>What came of a load. Latencies are in milliseconds; at a fixed rate they count from when a request was due, not from when it could be sent.</summary>
+/// <summary>The results of a load run. Latencies are in milliseconds; at a fixed rate they start at the scheduled send time.</summary>
 public sealed record LoadReport(
     long Operations,
     double Seconds,

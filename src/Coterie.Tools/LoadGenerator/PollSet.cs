@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Coterie.Tools.LoadGenerator;
 
 /// <summary>
-/// Waits until a socket can be read, or written where that is asked for, or until a time has come, to the microsecond: the system's
-/// <c>ppoll</c> on Linux. .NET's own waits are in milliseconds, and a request that is sent a millisecond late looks like a slow server.
+/// Waits for sockets to become readable (or writable, if requested), with a microsecond timeout: <c>ppoll</c> on Linux. .NET's own waits
+/// have millisecond resolution, and a request sent a millisecond late would look like a slow server.
 /// </summary>
 internal sealed class PollSet
 {
@@ -22,7 +22,7 @@ internal sealed class PollSet
         Array.Fill(_entries, new PollEntry { Descriptor = -1 });
     }
 
-    /// <summary>Null takes the socket out.</summary>
+    /// <summary>Sets the socket to watch at an index. Null clears the slot.</summary>
     public void Set(int index, Socket? socket)
     {
         _sockets[index] = socket;
@@ -31,7 +31,7 @@ internal sealed class PollSet
 
     public void WantWrite(int index, bool want) => _entries[index].Events = (short)(want ? Readable | Writable : Readable);
 
-    /// <summary>Whether something can be done with the socket since the last <see cref="Wait"/>: bytes, room, or an error.</summary>
+    /// <summary>Whether the last <see cref="Wait"/> found the socket readable, writable or failed.</summary>
     public bool IsReady(int index) => _entries[index].Returned != 0;
 
     public unsafe void Wait(TimeSpan atMost)

@@ -6,8 +6,8 @@ using Coterie.Protocol;
 namespace Coterie.Tools.LoadGenerator;
 
 /// <summary>
-/// An EXECUTE frame of which only stream, key and value differ from request to request: one copy and three patches, so that the load generator
-/// takes as little as it can of the processors that it shares with the servers.
+/// A prebuilt EXECUTE frame in which only the stream id, key and value are patched for each request. This keeps the load generator from
+/// taking CPU time from servers on the same machine.
 /// </summary>
 internal sealed class RequestTemplate
 {
@@ -19,7 +19,7 @@ internal sealed class RequestTemplate
     private readonly int _valueOffset;
     private readonly int _valueBytes;
 
-    /// <param name="valueBytes">0: the statement has the key alone.</param>
+    /// <param name="valueBytes">The size of the value, or 0 if the statement binds only the key.</param>
     public RequestTemplate(ReadOnlySpan<byte> id, ConsistencyLevel level, int valueBytes, bool valueFirst = false)
     {
         Span<byte> mark = stackalloc byte[sizeof(long)];
@@ -42,7 +42,7 @@ internal sealed class RequestTemplate
         BinaryPrimitives.WriteInt16BigEndian(destination[StreamOffset..], stream);
         BinaryPrimitives.WriteInt64BigEndian(destination[_keyOffset..], key);
 
-        // A value of its own for each write; the rest of it may be the same.
+        // Vary the first eight bytes, so that each write has a distinct value.
         if (_valueBytes >= sizeof(ulong))
         {
             BinaryPrimitives.WriteUInt64BigEndian(destination[_valueOffset..], seed);

@@ -3,50 +3,50 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
 
-/// <summary>What is done to an item of a cart.</summary>
-/// <param name="Count">How many of it there are then; null: it is taken out.</param>
+/// <summary>One change to an item in a shopping cart.</summary>
+/// <param name="Count">The item's new quantity, or null to remove it.</param>
 internal readonly record struct CartStep(CartItem Item, int? Count);
 
-/// <summary>One item of one user's cart. Its fields belong to <see cref="CartBook"/>.</summary>
+/// <summary>One item of one user's cart. Only <see cref="CartBook"/> changes its state.</summary>
 internal sealed class CartItem(int user, string name)
 {
     public int User { get; } = user;
 
     public string Name { get; } = name;
 
-    /// <summary>Steps so far.</summary>
+    /// <summary>The number of changes issued for this item so far.</summary>
     public int Steps { get; set; }
 
-    /// <summary>How many of it there must be; null: none, and it must not be there.</summary>
+    /// <summary>The expected quantity, or null if the item must be absent.</summary>
     public int? Count { get; set; }
 
-    /// <summary>The last step, if it was not acknowledged: what there is when it was done all the same.</summary>
+    /// <summary>If the last change was not acknowledged: its outcome, and the quantity if it was applied anyway.</summary>
     public (LabOutcome Outcome, int? Count)? Other { get; set; }
 }
 
 /// <summary>
-/// Knows what must be in each cart. Many items of one cart change at the same time, through different nodes, but one item only by one step at a time: so what
-/// comes of concurrent steps is exact. An item that a step was tried on without an answer is left alone from then on, for that step might still come about after
-/// a later one. Safe from any thread.
+/// Tracks the expected contents of each cart. Items of one cart change concurrently through different nodes, but each item has only one
+/// change in flight, so the expected result is exact. An item with an unanswered change is never changed again, since that change could
+/// still be applied after a later one. Thread-safe.
 /// </summary>
 internal sealed class CartBook
 {
     public const int Users = 100;
 
-    /// <summary>Of so many items at least one is chosen; fewer would always be the same ones, more would all have been put in and never taken out.</summary>
+    /// <summary>The minimum pool of idle items. Fewer would repeat the same items; more would be added but never removed.</summary>
     private const int IdleLeast = 200;
 
     private readonly Lock _gate = new();
     private readonly List<CartItem> _items = [];
     private readonly List<CartItem> _idle = [];
 
-    /// <summary>Puts in what is not there; of what is there, changes the count or takes it out.</summary>
-    /// <param name="number">Of the step, and so many of the item there are.</param>
+    /// <summary>Chooses the next change: adds an absent item, or changes the quantity of a present one or removes it.</summary>
+    /// <param name="number">The write's sequence number, from which the new quantity is derived.</param>
     public CartStep Next(long number)
     {
         lock (_gate)
         {
-            // Any even spread does; this one is the same in every run (Knuth's multiplicative hash).
+            // Knuth's multiplicative hash: any even spread would do, and this one is the same in every run.
             var chosen = unchecked((uint)number * 2_654_435_769u);
             var item = _idle.Count < IdleLeast ? Create() : Take((int)(chosen % (uint)_idle.Count));
             item.Steps++;
@@ -72,7 +72,7 @@ internal sealed class CartBook
         }
     }
 
-    /// <summary>The items of a user's cart that must be there or not.</summary>
+    /// <summary>Returns all items that were ever used in a user's cart, including removed ones.</summary>
     public IReadOnlyList<CartItem> ItemsOf(int user)
     {
         lock (_gate)
@@ -81,8 +81,8 @@ internal sealed class CartBook
         }
     }
 
-    /// <param name="set">The items, as read.</param>
-    /// <param name="counts">The counts, as read.</param>
+    /// <param name="set">The set of items that was read from the cluster.</param>
+    /// <param name="counts">The map of quantities that was read from the cluster.</param>
     public void Check(int user, IReadOnlySet<string> set, IReadOnlyDictionary<string, int> counts, LabFindings findings)
     {
         var items = ItemsOf(user);

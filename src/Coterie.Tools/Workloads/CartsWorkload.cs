@@ -7,8 +7,8 @@ using Coterie.Tools.Lab;
 namespace Coterie.Tools.Workloads;
 
 /// <summary>
-/// Shopping carts: for each user a set of items and a map of how many. Each step of an item goes through another node than the one before, and all steps of a
-/// user's cart merge in one row.
+/// The shopping cart workload: each user has a set of items and a map of quantities. Successive changes to an item go through different
+/// nodes, and all changes to a cart merge in one row.
 /// </summary>
 public sealed class CartsWorkload(string table, int nodes) : IWorkload
 {

@@ -3,13 +3,13 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
 
-/// <summary>What the answer to a conditional write of a register says.</summary>
-/// <param name="There">If it was not done: the value that is there instead; <see cref="RegisterCall.Nothing"/>: none.</param>
+/// <summary>The parsed response to a conditional write of a register.</summary>
+/// <param name="There">If the write was not applied, the current value; <see cref="RegisterCall.Nothing"/> if there is none.</param>
 internal readonly record struct ConditionalAnswer(bool IsApplied, long There)
 {
-    /// <summary>Null: it says nothing of the kind.</summary>
+    /// <summary>Returns null if the response has no [applied] result.</summary>
     public static ConditionalAnswer? Read(LabAnswer answer) => answer.Result is { Rows: [[{ } applied, ..] row] }
-        // The first column says whether it was done; the last, if it was not, is what is there.
+        // The first column is [applied]. If it is false, the last column holds the current value.
         ? new ConditionalAnswer(applied.Span[0] != 0, row.Length > 1 && row[^1] is { } there ? WireValue.ReadBigint(there) : RegisterCall.Nothing)
         : null;
 }

@@ -4,7 +4,7 @@ using Coterie.Tools.Lab;
 namespace Coterie.Tools.Workloads;
 
 /// <summary>One event of a device.</summary>
-/// <param name="At">Milliseconds since 1970.</param>
+/// <param name="At">The time of the event, in Unix milliseconds.</param>
 internal sealed record DeviceEvent(long Sequence, int Device, int Day, long At)
 {
     public string Reading => string.Create(CultureInfo.InvariantCulture, $"device {Device} measured {Sequence * 7919 % 1000:D3}, which is as much as it can, in its reading {Sequence:D12}");
@@ -13,12 +13,12 @@ internal sealed record DeviceEvent(long Sequence, int Device, int Day, long At)
 /// <summary>An event as it was read.</summary>
 internal readonly record struct ReadEvent(long At, long Sequence, string Reading);
 
-/// <summary>Knows which events must be there, and what a range of time must hold. Safe from any thread.</summary>
+/// <summary>Tracks the events that were written, and checks the results of time-range reads against them. Thread-safe.</summary>
 internal sealed class EventBook
 {
     public const int Devices = 32;
 
-    /// <summary>One of so many devices has events that expire soon; those of the others outlive the run.</summary>
+    /// <summary>One in this many devices writes events with a short TTL. The other devices' events outlive the run.</summary>
     private const int ExpiringOneOf = 4;
 
     private const long DayMilliseconds = 86_400_000;
@@ -50,7 +50,7 @@ internal sealed class EventBook
         }
     }
 
-    /// <summary>The days that a device has written on, with the first and the last time of each.</summary>
+    /// <summary>Returns each written partition (device and day), with the times of its first and last event.</summary>
     public IReadOnlyList<(int Device, int Day, long First, long Last)> Partitions()
     {
         lock (_gate)
@@ -62,7 +62,7 @@ internal sealed class EventBook
         }
     }
 
-    /// <summary>Events in a range, the end not among them.</summary>
+    /// <summary>Returns a partition's events in a time range. The end is exclusive.</summary>
     public IReadOnlyList<DeviceEvent> Within(int device, int day, long from, long to)
     {
         lock (_gate)
@@ -71,7 +71,7 @@ internal sealed class EventBook
         }
     }
 
-    /// <param name="rows">As the range was read: the latest must come first.</param>
+    /// <param name="rows">The rows that the range read returned, which must be ordered newest first.</param>
     public void Check(IReadOnlyList<DeviceEvent> written, IReadOnlyList<ReadEvent> rows, LabFindings findings)
     {
         var found = new Dictionary<long, ReadEvent>();

@@ -4,14 +4,14 @@ using Coterie.Tools.Lab;
 namespace Coterie.Tools.Workloads;
 
 /// <summary>
-/// Readings of devices, appended by device and day, newest first, read as ranges of time. Some devices' readings expire within seconds: while they live some of them
-/// are read back at once, and when their time is over nothing may be left.
+/// The time-series workload: device readings, partitioned by device and day, sorted newest first and read by time range. Some devices'
+/// readings expire within seconds: a sample of them is read back at once, and none may remain after the TTL.
 /// </summary>
 public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
 {
     private const int ReadsInFlight = 16;
 
-    /// <summary>Of the events that expire, one of so many is read back while it lives.</summary>
+    /// <summary>One in this many short-lived events is read back before it expires.</summary>
     private const int ReadBackOneOf = 4;
 
     private const long RangeMilliseconds = 10_000;
@@ -19,7 +19,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
     private static readonly TimeSpan Long = TimeSpan.FromDays(30);
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(10);
 
-    /// <summary>Nodes count lives in whole seconds, and by clocks of their own.</summary>
+    /// <summary>The tolerance for expiry: nodes count TTLs in whole seconds, each by its own clock.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
 
     private readonly string _insert = $"INSERT INTO {table} (device, day, at, sequence, reading) VALUES (?, ?, ?, ?, ?) USING TTL ?";
@@ -72,7 +72,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
         var ranges = _book.Partitions().SelectMany(static one => Ranges(one.Device, one.Day, one.First, one.Last)).ToList();
         await EachAsync(ranges.Where(static one => !EventBook.Expires(one.Device)), CheckRangeAsync);
 
-        // A write that was not answered may be done late; only then does its life begin.
+        // Wait for expiry from the end of the last write: an unanswered write may be applied late, and its TTL starts only then.
         var left = Short + Margin - time.GetElapsedTime(Interlocked.Read(ref _lastEnded));
         await Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero, time, cancellationToken);
         await EachAsync(ranges.Where(static one => EventBook.Expires(one.Device)), CheckExpiredAsync);
@@ -118,6 +118,6 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
     private CqlStatement Range(int device, int day, long from, long to) =>
         new(_select, WireValue.Int(device), WireValue.Date(day), WireValue.Bigint(from), WireValue.Bigint(to));
 
-    /// <param name="To">The first millisecond that is not in it.</param>
+    /// <param name="To">The exclusive end of the range, in Unix milliseconds.</param>
     private readonly record struct EventRange(int Device, int Day, long From, long To);
 }

@@ -3,25 +3,25 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
 
-/// <summary>What is written, and how it is found out afterwards that all of it is there. Safe from any thread.</summary>
+/// <summary>A workload that generates writes and verifies them afterwards. Implementations are thread-safe.</summary>
 public interface IWorkload
 {
-    /// <summary>The statement that creates the table it writes to.</summary>
+    /// <summary>The CREATE TABLE statement for the workload's table.</summary>
     string TableDefinition { get; }
 
-    /// <summary>The next write.</summary>
-    /// <param name="number">Of this write; each is given once, and given back to <see cref="EndedAsync"/>.</param>
+    /// <summary>Creates the next write.</summary>
+    /// <param name="number">The write's unique sequence number, which is later passed to <see cref="EndedAsync"/>.</param>
     WorkloadWrite Next(long number);
 
-    /// <summary>What the answer to a write says of it. Most writes are done when they are answered; a conditional one may be refused by its answer.</summary>
+    /// <summary>Derives a write's outcome from its response. Only a conditional write can get a response and yet not be applied.</summary>
     LabAnswer Interpret(long number, LabAnswer answer) => answer;
 
-    /// <summary>How a write ended. A workload that must look at something at once does it here.</summary>
+    /// <summary>Records the outcome of a write. A workload that must read something back at once does so here.</summary>
     Task EndedAsync(long number, LabAnswer answer, WorkloadReader reader);
 
-    /// <summary>Compares what the table holds with what it must hold, when all writes have ended.</summary>
+    /// <summary>Compares the table's contents with the expected state, after all writes have ended.</summary>
     Task CheckAsync(WorkloadReader reader, LabFindings findings, CancellationToken cancellationToken);
 }
 
-/// <param name="FirstNode">The node that should be asked first, by its place; null: whichever has least to do.</param>
+/// <param name="FirstNode">The index of the node to try first, or null for the least busy one.</param>
 public readonly record struct WorkloadWrite(CqlStatement Statement, int? FirstNode = null);

@@ -4,7 +4,7 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
 
-/// <summary>A row of about a hundred bytes for each write, with a key of its own.</summary>
+/// <summary>A workload that inserts one row of about a hundred bytes per write, each with a new key.</summary>
 public sealed class PlainWorkload(string table) : IWorkload
 {
     private const int ReadsInFlight = 64;

@@ -4,9 +4,13 @@ using Coterie.Tools.Lab;
 namespace Coterie.Tools.Workloads;
 
 /// <summary>
-/// Remembers registers that are written by compare-and-set alone, each by one write at a time, and says afterwards whether every write came right after the one that it was to replace. Safe from any thread.
+/// Tracks registers that are written only by compare-and-set, one write at a time each. Afterwards it checks that every write directly
+/// followed the one that it expected. Thread-safe.
 /// </summary>
-/// <remarks>Every write has a value of its own and names the value before it, so what a register holds in the end leads back through all that were done: one that is not on that way was not done, or was overwritten by one that did not know it.</remarks>
+/// <remarks>
+/// Each write has a unique value and names its predecessor, so a register's final value leads back through all applied writes. A write that
+/// is not on this chain was either not applied, or overwritten by a write that did not see it.
+/// </remarks>
 internal sealed class RegisterBook
 {
     private readonly Lock _gate = new();
@@ -24,7 +28,7 @@ internal sealed class RegisterBook
         }
     }
 
-    /// <summary>The next write: to a register that no other is on its way to, and if there is none, to a new one.</summary>
+    /// <summary>Creates the next write, to a register with no write in flight, or to a new register if there is none.</summary>
     public RegisterWrite Next(long number)
     {
         lock (_gate)
@@ -41,8 +45,8 @@ internal sealed class RegisterBook
         }
     }
 
-    /// <summary>How a write has ended.</summary>
-    /// <param name="there">The register's value now; null: nobody knows, and it is left alone from now on.</param>
+    /// <summary>Records the outcome of a write.</summary>
+    /// <param name="there">The register's current value. If null, it is unknown, and the register is never written again.</param>
     public void Ended(RegisterWrite write, LabOutcome outcome, long? there)
     {
         lock (_gate)
@@ -55,7 +59,7 @@ internal sealed class RegisterBook
         }
     }
 
-    /// <param name="there">What the register holds in the end.</param>
+    /// <param name="there">The register's final value.</param>
     public void Check(int register, long there, LabFindings findings)
     {
         lock (_gate)
@@ -78,7 +82,7 @@ internal sealed class RegisterBook
         }
     }
 
-    /// <summary>Nobody says what the register holds.</summary>
+    /// <summary>Counts the acknowledged writes of a register that could not be read as unverified.</summary>
     public void CheckUnread(int register, LabFindings findings)
     {
         lock (_gate)
@@ -89,8 +93,8 @@ internal sealed class RegisterBook
 }
 
 /// <summary>One compare-and-set.</summary>
-/// <param name="Expected">The value in whose place it is written; <see cref="RegisterCall.Nothing"/>: there must be none.</param>
-/// <param name="Value">No other write has it, and it is greater than that of every write before it.</param>
+/// <param name="Expected">The value to replace, or <see cref="RegisterCall.Nothing"/> if the register must not exist yet.</param>
+/// <param name="Value">The new value, which is unique and greater than that of every earlier write.</param>
 internal sealed record RegisterWrite(int Register, long Expected, long Value)
 {
     public LabOutcome Outcome { get; init; }

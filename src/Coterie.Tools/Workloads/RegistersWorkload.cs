@@ -6,9 +6,7 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
 
-/// <summary>
-/// Conditional writes alone: registers, each created with <c>IF NOT EXISTS</c> and then written over and over under the condition that the value before is still there.
-/// </summary>
+/// <summary>A workload that creates registers with <c>IF NOT EXISTS</c>, then updates them repeatedly by compare-and-set.</summary>
 public sealed class RegistersWorkload(string table) : IWorkload
 {
     private const int ReadsInFlight = 64;
@@ -30,7 +28,7 @@ public sealed class RegistersWorkload(string table) : IWorkload
             : new CqlStatement(_swap, WireValue.Bigint(write.Value), WireValue.Int(write.Register), WireValue.Bigint(write.Expected)));
     }
 
-    /// <summary>A write that was asked of a second node, since the first did not answer, finds its own value there if the first had done it.</summary>
+    /// <summary>A failed condition means failure, unless it found the write's own value: then an earlier attempt was applied.</summary>
     public LabAnswer Interpret(long number, LabAnswer answer) =>
         ConditionalAnswer.Read(answer) is { IsApplied: false } refused && refused.There != _writes[number].Value
             ? answer with { Outcome = LabOutcome.Failed, Reason = "another value was there" }
@@ -44,7 +42,7 @@ public sealed class RegistersWorkload(string table) : IWorkload
             LabOutcome.Acknowledged => write!.Value,
             LabOutcome.Failed => ConditionalAnswer.Read(answer)?.There ?? write!.Expected,
 
-            // At SERIAL what is in doubt comes to its end first.
+            // A read at SERIAL first resolves any pending Paxos proposal.
             _ => await reader.ReadOnceAsync(Select(write!.Register), ConsistencyLevel.Serial) is { } rows ? ValueIn(rows) : null,
         });
     }

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Coterie.Tools.Workloads;
 
-/// <summary>Values of CQL types as the wire has them.</summary>
+/// <summary>Encodes and decodes CQL values in their wire format.</summary>
 internal static class WireValue
 {
-    /// <summary>The day of 1970-01-01 in a <c>date</c>.</summary>
+    /// <summary>The encoding of 1970-01-01 in the CQL type <c>date</c>.</summary>
     private const uint EpochDay = 1u << 31;
 
     public static byte[] Int(int value)
@@ -27,7 +27,7 @@ internal static class WireValue
 
     public static byte[] Text(string value) => Encoding.UTF8.GetBytes(value);
 
-    /// <summary>A set, or a list, of one element.</summary>
+    /// <summary>Encodes a set or a list with one element.</summary>
     public static byte[] SetOf(byte[] element) => [.. Int(1), .. Int(element.Length), .. element];
 
     public static int ReadInt(ReadOnlyMemory<byte>? value) => BinaryPrimitives.ReadInt32BigEndian(value!.Value.Span);

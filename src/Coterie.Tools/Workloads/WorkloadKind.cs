@@ -1,22 +1,22 @@
 namespace Coterie.Tools.Workloads;
 
-/// <summary>What can be written to a cluster and checked afterwards.</summary>
+/// <summary>The workloads whose writes can be verified afterwards.</summary>
 public enum WorkloadKind
 {
-    /// <summary>A row of its own for each write.</summary>
+    /// <summary>Each write inserts a new row.</summary>
     Plain,
 
-    /// <summary>Sets and maps, added to and removed from through different nodes.</summary>
+    /// <summary>Shopping carts: elements of sets and maps are added and removed through different nodes.</summary>
     Carts,
 
-    /// <summary>Appended by device and day, read as ranges of time, with a time to live.</summary>
+    /// <summary>Time series: events with a TTL are appended by device and day, and read by time range.</summary>
     Events,
 }
 
 public static class Workload
 {
-    /// <param name="table">With its keyspace.</param>
-    /// <param name="nodes">Nodes that the writes go through.</param>
+    /// <param name="table">The table's name, qualified with its keyspace.</param>
+    /// <param name="nodes">The number of nodes that coordinate the writes.</param>
     public static IWorkload Create(WorkloadKind kind, string table, int nodes) => kind switch
     {
         WorkloadKind.Carts => new CartsWorkload(table, nodes),

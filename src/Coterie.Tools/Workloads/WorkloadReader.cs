@@ -4,15 +4,15 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
 
-/// <summary>Reads what a workload has written.</summary>
-/// <param name="level">At which it reads.</param>
+/// <summary>Reads back a workload's writes for verification.</summary>
+/// <param name="level">The consistency level of the reads.</param>
 public sealed class WorkloadReader(LabSession session, ConsistencyLevel level)
 {
     private const int Attempts = 20;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Null: the cluster did not say, however often it was asked.</summary>
+    /// <summary>Reads with retries. Returns null if every attempt failed.</summary>
     public async Task<IReadOnlyList<ReadOnlyMemory<byte>?[]>?> ReadAsync(CqlStatement statement, CancellationToken cancellationToken)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
@@ -28,8 +28,8 @@ public sealed class WorkloadReader(LabSession session, ConsistencyLevel level)
         return null;
     }
 
-    /// <summary>Null: the cluster did not say.</summary>
-    /// <param name="other">A level in the place of the usual one.</param>
+    /// <summary>Reads without retrying. Returns null if the read failed.</summary>
+    /// <param name="other">A consistency level to use instead of the reader's own.</param>
     public async Task<IReadOnlyList<ReadOnlyMemory<byte>?[]>?> ReadOnceAsync(CqlStatement statement, ConsistencyLevel? other = null) =>
         (await session.AskAsync(new WorkloadWrite(statement), other ?? level)).Result is CqlResult result ? result.Rows : null;
 }
