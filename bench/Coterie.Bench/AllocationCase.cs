@@ -6,8 +6,8 @@ using Coterie.Tools.LoadGenerator;
 namespace Coterie.Bench;
 
 /// <summary>
-/// What one operation may allocate, from the client's socket to the disks of three nodes and back: everything that this process allocates under
-/// load, divided by the operations. The load generator allocates next to nothing.
+/// Checks the allocations per operation, from the client's socket to the disks of three nodes and back. It divides all that this process
+/// allocates under load by the number of operations. The load generator allocates almost nothing.
 /// </summary>
 internal static class AllocationCase
 {
@@ -30,12 +30,12 @@ internal static class AllocationCase
     }
 
     /// <summary>
-    /// The least of some runs, as soon as one is within the limit: what nodes do by the clock is divided by fewer operations on a machine that does much else, and
-    /// only ever adds.
+    /// Returns the lowest result of several runs, stopping at the first within the limit. Timer-driven work only adds to a result, and adds
+    /// more on a busy machine, where it is divided by fewer operations.
     /// </summary>
     private static double Measure(LoadOptions load)
     {
-        // Once for what is made once: pools, compiled methods, state machines.
+        // Warm-up run for one-time allocations: pools, compiled methods, state machines.
         CheckClean(new LoadLoop(load).Run(CancellationToken.None));
         var least = double.MaxValue;
         for (var run = 0; run < RunsMax && least > BytesPerOperationMax; run++)

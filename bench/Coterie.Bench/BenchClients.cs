@@ -7,7 +7,10 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Asks through all nodes in turn, at QUORUM, as much at once as it is asked; and has clients that do one thing after another, each a hundred times a second.</summary>
+/// <summary>
+/// Sends QUORUM requests round-robin to all nodes, with no limit on concurrency. Also runs looping clients, each of which does 100
+/// sequential operations a second.
+/// </summary>
 internal sealed class BenchClients : IAsyncDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
@@ -29,9 +32,9 @@ internal sealed class BenchClients : IAsyncDisposable
         return clients;
     }
 
-    /// <summary>Does it again and again, each time with the next number.</summary>
-    /// <param name="clients">That do it at the same time, and share the numbers.</param>
-    /// <param name="isPaced">False: each as fast as it is answered.</param>
+    /// <summary>Starts clients that call <paramref name="once"/> in a loop, each time with the next number.</summary>
+    /// <param name="clients">The number of concurrent clients. They share one sequence of numbers.</param>
+    /// <param name="isPaced">If false, each client sends its next request as soon as it has a reply.</param>
     public void Begin(int clients, Func<BenchClients, long, Task> once, bool isPaced = true)
     {
         var numbers = new StrongBox<long>(-1);
@@ -42,12 +45,14 @@ internal sealed class BenchClients : IAsyncDisposable
     {
         var began = Stopwatch.GetTimestamp();
         var connection = _connections[(int)((uint)Interlocked.Increment(ref _next) % _connections.Count)];
-        var answer = await connection.ExecuteAsync(new CqlStatement(statement, values), ConsistencyLevel.Quorum, (DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond);
+        var answer = await connection.ExecuteAsync(
+            new CqlStatement(statement, values), ConsistencyLevel.Quorum,
+            (DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond);
         _times.Enqueue(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
         return answer;
     }
 
-    /// <summary>How long each request has taken since the last call, the shortest first. Fails if a client has.</summary>
+    /// <summary>Returns the latencies since the last call, in ascending order. Throws if a client has failed.</summary>
     public List<double> TakeTimes()
     {
         foreach (var ended in _clients.Where(static client => client.IsFaulted))

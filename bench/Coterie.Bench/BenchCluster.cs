@@ -9,12 +9,12 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>Three nodes as processes of the built command, three more that can join them, and what the cases ask of them.</summary>
+/// <summary>A cluster of three node processes, and three more that can join it, with helpers for the benchmarks.</summary>
 internal sealed class BenchCluster : IAsyncDisposable
 {
     private const long MemoryOfNode = 1L << 30;
 
-    /// <summary>In a container the runtime lets the managed heap take so much of the memory.</summary>
+    /// <summary>The fraction of a container's memory that the runtime allows the managed heap.</summary>
     private const double ShareOfHeap = 0.75;
 
     private const int RowsPerBatch = 100;
@@ -34,11 +34,11 @@ internal sealed class BenchCluster : IAsyncDisposable
         _joining = nodes[3..];
     }
 
-    /// <summary>Each node behaves as on a machine, or in a container, of <see cref="MemoryOfNode"/>.</summary>
-    /// <param name="settings">As on the command line, for all nodes.</param>
+    /// <summary>Starts the cluster. Each node's heap is limited as in a container of <see cref="MemoryOfNode"/> bytes.</summary>
+    /// <param name="settings">Command-line settings for all nodes.</param>
     public static Task<BenchCluster> StartAsync(params string[] settings) => StartAsync((_, _) => settings);
 
-    /// <param name="settings">Given the nodes, and a directory that lasts as long as they do.</param>
+    /// <param name="settings">Returns the settings, given the nodes and a directory that lives as long as they do.</param>
     public static async Task<BenchCluster> StartAsync(Func<IReadOnlyList<NodeConfiguration>, string, string[]> settings)
     {
         Environment.SetEnvironmentVariable("DOTNET_GCHeapHardLimit", ((long)(MemoryOfNode * ShareOfHeap)).ToString("x", CultureInfo.InvariantCulture));
@@ -76,7 +76,7 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     public async Task StartNodeAsync(int node, params string[] settings) => _processes[node] = await _nodes[node].StartUpAsync(settings);
 
-    /// <summary>A fourth node joins, and serves clients when the task ends.</summary>
+    /// <summary>Adds a fourth node. Completes when it serves clients.</summary>
     public async Task<JoinedNode> JoinAsync()
     {
         var watch = Stopwatch.StartNew();
@@ -89,7 +89,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         return new JoinedNode(_joining[0].DataDirectory, begun, filled, watch.Elapsed);
     }
 
-    /// <summary>Three more join, all at once, and serve clients when the task ends.</summary>
+    /// <summary>Adds three nodes at once. Completes when they serve clients.</summary>
     public async Task DoubleAsync()
     {
         for (var i = 0; i < _joining.Length; i++)
@@ -103,7 +103,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>They leave again, all at once, and are gone when the task ends.</summary>
+    /// <summary>Removes the three added nodes at once. Completes when they have left.</summary>
     public async Task HalveAsync()
     {
         var leaving = await Task.WhenAll(_joining.Select(static node => CoterieCommand.RunAsync("leave", "--contact", node.Admin.ToString())));
@@ -122,14 +122,14 @@ internal sealed class BenchCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Beside <c>k</c>, which is leaderless.</summary>
+    /// <summary>Creates a leader-based keyspace in addition to the leaderless <c>k</c>.</summary>
     public async Task CreateLeaderBasedAsync(string keyspace)
     {
         await using var client = await ConnectAsync(0);
         await client.AskAsync($"CREATE KEYSPACE {keyspace} WITH {Replication} AND consistency = 'global'");
     }
 
-    /// <summary>On every node; the ids agree.</summary>
+    /// <summary>Prepares the statement on every node and returns its id, which is the same on all.</summary>
     public async Task<ReadOnlyMemory<byte>> PrepareAsync(string statement)
     {
         ReadOnlyMemory<byte> id = default;
@@ -150,7 +150,7 @@ internal sealed class BenchCluster : IAsyncDisposable
             : "CREATE TABLE k.t (id int PRIMARY KEY, v text)");
     }
 
-    /// <summary>Writes rows of about 100 bytes, many at a time. The time it took.</summary>
+    /// <summary>Writes rows of about 100 bytes in concurrent batches, and returns the elapsed time.</summary>
     public async Task<TimeSpan> WriteAsync(int from, int rows, bool onePartition, ConsistencyLevel level, char fill = 'x')
     {
         var watch = Stopwatch.StartNew();
@@ -170,14 +170,14 @@ internal sealed class BenchCluster : IAsyncDisposable
         return watch.Elapsed;
     }
 
-    /// <summary>What <c>coterie repair --json</c> says.</summary>
+    /// <summary>Runs <c>coterie repair --json</c> and returns its output.</summary>
     public async Task<JsonElement> RepairAsync(params string[] options)
     {
         var result = await CoterieCommand.RunAsync(["repair", "--json", "--contact", _nodes[0].Admin.ToString(), .. options]);
         return result.ExitCode == 0 ? JsonDocument.Parse(result.Output).RootElement : throw new InvalidOperationException(result.Output + result.Error);
     }
 
-    /// <summary>The sum of a metric over its labels and the nodes that run.</summary>
+    /// <summary>The sum of a metric over all its labels and all running nodes.</summary>
     public async Task<double> MetricAsync(string name)
     {
         var sum = 0.0;
@@ -201,7 +201,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         return sum;
     }
 
-    /// <summary>Waits until every leaf of every node has been read since it was last written to.</summary>
+    /// <summary>Waits until no node has a dirty Merkle tree leaf (one written to since it was last hashed).</summary>
     public async Task SettleAsync()
     {
         while (await MetricAsync("coterie_tree_leaves_dirty") > 0)
@@ -217,10 +217,10 @@ internal sealed class BenchCluster : IAsyncDisposable
         return (double.Parse(fields[11], CultureInfo.InvariantCulture) + double.Parse(fields[12], CultureInfo.InvariantCulture)) / 100;
     });
 
-    /// <summary>Bytes that the largest process has for itself.</summary>
+    /// <summary>The private memory of the largest node process, in bytes.</summary>
     public long MemoryOfLargest() => _processes.Where(static process => process is not null).Max(static process => ProcessFigures.Memory(process!.Id));
 
-    /// <summary>Bytes that the nodes have had read from disks, and not from the system's memory.</summary>
+    /// <summary>The bytes that the nodes have read from disk, excluding page cache hits.</summary>
     public long BytesRead() => _processes.Where(static process => process is not null).Sum(static process => ProcessFigures.BytesRead(process!.Id));
 
     /// <summary>Bytes of all nodes' files.</summary>
@@ -241,9 +241,9 @@ internal sealed class BenchCluster : IAsyncDisposable
     }
 }
 
-/// <summary>A node that has joined, and how long after its start it had come how far.</summary>
-/// <param name="Directory">With what it keeps.</param>
-/// <param name="Begun">Ranges begin to move to it.</param>
-/// <param name="Filled">It has their rows, and is asked with the others.</param>
-/// <param name="Joined">It keeps them, and serves clients.</param>
+/// <summary>A node that has joined, with the time from its start to each step of the join.</summary>
+/// <param name="Directory">The node's data directory.</param>
+/// <param name="Begun">When ranges began to move to the node.</param>
+/// <param name="Filled">When the node had the ranges' rows and began to answer together with the old replicas.</param>
+/// <param name="Joined">When the node owned the ranges and served clients.</param>
 internal sealed record JoinedNode(string Directory, TimeSpan Begun, TimeSpan Filled, TimeSpan Joined);

@@ -9,7 +9,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Bench;
 
-/// <summary>A row of 100 random bytes on its way to the store.</summary>
+/// <summary>A pending write of one row with 100 random bytes.</summary>
 internal sealed class BenchRow : IPendingWrite
 {
     private readonly ArrayBufferWriter<byte> _key = new(64);
@@ -17,7 +17,7 @@ internal sealed class BenchRow : IPendingWrite
     private readonly DateTimeOffset? _expiry;
     private readonly SemaphoreSlim _free;
 
-    /// <param name="expiry">Null: it stays.</param>
+    /// <param name="expiry">Null if the row does not expire.</param>
     /// <param name="free">Released when the write has ended.</param>
     public BenchRow(Random random, DateTimeOffset? expiry, SemaphoreSlim free)
     {

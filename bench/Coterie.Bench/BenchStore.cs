@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;
 
-/// <summary>One store without a node around it, in a directory of its own: RocksDB, the leaves of one table, and a writer loop that marks them.</summary>
+/// <summary>A standalone store in a temporary directory: RocksDB, one table's Merkle leaves, and a writer that marks them.</summary>
 internal sealed class BenchStore : IAsyncDisposable
 {
     private const int InFlight = 256;
@@ -38,9 +38,9 @@ internal sealed class BenchStore : IAsyncDisposable
 
     public StorageWriter Writer { get; }
 
-    /// <summary>Many at a time, each in a partition of its own.</summary>
-    /// <param name="writer">This store's, or another one at the same engine.</param>
-    /// <param name="expiry">Null: they stay.</param>
+    /// <summary>Writes rows concurrently, each to a separate partition.</summary>
+    /// <param name="writer">This store's writer, or another writer on the same engine.</param>
+    /// <param name="expiry">Null if the rows do not expire.</param>
     public static async Task WriteAsync(StorageWriter writer, int rows, Random random, DateTimeOffset? expiry = null)
     {
         using var free = new SemaphoreSlim(InFlight);
@@ -59,7 +59,7 @@ internal sealed class BenchStore : IAsyncDisposable
         }
     }
 
-    /// <summary>Completes when the table is cut into leaves, as in a node that has run for a while, and all are hashed.</summary>
+    /// <summary>Completes when the table is split into Merkle tree leaves and all are hashed, as on a long-running node.</summary>
     public async Task CutAsync()
     {
         await using var keeper = StartKeeper(new TreeOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(100) }, new TreeCounters());

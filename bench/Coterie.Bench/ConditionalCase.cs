@@ -7,8 +7,8 @@ using Coterie.Tools.LoadGenerator;
 namespace Coterie.Bench;
 
 /// <summary>
-/// Writes a second at QUORUM: leaderless ones, leader-based ones, and conditional ones of both kinds of keyspaces, whose conditions hold: of new rows, of rows that are there, and all of one row. In turns
-/// in one run, each against the leaderless turn beside it.
+/// Measures write throughput at QUORUM: leaderless, leader-based, and conditional writes in both kinds of keyspace. The conditions hold, on
+/// new rows, existing rows or a single row. The kinds alternate in one run, and each is compared with that round's leaderless rate.
 /// </summary>
 internal static class ConditionalCase
 {
@@ -19,10 +19,10 @@ internal static class ConditionalCase
     private const int Samples = 20;
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
 
-    /// <summary>Rows that are there, and overwritten.</summary>
+    /// <summary>The number of existing rows, which the load overwrites.</summary>
     private const long RowsThere = 10_000;
 
-    /// <summary>So many that of those drawn hardly one is drawn twice: a row that is there would not be written under IF NOT EXISTS.</summary>
+    /// <summary>A key space so large that random keys hardly ever repeat: IF NOT EXISTS would not write an existing row.</summary>
     private const long RowsNew = 1L << 50;
 
     private static readonly Kind[] All =
@@ -39,7 +39,7 @@ internal static class ConditionalCase
 
     private static Kind[] Kinds { get; set; } = All;
 
-    /// <param name="names">Of the kinds that are measured; none: all.</param>
+    /// <param name="names">The kinds of write to measure; empty for all.</param>
     /// <returns>1 if a condition did not hold.</returns>
     public static async Task<int> RunAsync(int seconds, string[] names)
     {
@@ -57,7 +57,7 @@ internal static class ConditionalCase
         var rounds = new List<double[]>();
         var costs = new List<double[]>();
 
-        // While code is still being compiled.
+        // JIT warm-up.
         Measure(cluster, [.. loads.Select(static load => load with { Duration = Settling })], round: 0);
         for (var round = 0; round < Rounds; round++)
         {
@@ -75,7 +75,7 @@ internal static class ConditionalCase
             Say("/ l-based", Medians(rounds, static (all, i) => all[i] / all[1]), "F2");
         }
 
-        // Where nobody waits for a processor: how long one takes.
+        // Measures latency at a load so low that no request waits for a CPU.
         var calm = loads.ConvertAll(static load => load with { Connections = 1, InFlight = 2 });
         var delays = Enumerable.Range(0, Rounds).Select(round => Measure(cluster, calm, round).Delays).ToList();
         Say("p50, µs", Medians(delays, static (all, i) => all[i]), "F0");
@@ -117,7 +117,10 @@ internal static class ConditionalCase
         ReadId = id,
     };
 
-    /// <summary>Another begins each round. Writes a second, the nodes' processor time for one in microseconds, and how long half of them take, in microseconds.</summary>
+    /// <summary>
+    /// Runs each load once, starting with a different one in each round. Returns writes per second, the nodes' CPU time per write and the
+    /// median latency, both in microseconds.
+    /// </summary>
     private static (double[] Rates, double[] Costs, double[] Delays) Measure(BenchCluster cluster, List<LoadOptions> loads, int round)
     {
         var (rates, costs, delays) = (new double[loads.Count], new double[loads.Count], new double[loads.Count]);
@@ -143,7 +146,7 @@ internal static class ConditionalCase
         }
     }
 
-    /// <summary>A condition that does not hold is an answer and no error, and costs less: some rows, asked for by hand, say which it is.</summary>
+    /// <summary>Checks on sample rows that the conditions hold: a failed condition costs less and raises no error.</summary>
     private static async Task<bool> ConditionsHoldAsync(BenchCluster cluster)
     {
         await using var client = await cluster.ConnectAsync(0);
@@ -172,6 +175,6 @@ internal static class ConditionalCase
         Console.WriteLine($"{what,-9}" + string.Concat(figures.Select(figure => $"{figure.ToString(format, CultureInfo.InvariantCulture),17}")));
 
     /// <param name="ValueFirst">The statement names the value before the key.</param>
-    /// <param name="MayTimeOut">So many compete that some may be overtaken for too long. Only what succeeds counts.</param>
+    /// <param name="MayTimeOut">Contention is so high that some writes may time out. Only successful ones count.</param>
     private sealed record Kind(string Name, string Statement, long Rows, bool ValueFirst = false, bool MayTimeOut = false);
 }

@@ -10,7 +10,7 @@ internal static class ConnectionsCase
     private const int Idle = 10_000;
     private const int BytesEachMax = 24 * 1024;
 
-    /// <returns>1 if one takes 24 KiB, or if the other client's p99 rises to three times what it was plus 20 ms.</returns>
+    /// <returns>1 if a connection takes 24 KiB, or if the other client's p99 reaches three times its baseline plus 20 ms.</returns>
     public static async Task<int> RunAsync()
     {
         using var directory = new TemporaryDirectory();
@@ -38,7 +38,7 @@ internal static class ConnectionsCase
         return each < BytesEachMax && during < (before * 3) + 20 ? 0 : 1;
     }
 
-    /// <summary>The 99th percentile of some reads, one after another, in milliseconds.</summary>
+    /// <summary>The p99 latency of sequential reads, in milliseconds.</summary>
     private static async Task<double> LatencyAsync(CqlClientConnection client)
     {
         var times = new List<double>();

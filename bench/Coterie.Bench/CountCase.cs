@@ -5,15 +5,15 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>How long <c>count(*)</c> takes over all rows of a table, and over ten times as many: it reads page by page, and a row must cost the same in both.</summary>
+/// <summary>Times the paged <c>count(*)</c> over a table, then over ten times the rows. The cost per row must not grow.</summary>
 internal static class CountCase
 {
     private const int Rounds = 3;
 
-    /// <summary>What lies in files costs more than what has just been written.</summary>
+    /// <summary>The allowed growth of the cost per row: data in files costs more to read than freshly written data.</summary>
     private const double GrowthMax = 2;
 
-    /// <returns>1 if a row costs more among many.</returns>
+    /// <returns>1 if the cost per row grows too much with the table.</returns>
     public static async Task<int> RunAsync(int rows)
     {
         await using var cluster = await BenchCluster.StartAsync();
@@ -25,7 +25,7 @@ internal static class CountCase
         return many > few * GrowthMax ? 1 : 0;
     }
 
-    /// <summary>The median, in microseconds for each row.</summary>
+    /// <summary>Returns the median time per row, in seconds.</summary>
     private static async Task<double> CountAsync(BenchCluster cluster, int rows)
     {
         await cluster.SettleAsync();

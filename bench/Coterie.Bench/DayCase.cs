@@ -6,8 +6,8 @@ using Coterie.Tools.Workloads;
 namespace Coterie.Bench;
 
 /// <summary>
-/// What people keep in a store like this one, at a steady rate: carts that are filled and given up, events that expire after a minute, queues whose jobs are taken from the head. What is deleted leaves the disk
-/// after half an hour (decision 0003), so from then on disk, memory and latency must stay what they are.
+/// A soak test with typical workloads at a steady rate: carts that are filled and deleted, events that expire after a minute, and queues.
+/// Deleted data leaves the disk after half an hour (decision 0003); from then on, disk, memory and latency must stay flat.
 /// </summary>
 internal static class DayCase
 {
@@ -16,16 +16,16 @@ internal static class DayCase
     private const int Devices = 100;
     private const int Queues = 10;
 
-    /// <summary>Every job is the head of its queue after so many others: the queues' length.</summary>
+    /// <summary>The length of each queue.</summary>
     private const int JobsWaiting = 1_000;
 
-    /// <summary>When there is as much to sweep as there comes.</summary>
+    /// <summary>The time by which sweeping removes data as fast as it arrives.</summary>
     private const int SettledAfterMinutes = 40;
 
-    /// <summary>How much more a quarter may have than the one before: files are merged now and then, and collections of garbage come when they come.</summary>
+    /// <summary>The allowed growth between the halves of the steady period: compactions and GCs are irregular.</summary>
     private const double GrowthMax = 1.2;
 
-    /// <returns>1 if something grows that should not.</returns>
+    /// <returns>1 if disk use, memory or median latency keeps growing.</returns>
     public static async Task<int> RunAsync(int minutes)
     {
         await using var cluster = await BenchCluster.StartAsync();
@@ -62,7 +62,7 @@ internal static class DayCase
         }
     }
 
-    /// <summary>One more item; a cart that is full is paid for, and gone.</summary>
+    /// <summary>Adds an item to a cart, or deletes the cart if it is full.</summary>
     private static async Task CartAsync(BenchClients clients, long number)
     {
         var (user, item) = ((int)(number % Users), (int)(number / Users % (ItemsInCart + 1)));
@@ -71,7 +71,7 @@ internal static class DayCase
             : clients.AskAsync("UPDATE k.carts SET items[?] = ? WHERE user = ?", WireValue.Int(item), WireValue.Text($"item {item} of user {user}"), WireValue.Int(user)));
     }
 
-    /// <summary>A reading, and now and then a look at the latest ones.</summary>
+    /// <summary>Inserts a sensor reading, and occasionally reads the latest ones.</summary>
     private static async Task EventAsync(BenchClients clients, long number)
     {
         var device = WireValue.Int((int)(number % Devices));
@@ -82,7 +82,7 @@ internal static class DayCase
         }
     }
 
-    /// <summary>A job comes in at the tail of a queue, and the one at its head is done.</summary>
+    /// <summary>Appends a job to a queue and deletes the job at its head.</summary>
     private static async Task QueueAsync(BenchClients clients, long number)
     {
         var queue = WireValue.Int((int)(number % Queues));
@@ -121,10 +121,10 @@ internal static class DayCase
         CultureInfo.InvariantCulture, $"{what}  {minute.Rate,10:F0}  {minute.Half,7:F2}  {minute.Most,7:F2}  {minute.Disk,7:F0}  {minute.Memory,9:F0}"));
 
     /// <param name="Rate">Requests a second.</param>
-    /// <param name="Half">Milliseconds within which half of them were answered.</param>
-    /// <param name="Most">The same for 99 of a hundred.</param>
-    /// <param name="Disk">Megabytes of all nodes.</param>
-    /// <param name="Memory">Megabytes of the node that has most.</param>
+    /// <param name="Half">The median latency in milliseconds.</param>
+    /// <param name="Most">The p99 latency in milliseconds.</param>
+    /// <param name="Disk">The disk use of all nodes, in megabytes.</param>
+    /// <param name="Memory">The memory of the largest node, in megabytes.</param>
     private sealed record Minute(double Rate, double Half, double Most, double Disk, double Memory)
     {
         public static Minute Median(List<Minute> of) => new(

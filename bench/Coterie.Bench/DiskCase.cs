@@ -6,7 +6,8 @@ using Coterie.Tools.Workloads;
 namespace Coterie.Bench;
 
 /// <summary>
-/// Much more data than memory: rows of 10,000 random bytes. Writes cost what they did when there was little, and a read reads the row's block from the disk of each replica that it asks, and little else.
+/// Measures a data set much larger than memory, with rows of 10,000 random bytes. The cost of a write must not grow, and a read must fetch
+/// little more than the row's block from each replica's disk.
 /// </summary>
 internal static partial class DiskCase
 {
@@ -15,15 +16,15 @@ internal static partial class DiskCase
     private const int InFlight = 64;
     private const int Reads = 2_000;
 
-    /// <summary>What lies deeper is merged more often.</summary>
+    /// <summary>The allowed growth of the cost of a write: data in deeper levels is compacted more often.</summary>
     private const double GrowthMax = 3;
 
-    /// <summary>Of two replicas, each a block with the row and the beginning of the next, in pages of 4 KB.</summary>
+    /// <summary>Two replicas each read one block, with the row and the start of the next, in 4 KB pages.</summary>
     private const long BytesReadMax = 2 * 20 * 1024;
 
     private const int DontNeed = 4;
 
-    /// <returns>1 if writes became dearer, or if a read reads more than its row.</returns>
+    /// <returns>1 if writes become more expensive, or if a read fetches more than its row.</returns>
     public static async Task<int> RunAsync(int rows)
     {
         await using var cluster = await BenchCluster.StartAsync();
@@ -42,7 +43,10 @@ internal static partial class DiskCase
         var random = new Random(1);
         await MeasureAsync(cluster, "read at random", Reads, _ => clients.AskAsync("SELECT v FROM k.t WHERE id = ?", WireValue.Int(random.Next(rows / Parts * Parts))));
         var read = (cluster.BytesRead() - before) / Reads;
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"from all disks for one: {read / 1024.0:F1} KB; memory of the largest node: {cluster.MemoryOfLargest() / 1e6:F0} MB, disk of each: {cluster.DiskBytes() / 3e6:F0} MB"));
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"from all disks for one: {read / 1024.0:F1} KB; memory of the largest node: {cluster.MemoryOfLargest() / 1e6:F0} MB, "
+            + $"disk of each: {cluster.DiskBytes() / 3e6:F0} MB"));
         return Figures.Median(written[^3..]) > Figures.Median(written[..3]) * GrowthMax || read > BytesReadMax ? 1 : 0;
     }
 
@@ -53,7 +57,7 @@ internal static partial class DiskCase
         return value;
     }
 
-    /// <returns>Microseconds of the nodes' processor time for each.</returns>
+    /// <returns>The nodes' CPU time per request, in microseconds.</returns>
     private static async Task<double> MeasureAsync(BenchCluster cluster, string what, int count, Func<int, Task> ask)
     {
         var (watch, before, next) = (Stopwatch.StartNew(), cluster.CpuSeconds(), -1);
@@ -69,7 +73,7 @@ internal static partial class DiskCase
         return cost;
     }
 
-    /// <summary>The system keeps nothing of the nodes' files in its memory.</summary>
+    /// <summary>Evicts the nodes' SST files from the page cache.</summary>
     private static void Forget(BenchCluster cluster)
     {
         foreach (var file in Enumerable.Range(0, 3).SelectMany(node => Directory.EnumerateFiles(cluster.Node(node).StoreDirectory, "*.sst")))
@@ -81,7 +85,7 @@ internal static partial class DiskCase
             }
             catch (FileNotFoundException)
             {
-                // It has been merged into others meanwhile.
+                // A compaction has removed the file meanwhile.
             }
         }
     }

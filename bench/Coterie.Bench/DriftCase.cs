@@ -3,7 +3,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Rows on each of three nodes, ten writes withheld from one: what it takes to find and mend them, and to find that nothing is left.</summary>
+/// <summary>Withholds ten writes from one of three nodes, then measures their repair and a repair that finds nothing.</summary>
 internal static class DriftCase
 {
     private const int Withheld = 10;
@@ -30,7 +30,10 @@ internal static class DriftCase
     {
         var report = await cluster.RepairAsync();
         long Of(string name) => report.GetProperty(name).GetInt64();
-        Say($"{what}: rows_sent {Of("rows_sent")}, bytes_sent {Of("bytes_sent")}, rows_read {Of("rows_read")} ({100.0 * Of("rows_read") / rows:F2} % of the table), ranges_compared {Of("ranges_compared")}");
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{what}: rows_sent {Of("rows_sent")}, bytes_sent {Of("bytes_sent")}, rows_read {Of("rows_read")} "
+            + $"({100.0 * Of("rows_read") / rows:F2} % of the table), ranges_compared {Of("ranges_compared")}"));
     }
 
     private static void Say(FormattableString text) => Console.WriteLine(text.ToString(CultureInfo.InvariantCulture));

@@ -7,7 +7,7 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 
-/// <summary>DynamoDB's API beside CQL, on leader-based tables with the same bytes. Each kind of request takes its turn right after the one that it is compared with.</summary>
+/// <summary>Compares DynamoDB's API with CQL on leader-based tables with equal data, alternating between the two.</summary>
 internal static class DynamoCase
 {
     private const int Rounds = 3;
@@ -21,7 +21,7 @@ internal static class DynamoCase
 
     private delegate Task<(double Rate, double Median)> Load(int clients, TimeSpan duration);
 
-    /// <returns>1 if an addition was lost, or counted twice.</returns>
+    /// <returns>1 if an increment was lost or counted twice.</returns>
     public static async Task<int> RunAsync(int seconds)
     {
         await using var cluster = await BenchCluster.StartAsync(static (nodes, _) =>
@@ -65,7 +65,7 @@ internal static class DynamoCase
             var rounds = new List<(double Own, double Other)>();
             for (var round = -1; round < Rounds; round++)
             {
-                // The first is while code is still being compiled.
+                // The first round is JIT warm-up.
                 rounds.Add(((await own(Clients, TimeSpan.FromSeconds(seconds))).Rate, (await other(Clients, TimeSpan.FromSeconds(seconds))).Rate));
             }
 
@@ -73,7 +73,8 @@ internal static class DynamoCase
             var calm = (Own: await own(FewClients, TimeSpan.FromSeconds(1)), Other: await other(FewClients, TimeSpan.FromSeconds(1)));
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{name,-24}{Median(static one => one.Own),10:F0}{calm.Own.Median,8:F2}   {beside,-20}{Median(static one => one.Other),10:F0}{calm.Other.Median,8:F2}{Median(static one => one.Own / one.Other),8:F2}"));
+                $"{name,-24}{Median(static one => one.Own),10:F0}{calm.Own.Median,8:F2}   {beside,-20}"
+                + $"{Median(static one => one.Other),10:F0}{calm.Other.Median,8:F2}{Median(static one => one.Own / one.Other),8:F2}"));
 
             double Median(Func<(double Own, double Other), double> figure) => Figures.Median(rounds.Select(figure));
         }
@@ -117,7 +118,7 @@ internal static class DynamoCase
             """);
     }
 
-    /// <summary>Only what succeeds counts: CQL's rivals for one row may be overtaken for too long.</summary>
+    /// <summary>Creates a CQL load. Only successful requests count: writes that contend for one row may time out.</summary>
     private static async Task<Load> CqlAsync(BenchCluster cluster, string statement, LoadWorkload workload, long rows, bool valueFirst = false)
     {
         var options = OptionsOf(cluster, await cluster.PrepareAsync(statement), workload, rows) with { ValueFirst = valueFirst };
@@ -148,13 +149,13 @@ internal static class DynamoCase
 
     private static string Put(string table, long id, long v = 1) => $$$$"""{"TableName":"{{{{table}}}}","Item":{"id":{"N":"{{{{id}}}}"},"payload":{{{{Value}}}},"v":{"N":"{{{{v}}}}"}}}""";
 
-    /// <summary>Its key in the index is always the same.</summary>
+    /// <summary>A PutItem request that leaves the item's index key unchanged.</summary>
     private static string Unmoved(long id) => Put("indexed", id, id);
 
     private static string Update(long id) =>
         $$$$"""{"TableName":"plain","Key":{{{{Key(id)}}}},"UpdateExpression":"SET payload = :p","ConditionExpression":"v = :v","ExpressionAttributeValues":{":p":{{{{Value}}}},":v":{"N":"1"}}}""";
 
-    /// <summary>With a token, as SDKs send it. Each client has its own items, so none is cancelled.</summary>
+    /// <summary>A transaction with a client token, as SDKs send. Each client has its own items, so none is cancelled.</summary>
     private static string Transaction(int client)
     {
         var first = Rows + (2 * (client + (Clients * Random.Shared.Next(Rows / Clients))));

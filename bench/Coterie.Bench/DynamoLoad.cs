@@ -6,12 +6,12 @@ using System.Text;
 
 namespace Coterie.Bench;
 
-/// <summary>Clients of DynamoDB's API that cost little, since they share the cores with the nodes: each has a socket and one request in flight.</summary>
+/// <summary>Cheap DynamoDB clients, since they share cores with the nodes. Each has one socket and one request in flight.</summary>
 internal static class DynamoLoad
 {
     private static readonly TimeSpan Warmup = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="InvalidOperationException">It was not answered with success.</exception>
+    /// <exception cref="InvalidOperationException">The response status is not 200.</exception>
     public static async Task<string> AskAsync(IPEndPoint server, string operation, string body)
     {
         using var client = await Connection.OpenAsync(server);
@@ -19,7 +19,7 @@ internal static class DynamoLoad
     }
 
     /// <param name="body">Makes the next request of a client, given its number.</param>
-    /// <returns>Requests a second, the median in milliseconds, and how many were answered in all, the warm-up included.</returns>
+    /// <returns>Requests per second, the median latency in milliseconds, and the total of responses including the warm-up.</returns>
     public static async Task<(double Rate, double Median, long All)> RunAsync(IReadOnlyList<IPEndPoint> servers, int clients, TimeSpan duration, string operation, Func<int, string> body)
     {
         var (watch, all) = (Stopwatch.StartNew(), 0L);
@@ -53,7 +53,7 @@ internal static class DynamoLoad
             return new Connection(socket);
         }
 
-        /// <param name="body">ASCII.</param>
+        /// <param name="body">Must be ASCII.</param>
         public async ValueTask<ReadOnlyMemory<byte>> AskAsync(string operation, string body)
         {
             await socket.SendAsync(Encoding.ASCII.GetBytes(
@@ -70,7 +70,7 @@ internal static class DynamoLoad
 
         public void Dispose() => socket.Dispose();
 
-        /// <summary>Null: the answer is not whole yet.</summary>
+        /// <summary>Returns the offset of the body, or null if the response is still incomplete.</summary>
         private static int? BodyStart(ReadOnlySpan<byte> answer)
         {
             var header = "Content-Length: "u8;

@@ -3,7 +3,10 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary><c>coterie lab failover</c> with the default timeouts: how long writes stop when the leader is killed, and whether a leaderless one fails.</summary>
+/// <summary>
+/// Runs <c>coterie lab failover</c> with the default timeouts, to measure how long writes stop when the leader is killed and whether any
+/// leaderless write fails.
+/// </summary>
 internal static class FailoverCase
 {
     private const double GapMillisecondsMax = 15_000;

@@ -1,6 +1,6 @@
 namespace Coterie.Bench;
 
-/// <summary>What stands of many measurements: the middle one, since what else the machine does falls into some of them only.</summary>
+/// <summary>Summarizes measurements by their median, since other load on the machine disturbs only some of them.</summary>
 internal static class Figures
 {
     public static double Median(IEnumerable<double> values)

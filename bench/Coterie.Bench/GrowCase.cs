@@ -5,7 +5,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Three nodes join three, all at once, under 70 % of the load that these can take, and leave again: how long clients wait meanwhile, beside how long they did before.</summary>
+/// <summary>Compares client latency before and while three nodes join three at once and leave again, at 70 % of peak load.</summary>
 internal static class GrowCase
 {
     private const double Load = 0.7;
@@ -34,7 +34,7 @@ internal static class GrowCase
         Report("while three leave", clients, watch, before);
     }
 
-    /// <summary>Requests a second of which each client makes one after the other.</summary>
+    /// <summary>Measures the peak throughput of closed-loop clients, in requests per second.</summary>
     private static async Task<double> MeasureMostAsync(BenchCluster cluster, int rows)
     {
         await using var clients = await BenchClients.StartAsync(cluster.Servers);
@@ -56,7 +56,10 @@ internal static class GrowCase
     {
         var times = clients.TakeTimes();
         var p99 = times[times.Count * 99 / 100];
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{when}: {times.Count / watch.Elapsed.TotalSeconds:F0} requests a second for {watch.Elapsed.TotalSeconds:F0} s, none failed; p99 {p99:F1} ms{(before is { } known ? $", {p99 / known:F2} times" : "")}"));
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{when}: {times.Count / watch.Elapsed.TotalSeconds:F0} requests a second for {watch.Elapsed.TotalSeconds:F0} s, none failed; "
+            + $"p99 {p99:F1} ms{(before is { } known ? $", {p99 / known:F2} times" : "")}"));
         watch.Restart();
         return p99;
     }

@@ -5,10 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Writes while a node is down, then it returns: how long until its hints are with it, and what a user's requests take meanwhile, beside what they take
-/// without.
-/// </summary>
+/// <summary>Measures hint replay to a node that was down: its duration, and client latency with and without it.</summary>
 internal static class HandoffCase
 {
     private const int Pairs = 5;

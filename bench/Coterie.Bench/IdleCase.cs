@@ -4,8 +4,8 @@ using Coterie.Processes.Fixtures;
 namespace Coterie.Bench;
 
 /// <summary>
-/// What leader-based keyspaces cost while nobody asks anything: three clusters side by side, without any, with one and with a hundred, and the processor time that each takes
-/// in the same windows, so that whatever else the machine does falls on all alike.
+/// Measures the idle CPU cost of leader-based keyspaces, in three clusters with none, one and a hundred. The clusters are measured in the
+/// same windows, so that other load on the machine affects all equally.
 /// </summary>
 internal static class IdleCase
 {
@@ -15,7 +15,7 @@ internal static class IdleCase
 
     private static readonly int[] Keyspaces = [0, 1, 100];
 
-    /// <returns>1 if a hundred cost more than twice of one.</returns>
+    /// <returns>1 if a hundred keyspaces cost more than twice as much as one.</returns>
     public static async Task<int> RunAsync(int seconds)
     {
         var clusters = new List<BenchCluster>();
@@ -29,7 +29,7 @@ internal static class IdleCase
                 Console.WriteLine($"a cluster of three nodes with {keyspaces} leader-based keyspaces is ready");
             }
 
-            // Not counted: they come to rest.
+            // Discard the first window, in which the clusters are still becoming idle.
             await MeasureAsync(clusters, seconds);
             return await CompareAsync(clusters, seconds);
         }

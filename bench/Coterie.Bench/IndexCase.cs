@@ -8,7 +8,8 @@ using Coterie.Tools.LoadGenerator;
 namespace Coterie.Bench;
 
 /// <summary>
-/// What an index costs and saves: processor time of the nodes for writes with one and without, in turns; then among many rows that of a search by the index, for each row that it finds, against a read by key.
+/// Measures the cost of an index in node CPU time. It compares writes with and without an index, alternately. Then, in a large table, it
+/// compares an index search, per row found, with a read by key.
 /// </summary>
 internal static class IndexCase
 {
@@ -19,12 +20,12 @@ internal static class IndexCase
     private const int Writers = 8;
     private const int RowsPerBatch = 100;
 
-    /// <summary>Rows that have one value.</summary>
+    /// <summary>The number of rows that share one indexed value.</summary>
     private const int Alike = 10;
     private const double WriteRatioMax = 1.3;
     private const double ReadRatioMax = 5;
 
-    /// <returns>1 if it costs more than it may.</returns>
+    /// <returns>1 if writes or reads exceed their allowed cost ratio.</returns>
     public static async Task<int> RunAsync(int rows)
     {
         await using var cluster = await BenchCluster.StartAsync();
@@ -77,7 +78,7 @@ internal static class IndexCase
 
             if (round == 0)
             {
-                // Code is still being compiled.
+                // The first round is JIT warm-up.
                 continue;
             }
 
@@ -100,7 +101,7 @@ internal static class IndexCase
             await using var own = await cluster.ConnectAsync(writer % 3);
             for (var first = Interlocked.Add(ref next, RowsPerBatch); first < rows; first = Interlocked.Add(ref next, RowsPerBatch))
             {
-                // Rows with one value are far from each other.
+                // Rows that share an indexed value are far apart.
                 var statements = Enumerable.Range(first, RowsPerBatch).Select(id => string.Create(
                     CultureInfo.InvariantCulture, $"INSERT INTO k.many (id, state, value) VALUES ({id}, {id % (rows / Alike)}, '{new string('x', 90)}')"));
                 await own.AskAsync($"BEGIN UNLOGGED BATCH {string.Join("; ", statements)}; APPLY BATCH", ConsistencyLevel.All);
@@ -120,7 +121,7 @@ internal static class IndexCase
         return Figures.Median(ratios);
     }
 
-    /// <summary>Processor time of the nodes for one, in microseconds.</summary>
+    /// <summary>Returns the nodes' CPU time per query, in microseconds.</summary>
     private static async Task<double> CostAsync(BenchCluster cluster, CqlClientConnection client, Func<int, FormattableString> statement, int values, int found)
     {
         var random = new Random(values);

@@ -4,7 +4,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>A fourth node joins three: how fast it is given its share, beside how fast <c>cp</c> copies as many bytes; and how long clients wait meanwhile, beside how long they did before.</summary>
+/// <summary>Measures a fourth node's join: streaming time against <c>cp</c>, and client latency before and during it.</summary>
 internal static class JoinCase
 {
     private const int Clients = 8;
@@ -26,7 +26,9 @@ internal static class JoinCase
         var during = clients.TakeTimes();
         var (bytes, copied) = await CopyAsync(node.Directory);
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{rows} rows: the new node joined in {node.Joined.TotalSeconds:F1} s. Its ranges began to move after {node.Begun.TotalSeconds:F1} s, and it had its share, {bytes / 1e6:F0} MB, {(node.Filled - node.Begun).TotalSeconds:F1} s later; cp and sync of these files took {copied.TotalSeconds:F1} s"));
+            $"{rows} rows: the new node joined in {node.Joined.TotalSeconds:F1} s. Its ranges began to move after "
+            + $"{node.Begun.TotalSeconds:F1} s, and it had its share, {bytes / 1e6:F0} MB, {(node.Filled - node.Begun).TotalSeconds:F1} s "
+            + $"later; cp and sync of these files took {copied.TotalSeconds:F1} s"));
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"p99 {P99(before):F1} ms before, {P99(during):F1} ms meanwhile: {P99(during) / P99(before):F2} times; {during.Count} requests, none failed"));
     }

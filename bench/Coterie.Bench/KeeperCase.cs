@@ -4,9 +4,7 @@ using Coterie.Replica.Merkle;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// What it costs one store to keep the tree of a table current that is written to all over, all the time, beside what the writes cost: processor time of this process.
-/// </summary>
+/// <summary>Measures the CPU time that one store spends on a table's Merkle tree under steady random writes, per write.</summary>
 internal static class KeeperCase
 {
     private const int WritesPerSecond = 2_000;
@@ -31,7 +29,7 @@ internal static class KeeperCase
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"a write: {alone:F1} us without the tree, {kept:F1} with it"));
     }
 
-    /// <returns>Microseconds for each.</returns>
+    /// <returns>The CPU time per write, in microseconds.</returns>
     private static async Task<double> WriteAsync(BenchStore store, int seed)
     {
         var random = new Random(seed);

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coterie.Bench;
 
 /// <summary>
-/// What marking leaves costs a write: the same rows through the writer loop into RocksDB, with marks and without, in pairs that alternate which goes
-/// first. The table has been filled and cut into leaves before, as in a node that has run for a while.
+/// Measures what marking Merkle tree leaves dirty adds to a write to RocksDB. Runs with and without marking alternate. The table is first
+/// filled and split into leaves, as on a long-running node.
 /// </summary>
 internal static class MarkingCase
 {
@@ -29,7 +29,7 @@ internal static class MarkingCase
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"median x {ratios[ratios.Count / 2]:F3}"));
     }
 
-    /// <summary>Two writer loops take turns at one store: what the disk and compaction do falls on both alike.</summary>
+    /// <summary>Two writer loops alternate on one store, so that disk and compaction noise affects both equally.</summary>
     private static async Task<double> CompareAsync(int seed)
     {
         await using var store = new BenchStore();
@@ -40,7 +40,7 @@ internal static class MarkingCase
         var ratios = new List<double>();
         for (var turn = 0; turn < Turns; turn++)
         {
-            // Which goes first alternates; the first turns only warm up. The middle ratio stands: what else the machine does falls into some turns only.
+            // The order alternates, and the first turns only warm up. The median ratio counts, as other load disturbs only some turns.
             var times = new double[2];
             for (var half = 0; half < 2; half++)
             {

@@ -5,13 +5,13 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>Statements that look at every row of a large table and answer little: what they take of a node's memory must not follow the table's size.</summary>
+/// <summary>Checks that a node's memory does not grow with the table in statements that scan all rows but return little.</summary>
 internal static class MemoryCase
 {
     private const int Rounds = 3;
     private const int RowBytes = 100;
 
-    /// <summary>Of the table's bytes; a node that kept what it has looked at would take all of them, and more.</summary>
+    /// <summary>The allowed growth, as a fraction of the table's size. A node that buffered the scanned rows would exceed 1.</summary>
     private const double ShareMax = 0.5;
 
     private static readonly (string What, string Statement)[] Statements =
@@ -31,7 +31,7 @@ internal static class MemoryCase
         var most = 0L;
         foreach (var (what, statement) in Statements)
         {
-            // Once before: caches fill, and code is compiled.
+            // Warm up the caches and the JIT.
             await client.AskAsync(statement);
             var before = cluster.MemoryOfLargest();
             var during = 0L;
@@ -41,7 +41,9 @@ internal static class MemoryCase
             }
 
             most = Math.Max(most, during - before);
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what} among {rows} rows: the largest node has {before / 1e6:F0} MB before it, and {during / 1e6:F0} MB at most during it"));
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{what} among {rows} rows: the largest node has {before / 1e6:F0} MB before it, and {during / 1e6:F0} MB at most during it"));
         }
 
         return most > rows * (long)RowBytes * ShareMax ? 1 : 0;

@@ -4,14 +4,14 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Bench;
 
-/// <summary>What a message may cost. The budget of a client's operation, three nodes summed, is 2 KB: messages must take next to nothing of it.</summary>
+/// <summary>Checks that messages allocate almost nothing of a client operation's 2 KB budget (summed over three nodes).</summary>
 internal static class MessagesCase
 {
     private const int InFlight = 64;
     private const int Requests = 50_000;
     private const int BytesPerRequestMax = 48;
 
-    /// <returns>1 if a request and its answer allocate more than they may.</returns>
+    /// <returns>1 if a request and its reply allocate more than the limit.</returns>
     public static async Task<int> RunAsync()
     {
         var (local, remote) = (await BytesPerRequestAsync(target: 1), await BytesPerRequestAsync(target: 2));
@@ -37,7 +37,7 @@ internal static class MessagesCase
         return (GC.GetTotalAllocatedBytes(precise: true) - before) / (double)Requests;
     }
 
-    /// <summary>So many requests, each sent when the one in its slot is answered.</summary>
+    /// <summary>Sends a fixed number of requests, each when the previous one in its slot has a reply.</summary>
     private sealed class Loop(Messenger messenger, int target, int requests) : IReplySink
     {
         private static readonly byte[] Body = new byte[100];
@@ -74,7 +74,7 @@ internal static class MessagesCase
 
         private void SendNext(int slot)
         {
-            // A local answer comes before Send returns: a loop there, not a recursion.
+            // A local reply arrives before Send returns, so loop instead of recursing.
             do
             {
                 if (Interlocked.Decrement(ref _unsent) < 0)

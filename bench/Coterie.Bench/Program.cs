@@ -74,7 +74,11 @@ switch (args.FirstOrDefault())
     case "failover":
         return await FailoverCase.RunAsync();
     default:
-        Console.Error.WriteLine("cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], test-cluster [CLUSTERS], allocation, messages, connections, rest, stop, failover");
+        Console.Error.WriteLine(
+            "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
+            + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
+            + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
+            + "test-cluster [CLUSTERS], allocation, messages, connections, rest, stop, failover");
         return 64;
 }
 

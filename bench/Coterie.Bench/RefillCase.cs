@@ -4,7 +4,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>One of three nodes loses its data directory: how fast it has everything again, beside how fast the same rows were written.</summary>
+/// <summary>Deletes one of three nodes' data directory, and compares the time to refill it with the time to write the rows.</summary>
 internal static class RefillCase
 {
     public static async Task RunAsync(int rows)

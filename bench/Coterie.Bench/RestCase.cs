@@ -4,7 +4,10 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>A cluster that nobody asks for anything leaves the machine alone. <c>docs/performance.md</c> has what it really takes; this is two to three times as much, for machines that are busy with something else.</summary>
+/// <summary>
+/// Checks that an idle cluster uses almost no CPU. The limits are two to three times the figures in <c>docs/performance.md</c>, to allow
+/// for busy machines.
+/// </summary>
 internal static class RestCase
 {
     private const int Tables = 20;
@@ -14,10 +17,10 @@ internal static class RestCase
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    /// <returns>1 if the nodes do not come to rest.</returns>
+    /// <returns>1 if the nodes do not become idle.</returns>
     public static async Task<int> RunAsync()
     {
-        // Comparing each table every second is as much as comparing sixty times as many at the pace that is the default.
+        // Comparing each table every second equals comparing sixty times as many tables at the default interval.
         await using var cluster = await DevCluster.StartAsync(new Dictionary<string, string> { ["COTERIE__Repair__Interval"] = "1s" });
         await using (var client = await cluster.ConnectAsync())
         {
@@ -47,7 +50,7 @@ internal static class RestCase
         return 1;
     }
 
-    /// <summary>Of each node, in a window that begins now.</summary>
+    /// <summary>Measures each node's context switches and CPU use over one window.</summary>
     private static async Task<List<Usage>> UsageAsync(DevCluster cluster)
     {
         var nodes = Enumerable.Range(1, 3).Select(node => Process.GetProcessById(cluster.ProcessId(node))).ToList();

@@ -6,14 +6,15 @@ using Coterie.Tools.Workloads;
 namespace Coterie.Bench;
 
 /// <summary>
-/// What one small request costs beside much else, and beside ten times as much: processor time of three nodes. One person's large row, or what was deleted beside it, must not hurt another's small one.
+/// Measures the CPU time of a small request, on three nodes, next to much other data and next to ten times as much. A large row or nearby
+/// deletions must not slow down a small request.
 /// </summary>
 internal static class SizeCase
 {
     private const int Times = 200;
     private const int ValueBytes = 800_000;
 
-    /// <summary>Ten times as much may cost so many times as much: room for noise, and for a search that grows with the logarithm.</summary>
+    /// <summary>The allowed cost ratio for ten times the data. It leaves room for noise and for logarithmic searches.</summary>
     private const double GrowthMax = 3;
 
     private static readonly Kind[] Kinds =
@@ -26,11 +27,13 @@ internal static class SizeCase
             : $"DELETE FROM k.d WHERE id = {size} AND c > {-2 - size - i} AND c < {-size - i}"),
         new("an int beside a value of so many bytes:", ValueBytes, static (_, _) => Task.CompletedTask, static (size, _) => $"SELECT i FROM k.v WHERE id = {size}"),
         new("an int beside a map of", 6_000, static (_, _) => Task.CompletedTask, static (size, _) => $"SELECT i FROM k.m WHERE id = {size}"),
-        new("an int, or one more element, in turns beside a map of", 6_000, static (_, _) => Task.CompletedTask, static (size, i) => i % 2 == 0 ? $"SELECT i FROM k.m WHERE id = {size}" : $"UPDATE k.m SET m[{size + (i % 100)}] = 'w' WHERE id = {size}"),
+        new("an int, or one more element, in turns beside a map of", 6_000, static (_, _) => Task.CompletedTask, static (size, i) => i % 2 == 0
+            ? $"SELECT i FROM k.m WHERE id = {size}"
+            : $"UPDATE k.m SET m[{size + (i % 100)}] = 'w' WHERE id = {size}"),
         new("the head of a queue after so many deletions one by one:", 10_000, FillQueueAsync, static (size, _) => $"SELECT c FROM k.q WHERE id = {size} LIMIT 1"),
     ];
 
-    /// <returns>1 if something grows that should not.</returns>
+    /// <returns>1 if a request's cost grows too much with the data.</returns>
     public static async Task<int> RunAsync()
     {
         await using var cluster = await BenchCluster.StartAsync();
@@ -69,7 +72,7 @@ internal static class SizeCase
         await kind.FillAsync(client, size);
         await cluster.SettleAsync();
 
-        // Each replica finds out once what there is.
+        // Warm up each replica, which has to discover once what the partition holds.
         for (var node = 0; node < 3; node++)
         {
             await using var other = await cluster.ConnectAsync(node);
@@ -109,7 +112,7 @@ internal static class SizeCase
         await InBatchesAsync(size, (first, count) => BatchAsync(client, Enumerable.Range(first, count).Select(i => $"DELETE FROM k.q WHERE id = {size} AND c = {i}")));
     }
 
-    /// <summary>One row more than the size.</summary>
+    /// <summary>Inserts <paramref name="size"/> + 1 rows.</summary>
     private static Task InsertAsync(CqlClientConnection client, string table, int size) => InBatchesAsync(size + 1, (first, count) =>
         BatchAsync(client, Enumerable.Range(first, count).Select(i => $"INSERT INTO k.{table} (id, c, v) VALUES ({size}, {i}, 'v')")));
 

@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>2,000 writes a second into healthy replicas, with anti-entropy and without, in turns: what it takes of the CPU, and that it sends nothing.</summary>
+/// <summary>Measures anti-entropy's CPU cost at 2,000 writes a second to healthy replicas, and that it sends no rows.</summary>
 internal static class SteadyCase
 {
     private const int Rate = 2_000;
@@ -43,7 +43,7 @@ internal static class SteadyCase
         var written = 0L;
         while (watch.Elapsed.TotalSeconds < seconds)
         {
-            // Twenty rows at a time, each a write of its own to the replicas.
+            // Twenty rows per batch; each is a separate write to the replicas.
             var statements = Enumerable.Range(0, 20).Select(_ =>
                 string.Create(CultureInfo.InvariantCulture, $"INSERT INTO k.t (id, v) VALUES ({random.Next(Rows)}, '{random.Next()}')"));
             await client.AskAsync($"BEGIN UNLOGGED BATCH {string.Join("; ", statements)}; APPLY BATCH");

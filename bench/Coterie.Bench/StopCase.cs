@@ -5,7 +5,10 @@ using Coterie.Testing;
 
 namespace Coterie.Bench;
 
-/// <summary>How long a node takes to stop if its telemetry collector never answers, or is away. A running node waits 10 s for an answer; one that stops must not.</summary>
+/// <summary>
+/// Measures a node's shutdown time when its telemetry collector hangs or is down. A running node waits 10 s for a reply; a stopping one
+/// must not.
+/// </summary>
 internal static class StopCase
 {
     private const double SecondsMax = 8;

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;
 
-/// <summary>What a summary, a cut and a count of a table with many leaves cost, and for how long one of them keeps the writer loop from marking.</summary>
+/// <summary>Times summarizing, splitting and counting many Merkle tree leaves, and how long each blocks the writer loop.</summary>
 internal static class SurveyCase
 {
     private const uint Table = 1;
@@ -45,7 +45,7 @@ internal static class SurveyCase
         survey();
         var other = new Thread(() =>
         {
-            // Takes the lock of the marks, as the writer loop does.
+            // Takes the lock on the dirty marks, as the writer loop does.
             while (!stop.IsCancellationRequested)
             {
                 var before = Stopwatch.GetTimestamp();
@@ -67,7 +67,8 @@ internal static class SurveyCase
         waits.Sort();
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{count:N0} leaves: {what} {watch.Elapsed.TotalMilliseconds / Turns:F1} ms; of {waits.Count:N0} times that another thread took its lock, one in a thousand waited {waits[waits.Count * 999 / 1_000]:F3} ms or longer, the longest {waits[^1]:F2} ms"));
+            $"{count:N0} leaves: {what} {watch.Elapsed.TotalMilliseconds / Turns:F1} ms; of {waits.Count:N0} times that another thread "
+            + $"took its lock, one in a thousand waited {waits[waits.Count * 999 / 1_000]:F3} ms or longer, the longest {waits[^1]:F2} ms"));
     }
 
     private static async Task FillAsync(RocksEngine engine, int count)
@@ -84,7 +85,7 @@ internal static class SurveyCase
         }
     }
 
-    /// <summary>Evenly over all tokens; 24 bytes, as a key with a short partition key has.</summary>
+    /// <summary>A leaf's start key. Keys are spread evenly over the tokens, and have 24 bytes as with a short partition key.</summary>
     private static byte[] StartOf(int number)
     {
         var start = new System.Buffers.ArrayBufferWriter<byte>();

@@ -11,9 +11,9 @@ using Coterie.Storage.Writer;
 namespace Coterie.Bench;
 
 /// <summary>
-/// What it costs one store to remove a row that has expired, beside what it cost to write it: processor time of this process, over rows each in a partition of its own, of which one in five has expired, as
-/// between two sweeps of a table that is written to at a steady rate. A third of the table is swept at rest, another while it is written to, and in the end all that is left, as where
-/// rows lie in the order in which they expire.
+/// Compares the CPU time that one store needs to sweep an expired row with the time to write it. Each row is a partition, and one in five
+/// has expired, as between two sweeps under steady writes. One third of the table is swept while idle, and another under writes. Finally
+/// all remaining rows are swept, as if they were stored in order of expiry.
 /// </summary>
 internal static class SweepCase
 {
@@ -40,7 +40,7 @@ internal static class SweepCase
         var (third, twoThirds) = (new Token(long.MinValue / 3), new Token(long.MaxValue / 3));
         var sweep = new LeafSweep(new Sweeper(store.Engine, store.Writer, store.Leaves, store.NewHorizons()), store.Leaves, new TreeCounters());
 
-        // What runs for the first time is slower: a node has swept for hours.
+        // Warm-up: the first run is slower, and a real node has been sweeping for hours.
         await SweepAsync(sweep, Part(Token.Minimum, third), expired / 3);
         var atRest = await SweepAsync(sweep, Part(third, twoThirds), expired / 3);
         Say("swept at rest", atRest, written);
@@ -77,7 +77,7 @@ internal static class SweepCase
         return (ProcessorTime() - begun) / rows;
     }
 
-    /// <returns>The rows written until it was cancelled: two thousand a second.</returns>
+    /// <returns>The number of rows written before cancellation, at 2,000 a second.</returns>
     private static async Task<int> WriteOnAsync(StorageWriter writer, CancellationToken ending)
     {
         var (random, written) = (new Random(2), 0);
@@ -92,7 +92,7 @@ internal static class SweepCase
         return written;
     }
 
-    /// <summary>Whatever has expired may go.</summary>
+    /// <summary>A rule that allows purging everything that has expired.</summary>
     private sealed class AllRule(DateTimeOffset expiry) : SweepRule
     {
         public override PurgeLimit? Limit { get; } = PurgeLimit.FromFormationTime(new FormationTime(expiry.AddDays(1).ToUnixTimeMilliseconds()));

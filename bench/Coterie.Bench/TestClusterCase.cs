@@ -4,10 +4,10 @@ using Coterie.Testing;
 
 namespace Coterie.Bench;
 
-/// <summary>How long three nodes inside a test take until they are ready: the first of a process, and those after it.</summary>
+/// <summary>Measures the startup time of a three-node in-process test cluster: the first in a process, and later ones.</summary>
 internal static class TestClusterCase
 {
-    /// <returns>1 if the first takes two seconds, or the others one in the median.</returns>
+    /// <returns>1 if the first cluster takes two seconds or more, or if the median of the others is one second or more.</returns>
     public static async Task<int> RunAsync(int clusters)
     {
         var first = await TimeAsync(inMemory: false);
@@ -22,7 +22,8 @@ internal static class TestClusterCase
         inMemory.Sort();
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"the first cluster: {first:F2} s; {clusters} more: median {onDisk[clusters / 2]:F2} s, at most {onDisk[^1]:F2} s; in memory: median {inMemory[clusters / 2]:F2} s, at most {inMemory[^1]:F2} s"));
+            $"the first cluster: {first:F2} s; {clusters} more: median {onDisk[clusters / 2]:F2} s, at most {onDisk[^1]:F2} s; "
+            + $"in memory: median {inMemory[clusters / 2]:F2} s, at most {inMemory[^1]:F2} s"));
         return first < 2 && onDisk[clusters / 2] < 1 ? 0 : 1;
     }
 

@@ -7,7 +7,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Writes and reads a second with TLS everywhere and without, in turns, by one client that does its own part of the encryption on the same processors.</summary>
+/// <summary>Compares throughput with TLS everywhere and without, alternately. The client encrypts on the same CPUs.</summary>
 internal static class TlsCase
 {
     private const int Rounds = 5;
@@ -80,7 +80,10 @@ internal static class TlsCase
                 var random = new Random(lane);
                 while (watch.Elapsed < duration)
                 {
-                    await connection.ExecuteAsync(statement, ValuesOf(random.Next(Rows), statement.StartsWith("INSERT", StringComparison.Ordinal) ? value : null), ConsistencyLevel.Quorum, timestamp: 0);
+                    await connection.ExecuteAsync(
+                        statement,
+                        ValuesOf(random.Next(Rows), statement.StartsWith("INSERT", StringComparison.Ordinal) ? value : null),
+                        ConsistencyLevel.Quorum, timestamp: 0);
                     Interlocked.Increment(ref done);
                 }
             })));
@@ -95,7 +98,7 @@ internal static class TlsCase
             }
         }
 
-        /// <summary>Their count, then each as a [value].</summary>
+        /// <summary>Encodes the bound values: their count, then each in the protocol's [value] format.</summary>
         private static ReadOnlyMemory<byte> ValuesOf(int id, byte[]? value)
         {
             var bytes = new byte[value is null ? 10 : 14 + value.Length];

@@ -5,20 +5,20 @@ using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;
 
-/// <summary>Values of 8 MB, many at once: none may be refused, and the memory that they took comes back when the nodes rest.</summary>
+/// <summary>Checks that many concurrent 8 MB values are all accepted, and that idle nodes release the memory afterwards.</summary>
 internal static class ValuesCase
 {
     private const int ValueBytes = 8 << 20;
     private const int Writes = 20;
     private const int Reads = 32;
 
-    /// <summary>A node that rests has less: what caches and memtables may take of a gigabyte, and some more.</summary>
+    /// <summary>An idle node's memory limit: the share of 1 GB that caches and memtables may use, plus a margin.</summary>
     private const long MemoryAtRestMax = 400L << 20;
 
-    /// <summary>Twice what the nodes take to see that they rest.</summary>
+    /// <summary>Twice the time that nodes need to detect that they are idle.</summary>
     private static readonly TimeSpan RestMax = TimeSpan.FromMinutes(5);
 
-    /// <returns>1 if a request was refused, or if memory did not come back.</returns>
+    /// <returns>1 if a request was refused, or if the memory was not released.</returns>
     public static async Task<int> RunAsync()
     {
         await using var cluster = await BenchCluster.StartAsync();
