@@ -4,23 +4,23 @@ using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole;
 
-/// <summary>Whom the console asks: the nodes that it stands beside, and through them the others of their cluster. Queries go to the first that answers.</summary>
+/// <summary>The console's local nodes, through which it reaches the rest. Queries go to the first that replies.</summary>
 public sealed record ConsoleCluster(IReadOnlyList<ConsoleNode> Nodes)
 {
-    /// <summary>Whoever comes must show a role of the cluster and its password, and may do here what the role may.</summary>
+    /// <summary>Whether users must log in with a role of the cluster. They then have that role's permissions.</summary>
     public bool NeedsLogin { get; init; }
 
-    /// <summary>Adds what it takes to be a client of nodes that speak TLS.</summary>
+    /// <summary>Adds the client TLS settings that the nodes require.</summary>
     public Func<CqlServer, CqlServer> Secured { get; init; } = static server => server;
 
-    /// <summary>What pages call the node with this CQL address: its name in a development cluster, otherwise the address.</summary>
+    /// <summary>The display name for a CQL address: the node's name in a development cluster, otherwise the address.</summary>
     internal string NameOf(string address) => NameOf(Nodes, address);
 
     internal static string NameOf(IReadOnlyList<ConsoleNode> nodes, string address) =>
         nodes.Count > 1 && IPEndPoint.TryParse(address, out var parsed) && nodes.FirstOrDefault(node => node.Cql.Address.Equals(parsed)) is { } known ? known.Name : address;
 
-    /// <summary>Those whom the nodes that answered name, and beside whom the console does not stand.</summary>
-    /// <param name="reports">Of those beside whom it does.</param>
+    /// <summary>Returns the peers in the reports that are not local nodes of the console.</summary>
+    /// <param name="reports">Status reports of the console's local nodes.</param>
     internal IReadOnlyList<PeerReport> Others(IReadOnlyList<StatusReport> reports)
     {
         var beside = Nodes.Select(static node => $"{node.Cql}").ToHashSet(StringComparer.Ordinal);
@@ -32,10 +32,10 @@ public sealed record ConsoleCluster(IReadOnlyList<ConsoleNode> Nodes)
     }
 }
 
-/// <summary>A node, and where it is asked.</summary>
-/// <param name="Cql">With what the lab shows there, which is nobody's visitor.</param>
+/// <summary>A node and its addresses.</summary>
+/// <param name="Cql">The CQL endpoint, with the lab's own credentials rather than a user's.</param>
 public sealed record ConsoleNode(string Name, CqlServer Cql, IPEndPoint Admin)
 {
-    /// <summary>Where its data is; null: not known here.</summary>
+    /// <summary>The node's data directory; null if unknown.</summary>
     public string? DataDirectory { get; init; }
 }

@@ -25,12 +25,12 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.WebConsole;
 
 /// <summary>
-/// The console: pages for people and an API for programs on one address, for whoever is at this machine or has a role of the cluster. It stands beside a node or a
-/// development cluster and over nothing of it: what breaks here breaks nothing there.
+/// The web console: pages and an HTTP API on one address, for local users or users with a role of the cluster. It runs alongside a node or
+/// a development cluster, and a failure in it does not affect them.
 /// </summary>
 /// <remarks>
-/// Built from the empty host, since the usual ones read settings files from the working directory and environment variables that were meant for
-/// somebody else. Nothing is kept on disk: keys that protect what pages send back live as long as the process.
+/// Built from the empty host, since the default ones read settings files from the working directory and environment variables meant for
+/// other programs. Nothing is stored on disk: the data protection keys live as long as the process.
 /// </remarks>
 public sealed class ConsoleServer : IAsyncDisposable
 {
@@ -39,7 +39,7 @@ public sealed class ConsoleServer : IAsyncDisposable
     private const int ConnectionsMax = 100;
     private const int BodyBytesMax = 64 << 10;
 
-    /// <summary>More than a query may have, so that one that is too long is told so.</summary>
+    /// <summary>Larger than the query string limit, so that an overlong query gets an explanation.</summary>
     private const int RequestLineBytesMax = 4 * RequestGuard.QueryLengthMax;
     private const int CircuitMessageBytesMax = 64 << 10;
     private const int CircuitsKeptMax = 20;
@@ -58,11 +58,11 @@ public sealed class ConsoleServer : IAsyncDisposable
         _application = Build(address, cluster, time, loggers, lab, _lab, _watch, https);
     }
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The listening address.</summary>
     public IPEndPoint Address { get; private set; } = new(IPAddress.None, 0);
 
-    /// <param name="lab">Null: there is no lab, neither its page nor its API.</param>
-    /// <param name="https">Makes it speak HTTPS; null: it does not.</param>
+    /// <param name="lab">Null to omit the lab's page and API.</param>
+    /// <param name="https">Configures HTTPS; null for plain HTTP.</param>
     /// <exception cref="IOException">The address cannot be bound.</exception>
     public static async Task<ConsoleServer> StartAsync(
         IPEndPoint address, ConsoleCluster cluster, TimeProvider time, ILoggerFactory loggers, ILabNodes? lab, CancellationToken cancellationToken, Action<ListenOptions>? https = null)
@@ -90,7 +90,7 @@ public sealed class ConsoleServer : IAsyncDisposable
     {
         await _firstPage.DisposeAsync();
 
-        // A page that is open keeps its connection for ever; it is not waited for.
+        // Open pages never close their connections, so do not wait for them.
         using var atOnce = new CancellationTokenSource(TimeSpan.FromMilliseconds(200));
         await _application.StopAsync(atOnce.Token);
         await _application.DisposeAsync();
@@ -179,7 +179,7 @@ public sealed class ConsoleServer : IAsyncDisposable
 
         application.MapRazorComponents<App>().AddInteractiveServerRenderMode(static options =>
         {
-            // Over loopback compression only costs; and without it there is nothing to protect from being read by its length.
+            // Compression gains nothing over loopback, and would expose secrets to length side channels.
             options.DisableWebSocketCompression = true;
         });
         return application;

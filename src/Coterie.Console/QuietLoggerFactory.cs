@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coterie.WebConsole;
 
 /// <summary>
-/// The process's log without what the framework says of its keys: that they are not protected on a disk, where they never are.
+/// Wraps the process's logger factory to drop the framework's warnings that data protection keys are stored unencrypted. They never reach
+/// the disk.
 /// </summary>
 internal sealed class QuietLoggerFactory(ILoggerFactory inner) : ILoggerFactory
 {
@@ -13,7 +14,7 @@ internal sealed class QuietLoggerFactory(ILoggerFactory inner) : ILoggerFactory
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
-    // Whoever made the other one ends it.
+    // The inner factory is disposed by its owner.
     public void Dispose()
     {
     }

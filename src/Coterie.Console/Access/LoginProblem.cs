@@ -2,10 +2,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.WebConsole.Access;
 
-/// <summary>Why somebody gets no session.</summary>
-/// <param name="IsRefusal">A node has looked at the name and the password; otherwise none could, and they may be right.</param>
+/// <summary>The reason why a login failed.</summary>
+/// <param name="IsRefusal">True if a node rejected the credentials; false if no node could check them, so they may be right.</param>
 internal sealed record LoginProblem(bool IsRefusal, string Reason)
 {
-    /// <summary>Of HTTP.</summary>
+    /// <summary>The HTTP status code.</summary>
     public int Status => IsRefusal ? StatusCodes.Status401Unauthorized : StatusCodes.Status503ServiceUnavailable;
 }

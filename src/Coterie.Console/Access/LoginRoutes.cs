@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Coterie.WebConsole.Access;
 
-/// <summary>Where a browser logs in and out: plain forms, since a page that is alive takes a session already.</summary>
+/// <summary>The login and logout endpoints. They use plain forms, since an interactive page requires a session.</summary>
 internal static class LoginRoutes
 {
     public const string Login = "/login";
@@ -56,7 +56,7 @@ internal static class LoginRoutes
         context.Response.Redirect(IsHere(next) ? next : "/");
     }
 
-    /// <summary>Only a page of this console, as a browser writes it: whoever made the link could send people elsewhere.</summary>
+    /// <summary>Prevents open redirects: accepts only a path on this console, encoded as a browser would send it.</summary>
     private static bool IsHere(string next) => next is ['/', not ('/' or '\\'), ..] && next.All(static letter => char.IsAscii(letter) && !char.IsControl(letter));
 
     private static Task ShowAsync(HttpContext context, string next, LoginProblem? problem)

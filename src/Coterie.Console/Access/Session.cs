@@ -3,9 +3,9 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.WebConsole.Access;
 
-/// <summary>Somebody who has logged in, and with what: nodes are asked in the name of the role, and say themselves what it may do.</summary>
-/// <param name="id">Sealed, so that nobody can guess one. Only the browser has it, and this process.</param>
-/// <param name="since">When it began.</param>
+/// <summary>A logged-in user and their credentials. Requests to nodes run as this role, and the nodes authorize them.</summary>
+/// <param name="id">Encrypted, so that it cannot be guessed. Only the browser and this process know it.</param>
+/// <param name="since">The time of the login.</param>
 internal sealed class Session(string id, CqlCredentials credentials, bool isSuperuser, IPAddress? from, DateTimeOffset since) : IDisposable
 {
     private readonly CancellationTokenSource _ended = new();
@@ -14,10 +14,10 @@ internal sealed class Session(string id, CqlCredentials credentials, bool isSupe
 
     public CqlCredentials Credentials => credentials;
 
-    /// <summary>Where the browser was.</summary>
+    /// <summary>The browser's address at login.</summary>
     public IPAddress? From => from;
 
-    /// <summary>When a node said last that it is so.</summary>
+    /// <summary>When the credentials were last checked with a node.</summary>
     public DateTimeOffset Checked { get; set; } = since;
 
     public DateTimeOffset Used { get; set; } = since;
@@ -26,7 +26,7 @@ internal sealed class Session(string id, CqlCredentials credentials, bool isSupe
 
     public bool IsSuperuser { get; set; } = isSuperuser;
 
-    /// <summary>Cancelled when it ends, for the pages that are open.</summary>
+    /// <summary>Cancelled when the session ends, to notify open pages.</summary>
     public CancellationToken Ended => _ended.Token;
 
     public void Dispose() => _ended.Cancel();

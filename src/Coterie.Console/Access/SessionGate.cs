@@ -7,19 +7,19 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coterie.WebConsole.Access;
 
 /// <summary>
-/// Lets nobody further who has not logged in, where the cluster has roles: a browser shows its session, a program a name and a password with each request. What may be done then the nodes say, which are asked in the name of
-/// the role; only what is done past them is decided here.
+/// Authentication middleware for clusters with roles. A browser sends its session cookie; a program sends a name and password with each
+/// request. The nodes authorize requests, which run as that role. Only actions that bypass the nodes are authorized here.
 /// </summary>
 internal sealed class SessionGate(RequestDelegate next, Sessions sessions)
 {
     public const string Claim = "session";
 
-    /// <summary>What does more to the nodes than any statement could.</summary>
+    /// <summary>Paths for superusers only: they can do more to the nodes than any statement can.</summary>
     private static readonly string[] OfOperators = ["/api/lab", "/api/repair/lab"];
 
     private static readonly LoginProblem NothingShown = new(true, "Send a role's name and password (Authorization: Basic), or log in to the console.");
 
-    /// <summary>Browsers keep one for a host, whatever its port: another console there has another name for it.</summary>
+    /// <summary>The session cookie's name. It includes the port, since browsers share cookies among all ports of a host.</summary>
     public static string CookieOf(HttpContext context) => $"coterie-{context.Connection.LocalPort}";
 
     public async Task InvokeAsync(HttpContext context)

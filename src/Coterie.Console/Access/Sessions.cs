@@ -11,7 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.WebConsole.Access;
 
 /// <summary>
-/// Who has logged in. They are in memory alone, and end: after half a day, after an hour without a page, with the console, and within two minutes when the role is dropped, may not log in any more or has another password.
+/// The in-memory store of login sessions. A session ends after 12 hours, after an hour with no open page, or when the console stops. It
+/// ends within two minutes if its role is dropped, may not log in, or gets another password.
 /// </summary>
 internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, IDataProtectionProvider protection, TimeProvider time, ILogger<Sessions> log)
 {
@@ -20,16 +21,16 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
     private static readonly TimeSpan Longest = TimeSpan.FromHours(12);
     private static readonly TimeSpan LongestUnused = TimeSpan.FromHours(1);
 
-    /// <summary>A node lets who errs wait for up to 8 s.</summary>
+    /// <summary>The request timeout. A node delays its reply to a failed login by up to 8 s.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
     private readonly IDataProtector _protector = protection.CreateProtector("Coterie.WebConsole.Session");
     private readonly ConcurrentDictionary<string, Session> _all = new(StringComparer.Ordinal);
 
-    /// <summary>After so long a node is asked again whether the role is what it was.</summary>
+    /// <summary>The interval at which a session's role is checked again with a node.</summary>
     public static TimeSpan BetweenChecks { get; } = TimeSpan.FromMinutes(1);
 
-    /// <returns>The session; or why there is none.</returns>
+    /// <returns>The session, or the reason why the login failed.</returns>
     public async Task<(Session? Session, LoginProblem? Problem)> OpenAsync(CqlCredentials credentials, IPAddress? from, CancellationToken cancellationToken)
     {
         var (session, problem) = await ShowAsync(credentials, from, cancellationToken);
@@ -45,7 +46,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
         return (session, null);
     }
 
-    /// <summary>For one request, which shows a name and a password itself.</summary>
+    /// <summary>Checks the credentials and returns a session without storing it, for a request that carries its own password.</summary>
     public async Task<(Session? Session, LoginProblem? Problem)> ShowAsync(CqlCredentials credentials, IPAddress? from, CancellationToken cancellationToken)
     {
         var (self, problem) = await AskAsync(credentials, from, cancellationToken);
@@ -54,7 +55,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
             : (new Session(_protector.Protect(credentials.User), credentials, self.Superuser, from, time.GetUtcNow()), null);
     }
 
-    /// <returns>Null: there is none, or it has ended.</returns>
+    /// <returns>Null if the session is unknown or has ended.</returns>
     public async Task<Session?> FindAsync(string? id)
     {
         if (id is null || !_all.TryGetValue(id, out var session))
@@ -74,7 +75,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
         {
             session.Checked = now;
 
-            // Whatever becomes of the request: who hangs up in time would never be looked at.
+            // Not cancelled with the request: a client that disconnected in time would never be checked.
             var (self, problem) = await AskAsync(session.Credentials, session.From, CancellationToken.None);
             if (problem is { IsRefusal: true })
             {
@@ -82,7 +83,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
                 return null;
             }
 
-            // While no node answers there is nothing to be done here either.
+            // If no node replies, keep the session: the console can do nothing with it meanwhile anyway.
             session.IsSuperuser = self?.Superuser ?? session.IsSuperuser;
         }
 
@@ -113,7 +114,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
         }
     }
 
-    /// <summary>Asks the first node that answers, which looks at the password and counts who tries.</summary>
+    /// <summary>Sends the credentials to the first node that replies, which verifies them and counts login attempts.</summary>
     private async Task<(SelfReport? Self, LoginProblem? Problem)> AskAsync(CqlCredentials credentials, IPAddress? from, CancellationToken cancellationToken)
     {
         var problem = "This console is not connected to a cluster.";
@@ -131,7 +132,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
             }
             catch (IOException e)
             {
-                // One that is paused keeps whoever asks waiting: once, and not with each request.
+                // A paused node makes callers wait. Skip it, so that only one request is delayed.
                 first.PassOver();
                 problem = $"No node can check your login: {e.Message.TrimEnd('.')}.";
             }
@@ -148,7 +149,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
         }
         catch (IOException)
         {
-            // Then the node takes it for the console's own.
+            // The node then attributes the login attempt to the console's own address.
             return null;
         }
     }

@@ -2,18 +2,18 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.WebConsole.Access;
 
-/// <summary>For whom something is done: one for each request, and one for each page that is open.</summary>
-/// <param name="itself">What the console shows for its own sake, in the lab; null: nothing.</param>
+/// <summary>The current user. There is one instance per request, and one per open page.</summary>
+/// <param name="itself">The console's own credentials, used in the lab; null if it has none.</param>
 internal sealed class Visitor(ConsoleCluster cluster, CqlCredentials? itself = null)
 {
-    /// <summary>Null: nobody is asked who they are.</summary>
+    /// <summary>Null if authentication is off.</summary>
     public Session? Session { get; set; }
 
-    /// <summary>The request has a name and a password with it, which no browser adds by itself: it is meant.</summary>
+    /// <summary>Whether the request carries a name and password. Browsers never add them here, so it is not forged (CSRF).</summary>
     public bool ShowsPassword { get; set; }
 
     public CqlCredentials? Credentials => Session?.Credentials ?? itself;
 
-    /// <summary>May do to the nodes what is no statement of CQL.</summary>
+    /// <summary>Whether the user may perform node operations outside CQL.</summary>
     public bool IsOperator => !cluster.NeedsLogin || Session is { IsSuperuser: true };
 }

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Components.Server.Circuits;
 
 namespace Coterie.WebConsole.Access;
 
-/// <summary>Gives a page that is open the session it was opened with, keeps that in use, and takes nothing more from it once it has ended.</summary>
+/// <summary>Binds a Blazor circuit to its session, keeps the session alive, and ignores input once the session has ended.</summary>
 internal sealed class VisitorCircuit(Visitor visitor, Sessions sessions, AuthenticationStateProvider who, TimeProvider time) : CircuitHandler, IDisposable
 {
     private ITimer? _checks;

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary>What all parts of the API have in common: how they answer, and whom they refuse.</summary>
+/// <summary>Response writing and CSRF checks shared by all API endpoints.</summary>
 internal static class ApiAnswer
 {
     public const string Json = "application/json; charset=utf-8";
@@ -20,7 +20,7 @@ internal static class ApiAnswer
         return context.Response.WriteAsync(JsonSerializer.Serialize(answer, type), context.RequestAborted);
     }
 
-    /// <summary>Why a request that may change something is refused; null: no page elsewhere can have sent it.</summary>
+    /// <summary>Returns why a modifying request is refused, or null if it cannot have come from another site.</summary>
     public static string? RefusalOf(HttpContext context) =>
         context.RequestServices.GetRequiredService<Visitor>().ShowsPassword || context.RequestServices.GetRequiredService<PageToken>().IsIn(context.Request)
         ? null

@@ -2,20 +2,20 @@ using Coterie.WebConsole.Http;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary>An operation with what a visitor has filled in. The curl line and the button both come from here, so they ask the same.</summary>
+/// <summary>An API operation with the user's input. The curl command and the button both use it, so their requests match.</summary>
 internal sealed class ApiCall(ApiOperation operation)
 {
     public ApiOperation Operation { get; } = operation;
 
-    /// <summary>By the name of the parameter; empty: not given.</summary>
+    /// <summary>Values by parameter name; an empty string means not given.</summary>
     public Dictionary<string, string> Values { get; } = operation.Parameters.ToDictionary(static parameter => parameter.Name, static _ => "", StringComparer.Ordinal);
 
-    /// <summary>Null: the operation takes none.</summary>
+    /// <summary>Null if the operation takes no body.</summary>
     public string? Body { get; set; } = operation.Body?.Example;
 
     public IReadOnlyList<string> Missing => [.. Operation.Parameters.Where(parameter => parameter.IsRequired && Values[parameter.Name].Length == 0).Select(static parameter => parameter.Name)];
 
-    /// <summary>Path and query. A required value that is missing stands there as its name in capitals.</summary>
+    /// <summary>The path and query. A missing required value appears as its name in capitals.</summary>
     public string Address
     {
         get
@@ -29,9 +29,9 @@ internal sealed class ApiCall(ApiOperation operation)
         }
     }
 
-    /// <summary>For a POSIX shell. It works as it stands: where it needs the token, a line before it fetches that.</summary>
+    /// <summary>Returns a ready-to-run curl command for a POSIX shell, preceded by a line that fetches the token if needed.</summary>
     /// <param name="origin">Scheme, host and port of the console.</param>
-    /// <param name="role">Of the visitor, whose password curl asks for; null: nobody logs in.</param>
+    /// <param name="role">The user's role, whose password curl prompts for; null if authentication is off.</param>
     public string Curl(string origin, string? role)
     {
         var needsToken = Operation.Writes && role is null;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary>The OpenAPI document, read back for the page that shows it: people and programs have one source.</summary>
+/// <summary>Parses the OpenAPI document for the API page, so that the page and programs share one source.</summary>
 internal sealed class ApiDescription
 {
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };

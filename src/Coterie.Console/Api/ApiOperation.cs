@@ -4,15 +4,15 @@ namespace Coterie.WebConsole.Api;
 internal sealed record ApiOperation(
     string Id, string Method, string Path, string Summary, IReadOnlyList<ApiParameter> Parameters, IReadOnlyList<(string Status, string Meaning)> Answers)
 {
-    /// <summary>It can change something, so it takes the token of a page or a role.</summary>
+    /// <summary>Whether the operation can modify state, and so requires a page token or a role's credentials.</summary>
     public bool Writes { get; init; }
 
-    /// <summary>Null: it takes none.</summary>
+    /// <summary>Null if the operation takes no body.</summary>
     public (string Description, string Example)? Body { get; init; }
 
-    /// <summary>The word after <c>/api</c>, as a heading.</summary>
+    /// <summary>The path segment after <c>/api</c>, capitalized for use as a heading.</summary>
     public string Group => string.Concat(Path.Split('/')[2].Select(static (letter, at) => at == 0 ? char.ToUpperInvariant(letter) : letter));
 }
 
-/// <param name="Words">All that it may be; none: any text.</param>
+/// <param name="Words">The allowed values; empty if any text is allowed.</param>
 internal sealed record ApiParameter(string Name, bool IsInPath, bool IsRequired, string Description, string? Example, IReadOnlyList<string> Words);

@@ -5,13 +5,13 @@ using Microsoft.JSInterop;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary>One operation of the API, to read and to try. The browser sends the request, so it passes the same guards as any other.</summary>
+/// <summary>Shows an API operation and lets the user try it. The browser sends the request, so all usual guards apply.</summary>
 public sealed partial class ApiRoute
 {
     private const int ValueLengthMax = 1_000;
     private const int BodyLengthMax = 16_384;
 
-    /// <summary>Null: it is folded.</summary>
+    /// <summary>Null while the operation is collapsed.</summary>
     private ApiCall? _call;
     private string _status = "";
     private bool _asking;
@@ -46,7 +46,7 @@ public sealed partial class ApiRoute
         (_asking, _status) = (true, "Waiting for the answer…");
         try
         {
-            // No other page needs the script, so none waits for it.
+            // Loaded on demand, since no other page needs the script.
             await Script.InvokeVoidAsync("import", $"./{EmbeddedAssets.Address("api.js")}");
 
             // Without a cancellation token the call would end after a minute, and a repair can take longer.

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary><c>/api/cluster</c>: the cluster for programs, and for all who ask by the same looks at the nodes.</summary>
+/// <summary><c>/api/cluster</c>: the cluster's status as JSON. All callers share the same polls of the nodes.</summary>
 internal static class ClusterApi
 {
     private const string Path = "/api/cluster";
@@ -18,7 +18,7 @@ internal static class ClusterApi
         routes.MapGet(Path, AnswerAsync);
     }
 
-    /// <summary>Two looks, where there was none just now: rates and times are of what came between.</summary>
+    /// <summary>Returns a cluster snapshot. Polls twice if there is no recent poll, since rates and latencies need two.</summary>
     public static async Task<ClusterMoment> LookAsync(HttpContext context)
     {
         var watch = context.RequestServices.GetRequiredService<IClusterWatch>();

@@ -9,14 +9,14 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary>All of <c>/api</c>: each part is routed and describes itself; what is left over is told what there is.</summary>
+/// <summary>Maps all of <c>/api</c> and builds its OpenAPI document. Unknown paths get a 404 that lists the valid ones.</summary>
 internal static class ConsoleApi
 {
     private const string Document = "/api/openapi.json";
 
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
 
-    /// <param name="lab">Null: there is none.</param>
+    /// <param name="lab">Null if there is no lab.</param>
     public static void Map(IEndpointRouteBuilder routes, ILabDesk? lab)
     {
         var paths = new JsonObject();
@@ -49,7 +49,7 @@ internal static class ConsoleApi
         routes.Map("/api/{**anything}", context => RequestGuard.RefuseAsync(context, StatusCodes.Status404NotFound, here));
     }
 
-    /// <summary>What is asked of a path with a method that it does not have.</summary>
+    /// <summary>Answers 405 for the methods that the path does not support.</summary>
     private static void MapOtherMethods(IEndpointRouteBuilder routes, string path, string[] methods)
     {
         var allowed = string.Join(", ", methods);

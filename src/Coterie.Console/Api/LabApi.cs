@@ -57,7 +57,8 @@ internal static class LabApi
     {
         var name = (string)context.Request.RouteValues["name"]!;
         var nodes = (await desk.LookAsync()).Nodes;
-        return nodes.All(node => node.Name != name) ? new Refusal(StatusCodes.Status404NotFound, $"There is no node with that name; the nodes are {string.Join(", ", nodes.Select(static node => node.Name))}.")
+        return nodes.All(node => node.Name != name)
+            ? new Refusal(StatusCodes.Status404NotFound, $"There is no node with that name; the nodes are {string.Join(", ", nodes.Select(static node => node.Name))}.")
             : TryParse<LabAction>((string)context.Request.RouteValues["action"]!, out var action) ? Conflict(await desk.DoAsync(name, action))
             : new Refusal(StatusCodes.Status400BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.");
     }
@@ -77,12 +78,23 @@ internal static class LabApi
         paths[State] = new JsonObject { ["get"] = Describe("lab", "Shows the state of the lab: its nodes, the streams of writes, and what each fault cost", []) };
         paths[Stream] = new JsonObject
         {
-            ["post"] = DescribeChange("startWrites", "Starts writing to a leaderless and a leader-based keyspace, with conditional writes to the leaderless one", [("400", "There is no such workload")], OpenApiParts.Parameter("workload", "query", false, "What to write: plain rows (the default), shopping carts or an event log", "plain", "carts", "events")),
+            ["post"] = DescribeChange(
+                "startWrites",
+                "Starts writing to a leaderless and a leader-based keyspace, with conditional writes to the leaderless one",
+                [("400", "There is no such workload")],
+                OpenApiParts.Parameter(
+                    "workload", "query", false, "What to write: plain rows (the default), shopping carts or an event log",
+                    "plain", "carts", "events")),
             ["delete"] = DescribeChange("stopWrites", "Stops writing, and checks that every acknowledged write is there", []),
         };
         paths[Node] = new JsonObject
         {
-            ["post"] = DescribeChange("act", "Kills a node, pauses it or cuts it off from the others, or undoes that", [("400", "There is no such action"), ("404", "There is no such node")], OpenApiParts.Parameter("name", "path", true, "The name of the node, such as node2"), OpenApiParts.Parameter("action", "path", true, "What to do to it", "kill", "pause", "resume", "cutoff", "join", "start")),
+            ["post"] = DescribeChange(
+                "act",
+                "Kills a node, pauses it or cuts it off from the others, or undoes that",
+                [("400", "There is no such action"), ("404", "There is no such node")],
+                OpenApiParts.Parameter("name", "path", true, "The name of the node, such as node2"),
+                OpenApiParts.Parameter("action", "path", true, "What to do to it", "kill", "pause", "resume", "cutoff", "join", "start")),
         };
     }
 

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary><c>/api/metrics</c>: the metrics of all nodes side by side. One node's alone, for Prometheus, are at its admin address.</summary>
+/// <summary><c>/api/metrics</c>: all nodes' metrics side by side. Prometheus scrapes each node's admin address instead.</summary>
 internal static class MetricsApi
 {
     private const string Path = "/api/metrics";
@@ -44,7 +44,9 @@ internal static class MetricsApi
             ["parameters"] = new JsonArray(filter),
             ["responses"] = new JsonObject
             {
-                ["200"] = OpenApiParts.Answer($"At most {MetricsView.LinesMax} series; at most {MetricsView.LinesOfOneMax} per family, unless only one family matches", MetricsJson.Default.MetricsReport),
+                ["200"] = OpenApiParts.Answer(
+                    $"At most {MetricsView.LinesMax} series; at most {MetricsView.LinesOfOneMax} per family, unless only one family matches",
+                    MetricsJson.Default.MetricsReport),
                 ["400"] = OpenApiParts.Answer("The request is not valid; the answer says why", MetricsJson.Default.MetricsProblem),
             },
         };

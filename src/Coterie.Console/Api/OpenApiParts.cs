@@ -4,14 +4,14 @@ using Coterie.WebConsole.Http;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary>Pieces of which the parts of the API describe themselves in OpenAPI 3.1.</summary>
+/// <summary>Building blocks with which the API endpoints describe themselves in OpenAPI 3.1.</summary>
 internal static class OpenApiParts
 {
     private const string PageTokenScheme = "pageToken";
     private const string RoleScheme = "role";
 
-    /// <param name="place">query or path.</param>
-    /// <param name="words">All that it may be; none: any text.</param>
+    /// <param name="place">"query" or "path".</param>
+    /// <param name="words">The allowed values; empty if any text is allowed.</param>
     public static JsonObject Parameter(string name, string place, bool required, string description, params string[] words)
     {
         var schema = new JsonObject { ["type"] = "string" };
@@ -23,7 +23,7 @@ internal static class OpenApiParts
         return new JsonObject { ["name"] = name, ["in"] = place, ["required"] = required, ["description"] = description, ["schema"] = schema };
     }
 
-    /// <summary>The ways to prove that one may change something: the token of a page, or, where the cluster has roles, a name and a password.</summary>
+    /// <summary>The two ways to authorize a change: a page token or, if the cluster has roles, a name and password.</summary>
     public static JsonObject SecuritySchemes() => new()
     {
         [PageTokenScheme] = new JsonObject
@@ -41,10 +41,10 @@ internal static class OpenApiParts
         },
     };
 
-    /// <summary>That an operation takes one of them.</summary>
+    /// <summary>The security requirement of an operation that needs a page token or a role's credentials.</summary>
     public static JsonArray NeedsPageToken() => [new JsonObject { [PageTokenScheme] = new JsonArray() }, new JsonObject { [RoleScheme] = new JsonArray() }];
 
-    /// <summary>What is answered, or asked, in JSON.</summary>
+    /// <summary>Describes a JSON response or request body.</summary>
     public static JsonObject Answer(string description, JsonTypeInfo type) => new()
     {
         ["description"] = description,

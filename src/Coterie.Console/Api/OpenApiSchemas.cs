@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Coterie.WebConsole.Api;
 
 /// <summary>
-/// The schemas of the document: JSON schemas, made from the very types that are answered, so they cannot differ from them. Each type is described in one
-/// place, under its name, and all others refer to that.
+/// Generates the OpenAPI document's JSON schemas from the response types, so that the two cannot differ. Each type is defined once, under
+/// its name, and referenced everywhere else.
 /// </summary>
 internal static class OpenApiSchemas
 {
@@ -15,7 +15,7 @@ internal static class OpenApiSchemas
 
     private static readonly JsonSchemaExporterOptions Options = new() { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Finish };
 
-    /// <summary>The schema with all that it is made of in it, until <see cref="TakeFrom"/>.</summary>
+    /// <summary>Returns the type's schema, with nested types inline until <see cref="TakeFrom"/> extracts them.</summary>
     public static JsonNode Of(JsonTypeInfo type)
     {
         var schema = type.GetJsonSchemaAsNode(Options);
@@ -23,7 +23,7 @@ internal static class OpenApiSchemas
         return schema;
     }
 
-    /// <summary>Takes the types out of what describes the operations, and leaves references to them.</summary>
+    /// <summary>Extracts the named types from the operations' descriptions, and replaces them with references.</summary>
     /// <returns>The types by name.</returns>
     public static JsonObject TakeFrom(JsonObject paths)
     {
@@ -39,8 +39,8 @@ internal static class OpenApiSchemas
     });
 
     /// <summary>
-    /// Puts what is no type, as a list, in the place of the exporter's references to where it was first: those are to places in the schema of one answer, which is
-    /// only a part of the document.
+    /// Inlines the exporter's references to unnamed schemas, such as lists. They are relative to one response's schema, so they would not
+    /// resolve in the whole document.
     /// </summary>
     private static void Complete(JsonNode root, JsonNode node) => ReplaceParts(node, part =>
     {
@@ -51,10 +51,10 @@ internal static class OpenApiSchemas
 
     private static JsonNode At(JsonNode root, string reference) => reference.Split('/').Skip(1).Aggregate(root, static (node, key) =>
 
-        // What may be null is the first of two forms.
+        // For a nullable type, the schema is the first of the two anyOf alternatives.
         (node[key] ?? node["anyOf"]![0]![key])!);
 
-    /// <param name="replacement">Given a part, what comes in its place; null: it stays.</param>
+    /// <param name="replacement">Returns the replacement for a child node, or null to keep it.</param>
     private static void ReplaceParts(JsonNode node, Func<JsonNode, JsonNode?> replacement)
     {
         if (node is JsonObject named)
@@ -79,7 +79,7 @@ internal static class OpenApiSchemas
         }
     }
 
-    /// <summary>Null: the part is no type.</summary>
+    /// <summary>Adds a named type to <paramref name="types"/> and returns a reference to it; null for any other node.</summary>
     private static JsonObject? ReferenceTo(JsonNode part, JsonObject types)
     {
         if (part is not JsonObject schema || schema[TypeName] is not JsonValue title)
@@ -101,7 +101,7 @@ internal static class OpenApiSchemas
         return new JsonObject { ["$ref"] = Place + name };
     }
 
-    /// <summary>Names what is a type; and lets be null what may be, which the exporter forgets where there are several forms.</summary>
+    /// <summary>Names object types, and allows null for nullable values, which the exporter omits in anyOf schemas.</summary>
     private static JsonNode Finish(JsonSchemaExporterContext context, JsonNode schema)
     {
         var value = Nullable.GetUnderlyingType(context.TypeInfo.Type);
@@ -116,7 +116,7 @@ internal static class OpenApiSchemas
             return schema;
         }
 
-        // Where a type comes for the second time, the exporter refers to the first: here its name is enough.
+        // The exporter emits a reference for a repeated type; the name alone is enough here.
         var type = new JsonObject { [TypeName] = (value ?? context.TypeInfo.Type).Name };
         if (schema["$ref"] is null)
         {

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary><c>/api/query</c>: CQL for programs, with the vote. As a statement can write, it takes the token of a page.</summary>
+/// <summary><c>/api/query</c>: runs CQL and returns the replica report. It needs a page token, since a statement can write.</summary>
 internal static class QueryApi
 {
     private const string Path = "/api/query";

@@ -10,12 +10,12 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary><c>/api/quorum</c>: the calculator for programs.</summary>
+/// <summary><c>/api/quorum</c>: the quorum calculator's HTTP API.</summary>
 internal static class QuorumApi
 {
     private const string Path = "/api/quorum";
 
-    /// <summary>As OpenAPI has them; anew each time, since a node of JSON has one place.</summary>
+    /// <summary>The OpenAPI parameters. They are created anew each time, since a JSON node can have only one parent.</summary>
     public static JsonNode[] Parameters =>
     [
         .. QuorumQuery.Parameters.Select(JsonNode (parameter) => new JsonObject
@@ -35,8 +35,8 @@ internal static class QuorumApi
         routes.MapGet(Path, AnswerAsync);
     }
 
-    /// <summary>What the address asks; null: it makes no sense.</summary>
-    /// <param name="also">Keys that are somebody else's.</param>
+    /// <summary>Parses the query string into a question; null if it is invalid.</summary>
+    /// <param name="also">Additional keys to allow, which the caller handles.</param>
     public static QuorumQuestion? QuestionOf(HttpContext context, out IReadOnlyList<string> problems, params string[] also)
     {
         var query = context.Request.Query;

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary><c>/api/repair</c>: how replicas stand, for programs. To look is free; to repair, and to make replicas differ in a lab, takes the token of a page.</summary>
+/// <summary><c>/api/repair</c>: compares and repairs replicas. Repairs and the lab's changes need a page token.</summary>
 internal static class RepairApi
 {
     private const string Overview = "/api/repair";
@@ -20,13 +20,34 @@ internal static class RepairApi
     private const string Start = "/api/repair/lab/start";
     private const string Read = "/api/repair/lab/read";
 
-    /// <param name="hasLab">Whether replicas can be made to differ.</param>
+    /// <param name="hasLab">Whether to map the lab's endpoints, which make replicas diverge.</param>
     public static void Map(IEndpointRouteBuilder routes, JsonObject paths, bool hasLab)
     {
-        paths[Overview] = new JsonObject { ["get"] = Describe("replicas", "Lists the nodes, the pending hints, and when the replicas of each table were last known to be equal", RepairPageJson.Default.RepairOverview) };
-        paths[Tree] = new JsonObject { ["get"] = Describe("compareTrees", "Compares the Merkle trees of two replicas over a range of a table's keys", RepairPageJson.Default.TreeReport, ["table", "left", "right"], ["lower", "upper"]) };
-        paths[Row] = new JsonObject { ["get"] = Describe("compareRow", "Shows a row as each of two replicas has it. Give either key or partition", RepairPageJson.Default.RowReport, ["table", "left", "right"], ["key", "partition"]) };
-        paths[Run] = new JsonObject { ["post"] = DescribeChange("repair", "Compares all replicas of a table now, and sends each what it lacks", RepairPageJson.Default.RepairOutcome, Parameter("table", true)) };
+        paths[Overview] = new JsonObject
+        {
+            ["get"] = Describe(
+                "replicas",
+                "Lists the nodes, the pending hints, and when the replicas of each table were last known to be equal",
+                RepairPageJson.Default.RepairOverview),
+        };
+        paths[Tree] = new JsonObject
+        {
+            ["get"] = Describe(
+                "compareTrees", "Compares the Merkle trees of two replicas over a range of a table's keys",
+                RepairPageJson.Default.TreeReport, ["table", "left", "right"], ["lower", "upper"]),
+        };
+        paths[Row] = new JsonObject
+        {
+            ["get"] = Describe(
+                "compareRow", "Shows a row as each of two replicas has it. Give either key or partition",
+                RepairPageJson.Default.RowReport, ["table", "left", "right"], ["key", "partition"]),
+        };
+        paths[Run] = new JsonObject
+        {
+            ["post"] = DescribeChange(
+                "repair", "Compares all replicas of a table now, and sends each what it lacks",
+                RepairPageJson.Default.RepairOutcome, Parameter("table", true)),
+        };
         routes.MapGet(Overview, static async context =>
             await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, await Trees(context).OverviewAsync(), RepairPageJson.Default.RepairOverview));
         routes.MapGet(Tree, TreeAsync);
@@ -42,7 +63,12 @@ internal static class RepairApi
     {
         var state = RepairPageJson.Default.RepairLabState;
         paths[Lab] = new JsonObject { ["get"] = Describe("repairLab", "Shows the most recently created difference", state) };
-        paths[Diverge] = new JsonObject { ["post"] = DescribeChange("diverge", "Makes a row differ on one replica", state, OpenApiParts.Parameter("net", "query", true, "What should find the difference", "hints", "readRepair", "trees")) };
+        paths[Diverge] = new JsonObject
+        {
+            ["post"] = DescribeChange(
+                "diverge", "Makes a row differ on one replica", state,
+                OpenApiParts.Parameter("net", "query", true, "What should find the difference", "hints", "readRepair", "trees")),
+        };
         paths[Start] = new JsonObject { ["post"] = DescribeChange("startReplica", "Restarts the node that was killed to make the difference, so that its hint is delivered", state) };
         paths[Read] = new JsonObject { ["post"] = DescribeChange("readRow", "Reads the row at ALL, which repairs it", RepairPageJson.Default.QueryAnswer) };
         routes.MapGet(Lab, static context => ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, LabOf(context).Look(), RepairPageJson.Default.RepairLabState));
@@ -65,7 +91,10 @@ internal static class RepairApi
         }
         else if (!await IsRefusedAsync(context))
         {
-            await WriteAsync(context, RepairReply<RepairLabState>.Refused("There is no such net; use hints, readRepair or trees.", StatusCodes.Status400BadRequest), RepairPageJson.Default.RepairLabState);
+            await WriteAsync(
+                context,
+                RepairReply<RepairLabState>.Refused("There is no such net; use hints, readRepair or trees.", StatusCodes.Status400BadRequest),
+                RepairPageJson.Default.RepairLabState);
         }
     }
 

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary><c>/api/schema</c>: the schema for programs. It only reads.</summary>
+/// <summary><c>/api/schema</c>: read-only access to the schema.</summary>
 internal static class SchemaApi
 {
     private const string Index = "/api/schema";
@@ -19,7 +19,12 @@ internal static class SchemaApi
         paths[Index] = new JsonObject { ["get"] = Describe("schema", "Lists all keyspaces, with the names of their tables", SchemaJson.Default.SchemaIndex, []) };
         paths[Table] = new JsonObject
         {
-            ["get"] = Describe("table", "Shows a table: its columns, its options and the CQL that creates it", SchemaJson.Default.SchemaTable, [OpenApiParts.Parameter("keyspace", "path", true, "The name of the keyspace"), OpenApiParts.Parameter("table", "path", true, "The name of the table")]),
+            ["get"] = Describe(
+                "table", "Shows a table: its columns, its options and the CQL that creates it", SchemaJson.Default.SchemaTable,
+                [
+                    OpenApiParts.Parameter("keyspace", "path", true, "The name of the keyspace"),
+                    OpenApiParts.Parameter("table", "path", true, "The name of the table"),
+                ]),
         };
         paths[Table]!["get"]!["responses"]!["404"] = OpenApiParts.Answer("There is no such table", SchemaJson.Default.SchemaProblem);
         routes.MapGet(Index, static async context => await AnswerAsync(context, await Schema(context).IndexAsync(context.RequestAborted), SchemaJson.Default.SchemaIndex));

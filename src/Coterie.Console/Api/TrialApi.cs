@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary><c>/api/quorum/trial</c>: real writes and reads with a setting, for programs. To look is free; to begin and to stop takes the token of a page.</summary>
+/// <summary><c>/api/quorum/trial</c>: real writes and reads with a quorum setting. Start and stop need a page token.</summary>
 internal static class TrialApi
 {
     private const string Path = "/api/quorum/trial";
@@ -23,7 +23,13 @@ internal static class TrialApi
             ["post"] = DescribeChange(
                 "startTrial",
                 $"Measures the delays of this cluster, then writes and reads with this setting in a temporary keyspace, at most {TrialLimits.TrialsPerSecond} times a second",
-                [.. QuorumApi.Parameters, OpenApiParts.Parameter(Trials, "query", false, $"How many rows to write and read: {TrialLimits.TrialsUsual} if not given, {TrialLimits.TrialsMax} at most; 0 only measures the delays")]),
+                [
+                    .. QuorumApi.Parameters,
+                    OpenApiParts.Parameter(
+                        Trials, "query", false,
+                        $"How many rows to write and read: {TrialLimits.TrialsUsual} if not given, {TrialLimits.TrialsMax} at most; "
+                        + "0 only measures the delays"),
+                ]),
             ["delete"] = DescribeChange("stopTrial", "Ends the trial and drops its keyspace", []),
         };
         routes.MapGet(Path, static context => LookAsync(context));

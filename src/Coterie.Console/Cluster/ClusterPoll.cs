@@ -3,17 +3,15 @@ using Coterie.WebConsole.Metrics;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>
-/// Asks the nodes that the console stands beside, and through them those that they name. One loop at a time uses it.
-/// </summary>
+/// <summary>Polls the console's local nodes and, through them, their peers. Only one loop may use it at a time.</summary>
 internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : IDisposable
 {
     public const int NodesMax = 50;
 
-    /// <summary>What was answered longer ago says nothing of the rates of now.</summary>
+    /// <summary>The maximum age of a previous reply that is used to compute current rates.</summary>
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(10);
 
-    // Who takes longer is not well, and the next question comes soon.
+    // A short timeout: a slower node is unhealthy, and the next poll follows soon.
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(2));
     private readonly long _began = time.GetTimestamp();
     private IReadOnlyList<(PeerReport Peer, AdminTarget Target)> _others = [];
@@ -27,7 +25,9 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
         var others = await Task.WhenAll(_others.Select(other => AskAsync(other.Peer.CqlAddress, other.Peer.AdminAddress, other.Target, cancellationToken)));
         NodeAnswer[] answers = [.. beside, .. others];
         var ring = await RingAsync(answers, cancellationToken);
-        var before = _last.Answers.Where(static answer => answer.Status is not null).DistinctBy(static answer => answer.Status!.Node).ToDictionary(static answer => answer.Status!.Node, StringComparer.Ordinal);
+        var before = _last.Answers.Where(static answer => answer.Status is not null)
+            .DistinctBy(static answer => answer.Status!.Node)
+            .ToDictionary(static answer => answer.Status!.Node, StringComparer.Ordinal);
         return _last = new ClusterMoment(
             _last.Number + 1,
             [.. answers.Select(answer => answer with { Before = Earlier(answer, before) })],
@@ -43,7 +43,7 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
             ? earlier with { Before = null }
             : null;
 
-    /// <summary>Takes in the peers that a node knows of. They stay: one that has died is still one of the cluster.</summary>
+    /// <summary>Updates the peer list from the local nodes' reports. Dead peers stay in it, since they are still members.</summary>
     private void Learn(IReadOnlyList<NodeAnswer> beside)
     {
         if (beside.FirstOrDefault(static answer => answer.Status is not null) is not { } contact)
@@ -71,7 +71,7 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
         }
     }
 
-    /// <summary>Tokens change with the metadata, so they are asked for when that is newer than what is known.</summary>
+    /// <summary>Returns the ring. Fetches it again only if a node has newer metadata, since tokens change only with that.</summary>
     private async Task<RingReport?> RingAsync(IReadOnlyList<NodeAnswer> answers, CancellationToken cancellationToken)
     {
         if (answers.Where(static answer => answer.Status is not null).MaxBy(static answer => answer.Status!.Epoch) is not { } newest

@@ -2,18 +2,18 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>The cluster at one moment, as all of its nodes together say.</summary>
-/// <param name="Cluster">Its name; null: no node has answered so far.</param>
-/// <param name="Sentence">Whether all is well, for people.</param>
-/// <param name="Calm">Every node answers, and all see each other up.</param>
-/// <param name="NotAsked">Nodes beyond the most that are asked.</param>
-/// <param name="Views">Who sees whom.</param>
-/// <param name="Groups">Groups of leader-based keyspaces.</param>
-/// <param name="GroupsLed">Of these, those with a leader.</param>
-/// <param name="Tables">The worst first, as many as are listed.</param>
-/// <param name="TablesTotal">All that there are.</param>
-/// <param name="TablesNever">Of all, those of which some pair is not known to have been equal since a node started.</param>
-/// <param name="Rings">One for each data centre.</param>
+/// <summary>The state of the cluster at one moment, combined from the reports of all nodes.</summary>
+/// <param name="Cluster">The cluster's name; null if no node has replied yet.</param>
+/// <param name="Sentence">A health summary for display.</param>
+/// <param name="Calm">Whether every node replies and sees all others as up.</param>
+/// <param name="NotAsked">The number of nodes that were not polled because of the node limit.</param>
+/// <param name="Views">Each node's view of which nodes are up.</param>
+/// <param name="Groups">The number of Raft groups of leader-based keyspaces.</param>
+/// <param name="GroupsLed">The number of Raft groups that have a leader.</param>
+/// <param name="Tables">The repair status of the tables, worst first, up to a limit.</param>
+/// <param name="TablesTotal">The number of tables, including unlisted ones.</param>
+/// <param name="TablesNever">The number of tables with a replica pair that has not been found equal since a node started.</param>
+/// <param name="Rings">One token ring for each data centre.</param>
 public sealed record ClusterReport(
     string? Cluster,
     long? Epoch,
@@ -30,14 +30,17 @@ public sealed record ClusterReport(
     int TablesNever,
     IReadOnlyList<Ring> Rings)
 {
-    /// <summary>How far ranges are that move between nodes, for people; null: they are at rest.</summary>
+    /// <summary>The progress of range movement between nodes, for display; null if no range is moving.</summary>
     public string? Moving { get; init; }
 }
 
-/// <summary>A node, and what it says of itself: null if it does not answer. Rates and times are those since it was asked before; null: not known yet.</summary>
-/// <param name="Problem">Why it does not answer; null: it does.</param>
-/// <param name="Number">By which it is coloured, from 0.</param>
-/// <param name="Ownership">The part of its data centre's tokens for which it is the first replica, from 0 to 1; null: the ring is not known.</param>
+/// <summary>
+/// A node and the figures it reports, which are null if it does not reply. Rates and latencies cover the time since the previous poll, and
+/// are null until known.
+/// </summary>
+/// <param name="Problem">Why the node does not reply; null if it does.</param>
+/// <param name="Number">The node's zero-based index, which selects its colour.</param>
+/// <param name="Ownership">The fraction of its data centre's tokens for which it is the first replica; null if the ring is unknown.</param>
 public sealed record ClusterNode(
     string Name,
     string? Id,
@@ -66,35 +69,38 @@ public sealed record ClusterNode(
     public string? Disk { get; init; }
 }
 
-/// <summary>Of the requests that ended since the node was asked before.</summary>
-/// <param name="P50Ms">Null: none ended.</param>
+/// <summary>The rate and latency of the requests that completed since the previous poll.</summary>
+/// <param name="P50Ms">Null if no request completed.</param>
 public sealed record Latency(double PerSecond, double? P50Ms, double? P99Ms);
 
-/// <summary>What one node thinks of each, in the order of the nodes.</summary>
+/// <summary>One node's view of the liveness of every node, in node order.</summary>
 public sealed record NodeView(string By, IReadOnlyList<Opinion> Of);
 
-/// <summary>What a node thinks of another.</summary>
+/// <summary>One node's view of another's liveness.</summary>
 public enum Opinion
 {
-    /// <summary>It does not answer, so its opinion is not known.</summary>
+    /// <summary>The observing node does not reply, so its view is unknown.</summary>
     Silent,
     Up,
     Down,
 
-    /// <summary>It does not know of that node.</summary>
+    /// <summary>The observing node does not know the other node.</summary>
     Unknown,
 }
 
-/// <summary>What waits for a node that missed it.</summary>
-/// <param name="For">The node.</param>
-/// <param name="At">Who keeps it.</param>
+/// <summary>The pending hints for one node.</summary>
+/// <param name="For">The node that missed the writes.</param>
+/// <param name="At">The nodes that store the hints.</param>
 public sealed record HintLine(string For, IReadOnlyList<string> At, long Count, long Bytes, double OldestSeconds);
 
-/// <param name="SecondsSinceEqual">How long ago the pair of replicas that lags most was last known to be equal in every range; null: some pair is not since a node started, or there is none.</param>
-/// <param name="Worst">That pair; null: there is none.</param>
-/// <param name="Pairs">That the nodes that answer compare.</param>
-/// <param name="PairsNever">Of these, those not known to have been equal.</param>
-/// <param name="Failure">Why a comparison failed last; null: none did.</param>
+/// <param name="SecondsSinceEqual">
+/// The time since the most lagging replica pair was last found equal in every range. Null if there is no pair, or if some pair has not been
+/// found equal since a node started.
+/// </param>
+/// <param name="Worst">The most lagging replica pair; null if there is no pair.</param>
+/// <param name="Pairs">The number of replica pairs that the reachable nodes compare.</param>
+/// <param name="PairsNever">The number of those pairs that have not been found equal yet.</param>
+/// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
 public sealed record TableLine(string Keyspace, string Table, double? SecondsSinceEqual, string? Worst, int Pairs, int PairsNever, string? Failure);
 
 [JsonSourceGenerationOptions(System.Text.Json.JsonSerializerDefaults.Web, UseStringEnumConverter = true)]

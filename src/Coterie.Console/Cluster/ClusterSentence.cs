@@ -2,7 +2,7 @@ using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>Says in one sentence or two how the cluster is. It changes only when that does, so that a screen reader says it then.</summary>
+/// <summary>Summarizes cluster health in a few sentences. The text changes only with the state, for screen readers.</summary>
 internal static class ClusterSentence
 {
     private const int NamedMax = 5;
@@ -28,7 +28,9 @@ internal static class ClusterSentence
 
         foreach (var (node, i) in nodes.Select(static (node, i) => (node, i)).Where(one => views.Any(view => view.Of[one.i] == Opinion.Down)).Take(NamedMax))
         {
-            parts.Add($"{List([.. views.Where(view => view.Of[i] == Opinion.Down).Select(static view => view.By)])} {(views.Count(view => view.Of[i] == Opinion.Down) == 1 ? "sees" : "see")} {node.Name} as down.");
+            parts.Add(
+                $"{List([.. views.Where(view => view.Of[i] == Opinion.Down).Select(static view => view.By)])} "
+                + $"{(views.Count(view => view.Of[i] == Opinion.Down) == 1 ? "sees" : "see")} {node.Name} as down.");
         }
 
         if (nodes.Any(node => node.Answers && views.Any(view => view.Of[node.Number] == Opinion.Unknown)))
@@ -51,7 +53,9 @@ internal static class ClusterSentence
             parts.Add($"{List(waiting)} {(waiting.Count == 1 ? "is" : "are")} not ready for clients.");
         }
 
-        parts.AddRange(nodes.Where(static node => node.Disk is not null).GroupBy(static node => node.Disk, static node => node.Name).Select(static same => $"The disk of {List([.. same])} is {same.Key}."));
+        parts.AddRange(nodes.Where(static node => node.Disk is not null)
+            .GroupBy(static node => node.Disk, static node => node.Name)
+            .Select(static same => $"The disk of {List([.. same])} is {same.Key}."));
         return parts.Count > 0 ? string.Join(' ', parts)
             : nodes.Count == 1 ? $"{nodes[0].Name} is up. It is the only node."
             : $"All {nodes.Count} nodes are up, and they all agree.";

@@ -3,12 +3,12 @@ using Coterie.Host.Configuration;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>Figures as people read them; a dash: not known.</summary>
+/// <summary>Formats numbers for display. Unknown values appear as a dash.</summary>
 internal static class ClusterText
 {
     public const string NotKnown = "–";
 
-    /// <summary>Another one for each owner; there are so many, and then they come again.</summary>
+    /// <summary>The CSS class for a token owner's colour. The colours repeat after eight nodes.</summary>
     public static string OwnerClass(int number) => $"owner-{number % 8}";
 
     public static string Bytes(long? bytes) => bytes is { } known ? ByteSize.Describe(known) : NotKnown;

@@ -3,10 +3,10 @@ using Coterie.WebConsole.Metrics;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>From what each node answered to what is shown of all. Pure.</summary>
+/// <summary>Combines the nodes' replies into the cluster report. It has no side effects.</summary>
 internal static class ClusterView
 {
-    /// <summary>Tables that are listed, the worst of all.</summary>
+    /// <summary>The maximum number of tables listed, worst first.</summary>
     public const int TablesMax = 1_000;
 
     private const string Requests = "coterie_cql_requests_total";
@@ -42,7 +42,7 @@ internal static class ClusterView
         };
     }
 
-    /// <summary>How people know a node, by its id.</summary>
+    /// <summary>Returns the nodes' display names by node id.</summary>
     private static Dictionary<string, string> Names(ClusterMoment moment, StatusReport? newest)
     {
         var names = (newest?.Nodes ?? []).ToDictionary(static node => node.Id, static node => node.CqlAddress, StringComparer.Ordinal);
@@ -57,7 +57,7 @@ internal static class ClusterView
         return names;
     }
 
-    /// <summary>Who does not answer was named by another, or is found by its address in what the others know.</summary>
+    /// <summary>Returns the node's id. If it did not reply, the id comes from its peers' reports, directly or by admin address.</summary>
     private static string? IdOf(NodeAnswer answer, StatusReport? newest) =>
         answer.Status?.Node ?? answer.Target.Peer?.Id ?? newest?.Nodes.FirstOrDefault(node => node.AdminAddress == answer.Admin)?.Id;
 

@@ -3,15 +3,16 @@ using Coterie.Model.Threading;
 namespace Coterie.WebConsole.Cluster;
 
 /// <summary>
-/// One loop for all pages and all who ask the API. Invariant: it asks the nodes only while somebody waits; a round without one is its last, until the next comes.
+/// One polling loop shared by all pages and API callers. Invariant: it polls only while a caller is waiting. After a round with no waiter,
+/// it pauses until the next caller arrives.
 /// </summary>
-/// <remarks>It begins with the console and not in a page, whose turn it would otherwise wait for.</remarks>
+/// <remarks>The loop starts with the console, so that it never waits for a page's dispatcher.</remarks>
 internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestMin = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Who has much to say is asked more seldom, so that looking costs a small part of the time.</summary>
+    /// <summary>The extra pause per series or table, so that polling a large cluster takes a small share of the time.</summary>
     private static readonly TimeSpan RestForEach = TimeSpan.FromMicroseconds(20);
 
     private readonly TimeProvider _time;
@@ -96,7 +97,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
             }
             catch (Exception e)
             {
-                // Those who wait get it, and the next are served.
+                // The current waiters get the exception, and the loop continues for later ones.
                 Fail(e);
             }
         }

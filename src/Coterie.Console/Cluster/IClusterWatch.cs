@@ -1,9 +1,9 @@
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>The nodes, looked at about once a second for all who look, and not at all while nobody does.</summary>
+/// <summary>Polls the nodes about once a second for all callers together, and not at all while there are none.</summary>
 internal interface IClusterWatch
 {
-    /// <summary>Waits for the next look at the nodes after the one that the caller has seen. Whoever waits here is somebody who looks.</summary>
-    /// <param name="seen">Its number; 0: none.</param>
+    /// <summary>Waits for a snapshot newer than the last one that the caller saw. Waiting keeps the polling active.</summary>
+    /// <param name="seen">The number of the last snapshot seen; 0 for none.</param>
     Task<ClusterMoment> NextAsync(long seen, CancellationToken cancellationToken);
 }

@@ -2,18 +2,18 @@ using Coterie.Host.Admin.Partitions;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>A partition that stands out, or reads of one that do.</summary>
-/// <param name="Table">With its keyspace.</param>
-/// <param name="Key">As CQL has it; empty: a read was of several partitions.</param>
-/// <param name="Value">By which the worst is known, among those of one kind; at the node that has most.</param>
-/// <param name="What">The same for people.</param>
-/// <param name="At">Nodes that have found it.</param>
+/// <summary>A problem partition: hot, huge, or read with many deleted rows.</summary>
+/// <param name="Table">The table, as keyspace.table.</param>
+/// <param name="Key">The partition key in CQL syntax; empty if the read covered several partitions.</param>
+/// <param name="Value">The figure that ranks the partitions of one kind, from the node with the highest.</param>
+/// <param name="What">That figure as display text.</param>
+/// <param name="At">The nodes that reported the partition.</param>
 public sealed record PartitionLine(PartitionKind Kind, string Table, string Key, long Value, string What, IReadOnlyList<string> At, DateTimeOffset SeenAt)
 {
-    /// <summary>Of each kind, the worst.</summary>
+    /// <summary>The number of worst partitions listed for each kind.</summary>
     private const int Max = 20;
 
-    /// <summary>What all nodes have found: each replica of a partition may have, and it is one line.</summary>
+    /// <summary>Merges all nodes' reports, with one line per partition even if several replicas reported it.</summary>
     internal static IReadOnlyList<PartitionLine> Of(IEnumerable<(string Node, PartitionsReport Report)> reports) =>
     [
         .. reports.SelectMany(static one => Of(one.Report, one.Node))

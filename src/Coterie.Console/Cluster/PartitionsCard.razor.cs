@@ -3,7 +3,7 @@ using Coterie.Host.Admin.Partitions;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>Asks the nodes in the name of who looks, now and then: what stands out does so for a while.</summary>
+/// <summary>Shows problem partitions. Polls with the user's credentials, and slowly, since such problems last a while.</summary>
 public sealed partial class PartitionsCard
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(10);
@@ -40,11 +40,11 @@ public sealed partial class PartitionsCard
         }
         catch (OperationCanceledException)
         {
-            // The page is left, or the console ends.
+            // The user has left the page, or the console is stopping.
         }
     }
 
-    /// <returns>Null: the node is gone, or of a version that says nothing of partitions.</returns>
+    /// <returns>Null if the node is unreachable, or its version does not report partitions.</returns>
     private static async Task<(string Node, PartitionsReport Report)?> AskAsync(AdminClient admin, NodeAnswer answer, CancellationToken cancellationToken)
     {
         try

@@ -3,25 +3,25 @@ using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>The tokens of one data centre, from the smallest on, clockwise from the top.</summary>
-/// <param name="Arcs">Each from the end of the one before it; the last ends where the first begins.</param>
+/// <summary>One data centre's token ring, drawn clockwise from the smallest token at the top.</summary>
+/// <param name="Arcs">Contiguous arcs that cover the whole circle.</param>
 public sealed record Ring(string Datacenter, IReadOnlyList<RingArc> Arcs, IReadOnlyList<RingOwner> Owners);
 
 /// <param name="Node">The owner's id.</param>
-/// <param name="From">In turns of the ring, from 0 to 1.</param>
+/// <param name="From">The start, as a fraction of the circle from 0 to 1.</param>
 public sealed record RingArc(string Node, double From, double To);
 
-/// <param name="Tokens">In their order.</param>
-/// <param name="Ownership">From 0 to 1.</param>
+/// <param name="Tokens">The node's tokens, in ascending order.</param>
+/// <param name="Ownership">The node's fraction of the ring, from 0 to 1.</param>
 public sealed record RingOwner(string Node, IReadOnlyList<string> Tokens, double Ownership);
 
 /// <summary>
-/// Lays out the ring. A token owns what lies between the one before it and itself; in a data centre, the one before it of that data centre, as its replicas are
-/// chosen there. Neighbours of one owner are one arc. Pure.
+/// Lays out the token ring, without side effects. A token owns the range from the previous token of its data centre up to itself, since
+/// replicas are chosen per data centre. Adjacent ranges of one owner form one arc.
 /// </summary>
 internal static class RingLayout
 {
-    /// <summary>More cannot be told apart: then each of so many equal parts is its largest owner's.</summary>
+    /// <summary>More arcs cannot be told apart. Beyond this, each of as many equal slices is drawn as its largest owner's.</summary>
     public const int ArcsMax = 360;
 
     private const double Length = 18446744073709551616.0;
@@ -45,7 +45,7 @@ internal static class RingLayout
             [.. nodes.Select(node => new RingOwner(node.Id, [.. node.Tokens.OrderBy(PlaceOf)], owned[node.Id]))]);
     }
 
-    /// <summary>From the smallest number that a token can be to the largest; what is behind the last token is the first one's.</summary>
+    /// <summary>Splits the token space into one arc per token. The range after the last token belongs to the first token.</summary>
     private static List<RingArc> Split(IReadOnlyList<RingNode> nodes)
     {
         var tokens = nodes.SelectMany(static node => node.Tokens.Select(text => (Place: PlaceOf(text), node.Id)))

@@ -9,22 +9,22 @@ using Microsoft.AspNetCore.Routing;
 namespace Coterie.WebConsole.Http;
 
 /// <summary>
-/// Styles and scripts out of the assembly. Their addresses name their content, so that a browser keeps them until they change and never uses an
-/// old one with a new page.
+/// Serves styles and scripts from the assembly. Their URLs contain a content hash, so that a browser caches them until they change and
+/// never uses a stale one with a new page.
 /// </summary>
 internal static class EmbeddedAssets
 {
-    /// <summary>All styles, in one answer: a browser draws nothing before it has them.</summary>
+    /// <summary>All styles in one response, since a browser renders nothing until it has them.</summary>
     public const string Styles = "console.css";
 
     private const string Prefix = "assets/";
 
-    /// <summary>What it is made of. Later rules win over earlier ones.</summary>
+    /// <summary>The files of the combined style sheet. Later rules override earlier ones.</summary>
     private static readonly string[] StylesInOrder = [Styles, "quorum.css", "story.css", "trial.css", "lab.css", "query.css", "schema.css", "cluster.css", "repair.css", "metrics.css", "api.css"];
 
     private static readonly ImmutableSortedDictionary<string, Asset> Assets = Load();
 
-    /// <summary>What a page writes to get it.</summary>
+    /// <summary>The versioned URL of an asset.</summary>
     public static string Address(string name) => $"{Prefix}{name}?v={Assets[name].Version}";
 
     public static void Map(IEndpointRouteBuilder routes)
@@ -66,7 +66,7 @@ internal static class EmbeddedAssets
     {
         ".css" => "text/css; charset=utf-8",
         ".js" => "text/javascript; charset=utf-8",
-        // To be saved, not shown: its script is inline, which the content policy forbids here.
+        // Served as a download: its script is inline, which the console's content security policy forbids.
         ".html" => "application/octet-stream",
         ".svg" => "image/svg+xml",
         var other => throw new InvalidOperationException($"What is a file of {other}?"),

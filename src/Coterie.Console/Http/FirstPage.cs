@@ -4,9 +4,8 @@ using Coterie.Clients.Cql;
 namespace Coterie.WebConsole.Http;
 
 /// <summary>
-/// The first page costs several times what any later one does: the framework sets itself up and code is compiled that had not run before. So the console asks itself for one
-/// page when it has begun to listen, over its own socket as a browser would, and nobody waits for that: neither the start of whatever the console stands beside, nor a visitor
-/// who is quicker.
+/// Warms up the console by requesting one page over its own socket, as a browser would. The first page is several times slower because of
+/// framework setup and JIT compilation. Neither startup nor an early user waits for this request.
 /// </summary>
 internal sealed class FirstPage : IAsyncDisposable
 {
@@ -14,10 +13,10 @@ internal sealed class FirstPage : IAsyncDisposable
 
     private readonly CancellationTokenSource _ending = new();
 
-    /// <summary>Ends when the page has come, or will not; it never fails.</summary>
+    /// <summary>Completes when the request has succeeded or failed. It never faults.</summary>
     public Task Asked { get; private set; } = Task.CompletedTask;
 
-    /// <param name="trust">Whom to believe that it is this console; null: it speaks no HTTPS.</param>
+    /// <param name="trust">Validates the console's certificate; null for plain HTTP.</param>
     public void Ask(IPEndPoint console, CertificateTrust? trust) => Asked = AskAsync($"{(trust is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps)}://{console}/", trust);
 
     public async ValueTask DisposeAsync()
@@ -29,7 +28,7 @@ internal sealed class FirstPage : IAsyncDisposable
 
     private async Task AskAsync(string console, CertificateTrust? trust)
     {
-        // Whoever starts the console does not even wait for the client of this to be set up.
+        // Yield, so that startup does not even wait for the HTTP client's setup.
         await Task.Yield();
         
         var handler = new SocketsHttpHandler { UseProxy = false };
@@ -41,7 +40,7 @@ internal sealed class FirstPage : IAsyncDisposable
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
-            // Then the first visitor waits a little longer.
+            // Harmless: the first user just waits a little longer.
         }
     }
 }

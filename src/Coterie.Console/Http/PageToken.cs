@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.WebConsole.Http;
 
 /// <summary>
-/// Proof that who calls has read a page of this console: without it, nothing that can change the cluster is done. It stands in a <c>meta</c> element of
-/// every page and comes back in a header, which a form of another site cannot send. Sealed with a key that lives as long as the process.
+/// The CSRF token that every request that can change the cluster needs. Each page has it in a <c>meta</c> element, and returns it in a
+/// header, which another site's form cannot send. It is encrypted with a key that lives as long as the process.
 /// </summary>
 internal sealed class PageToken
 {
@@ -23,7 +23,7 @@ internal sealed class PageToken
         Value = _protector.Protect(Content);
     }
 
-    /// <summary>What a page shows.</summary>
+    /// <summary>The token to embed in a page.</summary>
     public string Value { get; }
 
     public bool IsIn(HttpRequest request)

@@ -4,14 +4,14 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.WebConsole.Http;
 
 /// <summary>
-/// Before anything else: who asks, and what a browser may do with the answer. A request whose <c>Host</c> is another name than an address of this
-/// machine's own is refused, so that a page elsewhere cannot reach the console under a name that it controls (DNS rebinding); one whose <c>Origin</c>
-/// is another site's is refused, so that such a page cannot open a connection or call the API in its visitor's name.
+/// Middleware that sets the security headers and checks a request's origin. It refuses a <c>Host</c> that is not this machine's own
+/// address, which prevents DNS rebinding. It refuses another site's <c>Origin</c>, so that a foreign page cannot open a connection or call
+/// the API as its visitor.
 /// </summary>
-/// <param name="takesNames">Whether any name will do, since who asks has to log in: a page elsewhere has no session here, whatever it calls this machine.</param>
+/// <param name="takesNames">Accepts any host name. This is safe when login is required, since a foreign page has no session.</param>
 internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
 {
-    /// <summary>Scripts, styles, fonts and connections from here alone, nothing inline, no frame around it.</summary>
+    /// <summary>Allows scripts, styles, fonts and connections only from this origin. Forbids inline code and framing.</summary>
     public const string ContentPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; connect-src 'self'; "
         + "base-uri 'self'; form-action 'self'; frame-ancestors 'none'";
@@ -23,7 +23,7 @@ internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
         var headers = context.Response.Headers;
         headers.ContentSecurityPolicy = ContentPolicy;
         headers.XContentTypeOptions = "nosniff";
-        // Others are told nothing. Of a form, a browser would hide even from this console which page it is on.
+        // Other sites get no referrer. With no-referrer, a browser would hide a form's origin even from this console.
         headers["Referrer-Policy"] = "same-origin";
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
@@ -45,7 +45,7 @@ internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
         }
     }
 
-    /// <summary>A loopback address or its usual name; or, where the console listens elsewhere, the very address that was connected to.</summary>
+    /// <summary>Whether <c>Host</c> is localhost, a loopback address or the address that the client connected to.</summary>
     private static bool IsOwnHost(HttpContext context)
     {
         var host = context.Request.Host;
@@ -61,7 +61,7 @@ internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
     private static bool IsForeign(HttpRequest request) =>
         request.Headers.Origin is { Count: > 0 } origin && origin.ToString() != $"{request.Scheme}://{request.Host}";
 
-    /// <summary>Without a word where a page says why.</summary>
+    /// <summary>Refuses an overlong query. A page request gets no body here, since the error page explains the status.</summary>
     private static Task RefuseQueryAsync(HttpContext context)
     {
         if (HttpMethods.IsGet(context.Request.Method) && !context.Request.Path.StartsWithSegments("/api"))
@@ -73,7 +73,7 @@ internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
         return RefuseAsync(context, StatusCodes.Status414UriTooLong, $"A query string can have at most {QueryLengthMax} characters.\n");
     }
 
-    /// <summary>Says why not, in a line for people.</summary>
+    /// <summary>Responds with an error status and a line of plain text.</summary>
     public static Task RefuseAsync(HttpContext context, int status, string reason)
     {
         context.Response.StatusCode = status;

@@ -4,10 +4,10 @@ namespace Coterie.WebConsole.Lab;
 
 /// <summary>The status of a node that answered.</summary>
 /// <param name="IsAlone">The node has been up for a while, and does not see a majority of the nodes as up.</param>
-/// <param name="Leads">The number of groups that the node leads in their latest known term.</param>
+/// <param name="Leads">The number of Raft groups that the node leads in their latest known term.</param>
 public readonly record struct LabHealth(bool IsReady, bool IsAlone, int Leads);
 
-/// <summary>Polls the nodes' admin addresses for readiness and group leadership. Both labs use it.</summary>
+/// <summary>Polls the nodes' admin addresses for readiness and Raft leadership. Both labs use it.</summary>
 /// <param name="timeout">The timeout of one request to a node.</param>
 public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposable
 {
@@ -19,7 +19,7 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
 
     private readonly AdminClient _admin = new(timeout);
 
-    /// <returns>The status of each node that answered, and the number of groups.</returns>
+    /// <returns>The status of each node that answered, and the number of Raft groups.</returns>
     public async Task<(Dictionary<string, LabHealth> Nodes, int Groups)> AskAsync(
         IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken)
     {
@@ -37,7 +37,7 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
         return (nodes, leaders.Groups);
     }
 
-    /// <summary>Waits until the members of every group agree on its leader, and returns the node that leads the most groups.</summary>
+    /// <summary>Waits until every Raft group's members agree on its leader, and returns the node that leads the most groups.</summary>
     /// <exception cref="IOException">They did not agree within a minute.</exception>
     public async Task<ConsoleNode> LeaderAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken)
     {

@@ -2,7 +2,7 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.WebConsole.Lab;
 
-/// <summary>The colour of a gap, by its length. The large number, the timeline and the table of faults all use it.</summary>
+/// <summary>The colour of a write gap, by its length. The headline figure, the timeline and the fault table all use it.</summary>
 internal static class LabPause
 {
     public const string Brief = "good";

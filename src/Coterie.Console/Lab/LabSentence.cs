@@ -135,21 +135,24 @@ public static class LabSentence
         var did = fault.What == "died" ? "died" : $"was {fault.What}";
         if (!fault.Led)
         {
-            return $"{fault.Node} {did}. It was not a leader, so no election is needed. {(waits == (false, false) ? "Both keyspaces keep taking writes." : "Its requests are being retried on other nodes.")}";
+            return $"{fault.Node} {did}. It was not a leader, so no election is needed. "
+                + (waits == (false, false) ? "Both keyspaces keep taking writes." : "Its requests are being retried on other nodes.");
         }
 
         if (lab.Nodes.All(static node => node.Leads == 0) || waits.LeaderBased)
         {
-            return $"The leader, {fault.Node}, {did}. Leader-based writes are waiting for an election. {(waits.Leaderless ? "Leaderless writes are waiting for an answer." : "Leaderless writes continue.")}";
+            return $"The leader, {fault.Node}, {did}. Leader-based writes are waiting for an election. "
+                + (waits.Leaderless ? "Leaderless writes are waiting for an answer." : "Leaderless writes continue.");
         }
 
         var leaderBased = Waited(LabStreamKind.LeaderBased);
         var leaderless = Waited(LabStreamKind.Leaderless);
         var conditional = Waited(LabStreamKind.Conditional);
 
-        // With several groups, only writes to the failed leader's groups waited. Writes to the other groups hide that gap.
+        // With several Raft groups, only writes to the failed leader's groups waited. Writes to other groups hide that gap.
         return lab.Nodes.Max(static node => node.Groups) > 1
-            ? $"The leader, {fault.Node}, {did}. {Leader(lab)}Writes to its groups waited for an election. Longest pauses: leader-based {leaderBased}, leaderless {leaderless}, conditional {conditional}."
+            ? $"The leader, {fault.Node}, {did}. {Leader(lab)}Writes to its groups waited for an election. "
+                + $"Longest pauses: leader-based {leaderBased}, leaderless {leaderless}, conditional {conditional}."
             : $"The leader, {fault.Node}, {did}. {Leader(lab)}Leader-based writes waited {leaderBased}, leaderless writes {leaderless}, conditional ones {conditional}.";
 
         string Waited(LabStreamKind stream) => Milliseconds(lab.Charged(fault, stream).GapMs(stream));
@@ -167,7 +170,8 @@ public static class LabSentence
         var count = streams.Sum(static stream => stream.Acknowledged).ToString("N0", CultureInfo.InvariantCulture);
         return findings.All(static one => one.IsRight)
             ? $"All {count} acknowledged writes are there."
-            : $"Of {count} acknowledged writes, {findings.Sum(static one => one.Lost)} are lost, {findings.Sum(static one => one.Unread)} could not be read, and {findings.Sum(static one => one.Wrong)} should not be there.";
+            : $"Of {count} acknowledged writes, {findings.Sum(static one => one.Lost)} are lost, "
+                + $"{findings.Sum(static one => one.Unread)} could not be read, and {findings.Sum(static one => one.Wrong)} should not be there.";
     }
 
     /// <summary>Names the leader, with a trailing space. The result is empty if no leader is known.</summary>

@@ -19,7 +19,7 @@ public sealed record LabSnapshot(
     LabStreamReport LeaderBased,
     IReadOnlyList<LabFaultReport> Faults)
 {
-    /// <summary>Conditional writes to the leaderless keyspace. Its replicas reach consensus on each one.</summary>
+    /// <summary>Conditional writes to the leaderless keyspace. Each one runs Paxos.</summary>
     public LabStreamReport Conditional { get; init; } = LabStreamReport.Nothing;
 
     public LabStreamReport Of(LabStreamKind stream) => stream switch
@@ -30,8 +30,8 @@ public sealed record LabSnapshot(
     };
 
     /// <summary>
-    /// The fault that this fault's outage is charged to. If it began during an outage, that is the fault of the outage with the longest
-    /// gap; otherwise it is the fault itself.
+    /// Returns the fault that a write gap is attributed to. If the given fault began during an outage, that is the outage's fault with the
+    /// longest gap; otherwise it is the given fault.
     /// </summary>
     public LabFaultReport Charged(LabFaultReport fault, LabStreamKind stream)
     {
@@ -66,8 +66,8 @@ public enum LabPhase
     Done,
 }
 
-/// <param name="Leads">The number of replica groups that the node leads.</param>
-/// <param name="Groups">The total number of groups.</param>
+/// <param name="Leads">The number of Raft groups that the node leads.</param>
+/// <param name="Groups">The total number of Raft groups.</param>
 public sealed record LabNodeReport(string Name, string Address, LabNodeState State, int Leads, int Groups);
 
 /// <summary>The state of a node, from its process and its status report.</summary>
@@ -88,10 +88,10 @@ public enum LabNodeState
 }
 
 /// <param name="What">killed, paused, cut off, or died if the lab did not cause it.</param>
-/// <param name="Led">Whether the node led a group.</param>
+/// <param name="Led">Whether the node led a Raft group.</param>
 /// <param name="To">When the node served clients again or had another fault; null until then.</param>
-/// <param name="LeaderlessGapMs">The longest gap between acknowledged writes that is charged to this fault.</param>
-/// <param name="LeaderlessInOutage">The fault began during an outage that is charged to an earlier fault.</param>
+/// <param name="LeaderlessGapMs">The longest gap between acknowledged writes that is attributed to this fault.</param>
+/// <param name="LeaderlessInOutage">Whether the fault began during an outage that is attributed to an earlier fault.</param>
 /// <param name="Next">The node's next fault, if that came before it served clients again; otherwise null.</param>
 public sealed record LabFaultReport(
     string Node,

@@ -5,10 +5,10 @@ using Coterie.WebConsole.Quorum;
 
 namespace Coterie.WebConsole.Metrics;
 
-/// <summary>What one chart shows.</summary>
-/// <param name="Value">Null: the sample has none.</param>
-/// <param name="Text">A value as people read it.</param>
-/// <param name="Top">A round end for the axis, given the highest value.</param>
+/// <summary>The definition of one metrics chart.</summary>
+/// <param name="Value">Extracts the value from a sample; null if the sample has none.</param>
+/// <param name="Text">Formats a value for display.</param>
+/// <param name="Top">Returns a round axis maximum for the highest value.</param>
 internal sealed record ChartTopic(string Id, string Title, string Help, Func<HistorySample, double?> Value, Func<double, string> Text, Func<double, double> Top)
 {
     public static IReadOnlyList<ChartTopic> All { get; } =
@@ -20,8 +20,10 @@ internal sealed record ChartTopic(string Id, string Title, string Help, Func<His
         Latency("write-p50", "Write latency, p50", "Half of the writes were faster", static sample => sample.Writes?.P50Ms),
         Latency("write-p99", "Write latency, p99", "99 in 100 writes were faster", static sample => sample.Writes?.P99Ms),
         new("hints", "Pending hints", "Writes kept for nodes that missed them", static sample => sample.HintsWaiting, Whole, static most => 2 * Math.Ceiling(ChartScale.NiceEnd(most) / 2)),
-        new("disk", "Disk", "Data that the node stores", static sample => sample.DiskBytes, static bytes => ClusterText.Bytes((long)bytes), static most => RoundIn(most, 1 << 10, 1 << 20, 1 << 30, 1L << 40)),
-        new("equal", "Replicas last equal", "How long ago, for the worst table", static sample => sample.SecondsSinceEqual, static seconds => ClusterText.Seconds(seconds), static most => RoundIn(Math.Max(most, 10), 1, 60, 3_600, 86_400)),
+        new("disk", "Disk", "Data that the node stores", static sample => sample.DiskBytes,
+            static bytes => ClusterText.Bytes((long)bytes), static most => RoundIn(most, 1 << 10, 1 << 20, 1 << 30, 1L << 40)),
+        new("equal", "Replicas last equal", "How long ago, for the worst table", static sample => sample.SecondsSinceEqual,
+            static seconds => ClusterText.Seconds(seconds), static most => RoundIn(Math.Max(most, 10), 1, 60, 3_600, 86_400)),
     ];
 
     private static ChartTopic Rate(string id, string title, string help, Func<HistorySample, double?> value) =>
@@ -34,7 +36,7 @@ internal sealed record ChartTopic(string Id, string Title, string Help, Func<His
 
     private static string Whole(double value) => value.ToString("#,##0", CultureInfo.InvariantCulture);
 
-    /// <summary>A round number of the largest unit that fits.</summary>
+    /// <summary>Rounds the axis maximum up to a round multiple of the largest unit that fits.</summary>
     private static double RoundIn(double most, params double[] units)
     {
         var unit = units.LastOrDefault(one => one <= most, units[0]);

@@ -3,13 +3,13 @@ using Coterie.Model.Time;
 
 namespace Coterie.WebConsole.Metrics;
 
-/// <summary>What a histogram says of the time between two looks at it. Pure.</summary>
-/// <param name="Count">Requests that ended in it.</param>
-/// <param name="P50">Seconds within which half of them took; null: none ended.</param>
+/// <summary>The request count and latency quantiles between two scrapes of a histogram.</summary>
+/// <param name="Count">The number of requests that completed in the window.</param>
+/// <param name="P50">The median latency in seconds; null if no request completed.</param>
 internal readonly record struct LatencyWindow(double Count, double? P50, double? P99)
 {
-    /// <param name="label">One that the series must have, as it stands in the text: <c>kind="read"</c>.</param>
-    /// <returns>Null: it is not there twice, or it began anew in between.</returns>
+    /// <param name="label">A label that the series must have, in exposition syntax: <c>kind="read"</c>.</param>
+    /// <returns>Null if the histogram is missing from either scrape, or was reset between them.</returns>
     public static LatencyWindow? Between(MetricSet? before, MetricSet now, string family, string label)
     {
         if (before is null || Buckets(before, family, label) is not { Count: > 0 } first || Buckets(now, family, label) is not { } last || first.Count != last.Count)

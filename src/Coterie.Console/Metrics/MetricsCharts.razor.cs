@@ -2,7 +2,7 @@ using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole.Metrics;
 
-/// <summary>Draws the histories that the nodes keep, and asks for them again while the page is open.</summary>
+/// <summary>Draws the nodes' metric histories, and refreshes them while the page is open.</summary>
 public sealed partial class MetricsCharts
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(5);
@@ -40,7 +40,7 @@ public sealed partial class MetricsCharts
         }
         catch (OperationCanceledException)
         {
-            // The page is left, or the console ends.
+            // The user has left the page, or the console is stopping.
         }
     }
 

@@ -2,9 +2,7 @@ using System.Globalization;
 
 namespace Coterie.WebConsole.Metrics;
 
-/// <summary>
-/// Reads Prometheus' text exposition format 0.0.4, as a node writes it. What is broken is left out line by line, and counted: the rest is what one wants to see.
-/// </summary>
+/// <summary>Parses the Prometheus text exposition format 0.0.4, as nodes write it. Skips and counts malformed lines.</summary>
 internal static class MetricsParser
 {
     public const int SamplesMax = 50_000;
@@ -13,7 +11,7 @@ internal static class MetricsParser
     private static readonly string[] Types = ["counter", "gauge", "histogram", "summary", "untyped"];
     private static readonly string[] Parts = ["_bucket", "_sum", "_count"];
 
-    /// <param name="samplesMax">What comes after so many is left out.</param>
+    /// <param name="samplesMax">The maximum number of samples; later ones are dropped.</param>
     public static MetricSet Parse(string text, int samplesMax = SamplesMax)
     {
         var reading = new Reading(samplesMax);
@@ -29,8 +27,8 @@ internal static class MetricsParser
         return reading.End();
     }
 
-    /// <summary>Label, value and position of the next one in a text like <c>a="1",b="2"</c>.</summary>
-    /// <returns>False: there is none, or what stands there is none.</returns>
+    /// <summary>Reads the next label from a text like <c>a="1",b="2"</c>, and advances the position.</summary>
+    /// <returns>False if there is no further label, or if it is malformed.</returns>
     public static bool TryLabel(ReadOnlySpan<char> labels, ref int at, out ReadOnlySpan<char> name, out ReadOnlySpan<char> value)
     {
         name = value = default;
@@ -110,7 +108,7 @@ internal static class MetricsParser
             _firstBroken,
             IsCut);
 
-        /// <summary>Other comments than HELP and TYPE say nothing.</summary>
+        /// <summary>Parses a HELP or TYPE comment and ignores others. Returns the error, or null.</summary>
         private string? Describe(ReadOnlySpan<char> comment)
         {
             var isHelp = comment.StartsWith("HELP ");
@@ -185,7 +183,7 @@ internal static class MetricsParser
             return null;
         }
 
-        /// <returns>Where the closing brace is; -1: something is wrong before it.</returns>
+        /// <returns>The index of the closing brace, or -1 if the labels are malformed.</returns>
         private static int LabelsEnd(ReadOnlySpan<char> braces)
         {
             var at = 1;
@@ -213,7 +211,9 @@ internal static class MetricsParser
 
         private Described OwnerOf(string name)
         {
-            if (_last is { Type: "histogram" or "summary" } parts && Parts.Any(part => name.Length == parts.Name.Length + part.Length && name.StartsWith(parts.Name, StringComparison.Ordinal) && name.EndsWith(part, StringComparison.Ordinal)))
+            if (_last is { Type: "histogram" or "summary" } parts
+                && Parts.Any(part => name.Length == parts.Name.Length + part.Length
+                    && name.StartsWith(parts.Name, StringComparison.Ordinal) && name.EndsWith(part, StringComparison.Ordinal)))
             {
                 return parts;
             }
@@ -250,26 +250,26 @@ internal static class MetricsParser
     }
 }
 
-/// <summary>All that one node said of itself in numbers.</summary>
-/// <param name="Families">By name.</param>
-/// <param name="Broken">Lines that were not what they should be, and were left out.</param>
-/// <param name="FirstBroken">The first of them: where, and why. Null: none was.</param>
-/// <param name="IsCut">There were more samples than are taken in.</param>
+/// <summary>All metrics of one node.</summary>
+/// <param name="Families">The metric families by name.</param>
+/// <param name="Broken">The number of malformed lines that were skipped.</param>
+/// <param name="FirstBroken">The position and error of the first malformed line; null if there is none.</param>
+/// <param name="IsCut">Whether samples beyond the limit were dropped.</param>
 internal sealed record MetricSet(IReadOnlyDictionary<string, MetricFamily> Families, int Broken, string? FirstBroken, bool IsCut)
 {
     public static MetricSet Nothing { get; } = new(new Dictionary<string, MetricFamily>(), 0, null, false);
 
-    /// <summary>The value of a metric that has one only; null: it is not there.</summary>
+    /// <summary>The value of a metric with exactly one sample; null otherwise.</summary>
     public double? Single(string name) => Families.TryGetValue(name, out var family) && family.Samples is [var sample] ? sample.Value : null;
 }
 
 /// <param name="Type">counter, gauge, histogram, summary or untyped.</param>
 internal sealed record MetricFamily(string Name, string Help, string Type, IReadOnlyList<MetricSample> Samples);
 
-/// <param name="Name">Of the family; for parts of a histogram with a suffix.</param>
-/// <param name="Labels">As they stand between the braces; empty: none.</param>
+/// <param name="Name">The family's name, with a suffix for the parts of a histogram.</param>
+/// <param name="Labels">The text between the braces; empty if there are no labels.</param>
 internal sealed record MetricSample(string Name, string Labels, double Value)
 {
-    /// <summary>What tells it from the others of its family.</summary>
+    /// <summary>Identifies the series within its family.</summary>
     public string Key { get; } = Labels.Length == 0 ? Name : $"{Name}{{{Labels}}}";
 }

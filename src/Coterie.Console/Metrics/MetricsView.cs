@@ -2,14 +2,14 @@ using Coterie.WebConsole.Cluster;
 
 namespace Coterie.WebConsole.Metrics;
 
-/// <summary>From what the nodes said, now and the time before, to the lines that are shown. Pure, and bounded: a node may have tens of thousands of series.</summary>
+/// <summary>Builds the metrics table from two polls. Its size is bounded: a node may have tens of thousands of series.</summary>
 internal static class MetricsView
 {
     public const int FilterLengthMax = 200;
     public const int FamiliesMax = 200;
     public const int LinesMax = 600;
 
-    /// <summary>Of one family, while there are several: so that one with a series for each table leaves room for the others.</summary>
+    /// <summary>The limit per family if several match, so that one with a series per table leaves room for the others.</summary>
     public const int LinesOfOneMax = 8;
 
     public static MetricsReport Of(ClusterMoment moment, string filter)
@@ -35,7 +35,7 @@ internal static class MetricsView
         return new MetricsReport([.. moment.Answers.Select(Node)], filter, lines, found.Count, names.Count);
     }
 
-    /// <summary>A family may be described and have no series yet.</summary>
+    /// <summary>The names of the families that have samples. A family may be declared and have none yet.</summary>
     private static IEnumerable<string> Measured(NodeAnswer answer) =>
         (answer.Metrics?.Families.Values ?? []).Where(static family => family.Samples.Count > 0).Select(static family => family.Name);
 
@@ -47,7 +47,7 @@ internal static class MetricsView
         _ => null,
     });
 
-    /// <summary>A family as the first node that has it describes it, and the series of all nodes that match.</summary>
+    /// <summary>Returns a family, as described by the first node that has it, and the matching series of all nodes.</summary>
     private static (MetricFamily Family, IReadOnlyList<string> Keys) Found(ClusterMoment moment, string name, string[] words)
     {
         MetricFamily? family = null;
@@ -105,7 +105,7 @@ internal static class MetricsView
 
     private sealed record Column(Dictionary<string, double> Now, Dictionary<string, double> Before, double? Seconds)
     {
-        /// <summary>Null, too, if the node has begun to count anew.</summary>
+        /// <summary>The increase per second; null if unknown, or if the counter was reset.</summary>
         public double? Rate(string key) =>
             Seconds is { } seconds && Now.TryGetValue(key, out var now) && Before.TryGetValue(key, out var before) && now >= before ? (now - before) / seconds : null;
     }

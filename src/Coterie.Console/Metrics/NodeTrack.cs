@@ -2,25 +2,25 @@ using Coterie.Host.Admin.History;
 
 namespace Coterie.WebConsole.Metrics;
 
-/// <summary>The history of one node, as far as a page knows it. Pure.</summary>
-/// <param name="Number">Its place among the nodes, which gives it the same colour on every page.</param>
-/// <param name="Samples">The oldest first.</param>
+/// <summary>The part of one node's metric history that a page holds.</summary>
+/// <param name="Number">The node's index, which gives it the same colour on every page.</param>
+/// <param name="Samples">The samples, oldest first.</param>
 internal sealed record NodeTrack(string Name, int Number, double PeriodSeconds, IReadOnlyList<HistorySample> Samples)
 {
     public static double ReachSeconds => HistoryReport.Reach.TotalSeconds;
 
-    /// <summary>Why a part of its line is missing, as a sentence; null: nothing is.</summary>
+    /// <summary>A sentence that explains a gap in the node's line; null if there is no gap.</summary>
     public string? Gap { get; init; }
 
-    /// <summary>Its newest sample; null: that is too old to be called now.</summary>
+    /// <summary>The newest sample; null if it is too old to count as current.</summary>
     public HistorySample? Current => Samples is [.., var last] && AreClose(last.SecondsAgo, 0) ? last : null;
 
-    /// <summary>No sample is missing between these two ages.</summary>
+    /// <summary>Whether two sample ages are close enough that no sample is missing between them.</summary>
     public bool AreClose(double older, double newer) => older - newer <= 2 * PeriodSeconds;
 
-    /// <summary>A node that dies takes its history with it, so an open page keeps what it was told before.</summary>
-    /// <param name="before">What the page knew; null: nothing.</param>
-    /// <param name="elapsed">Since then.</param>
+    /// <summary>Prepends the older samples that the page already has, since a node loses its history when it dies.</summary>
+    /// <param name="before">The page's previous track; null if there is none.</param>
+    /// <param name="elapsed">The time since the previous track was fetched.</param>
     public NodeTrack After(NodeTrack? before, TimeSpan elapsed)
     {
         if (before is null)

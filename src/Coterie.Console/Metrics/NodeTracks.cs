@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.WebConsole.Metrics;
 
-/// <summary>Asks nodes for their histories.</summary>
+/// <summary>Fetches the nodes' metric histories.</summary>
 internal static class NodeTracks
 {
     public static Task<NodeTrack[]> AskAsync(AdminClient admin, ClusterMoment moment, CancellationToken cancellationToken) =>
@@ -29,7 +29,8 @@ internal static class NodeTracks
         }
         catch (AdminRefusedException refusal) when (refusal.IsOfAccess || refusal.Status == StatusCodes.Status404NotFound)
         {
-            // It has told its status, which takes the same rights. A path that a node does not know is for superusers, and is not passed on.
+            // The status request needs the same rights and succeeded, so the node does not know this path. It restricts unknown paths to
+            // superusers, and does not forward them.
             return silent with { Gap = $"{answer.Name} runs an earlier version, which keeps no history." };
         }
         catch (IOException)

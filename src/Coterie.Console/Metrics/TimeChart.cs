@@ -3,20 +3,20 @@ using Coterie.WebConsole.Cluster;
 
 namespace Coterie.WebConsole.Metrics;
 
-/// <summary>One topic for all nodes, ready to draw. Pure.</summary>
-/// <param name="Top">Where the axis ends.</param>
+/// <summary>One chart with a line per node, ready to draw.</summary>
+/// <param name="Top">The maximum of the value axis.</param>
 internal sealed record TimeChart(ChartTopic Topic, double Top, IReadOnlyList<TimeLine> Lines)
 {
     public const int Width = 900;
     public const int Height = 100;
 
-    /// <summary>As many as there are colours.</summary>
+    /// <summary>The maximum number of legend entries, which is the number of colours.</summary>
     public const int ListedMax = 8;
 
-    /// <summary>The lines whose figures stand under the chart: of many, those that went highest.</summary>
+    /// <summary>The lines listed under the chart. If there are too many, those with the highest peaks are chosen.</summary>
     public IEnumerable<TimeLine> Listed => Lines.OrderByDescending(static line => line.Peak).Take(ListedMax).OrderBy(static line => line.Number);
 
-    /// <summary>For those who do not see it.</summary>
+    /// <summary>The text alternative for screen readers.</summary>
     public string Description => Lines.MaxBy(static line => line.Peak) is { Peak: { } peak } highest
         ? peak > 0
             ? $"{Topic.Title} in the last 15 minutes. The peak was {Topic.Text(peak)}, on {highest.Name}, {ClusterText.Seconds(highest.PeakSecondsAgo)} ago."
@@ -42,7 +42,7 @@ internal sealed record TimeChart(ChartTopic Topic, double Top, IReadOnlyList<Tim
         };
     }
 
-    /// <summary>The points of a line, which breaks where a sample is missing or has no value.</summary>
+    /// <summary>Splits a line's points into segments wherever a sample is missing or has no value.</summary>
     private static List<List<string>> PiecesOf(ChartTopic topic, NodeTrack track, double top)
     {
         var pieces = new List<List<string>>();
@@ -68,15 +68,15 @@ internal sealed record TimeChart(ChartTopic Topic, double Top, IReadOnlyList<Tim
     }
 }
 
-/// <summary>One node in a chart. Null: not known.</summary>
+/// <summary>One node's line in a chart. Unknown values are null.</summary>
 internal sealed record TimeLine(string Name, int Number, double? Now, double? Peak, double? PeakSecondsAgo)
 {
-    /// <summary>For SVG; empty: it has no samples.</summary>
+    /// <summary>The SVG path; empty if there are no samples.</summary>
     public required string Path { get; init; }
 
-    /// <summary>For SVG: samples without a neighbour, which no line shows.</summary>
+    /// <summary>The SVG path for isolated samples, which the line cannot show.</summary>
     public required string Dots { get; init; }
 
-    /// <summary>A colour and a dash pattern: lines that lie on each other both show, and colour is not all that tells them apart.</summary>
+    /// <summary>CSS classes for colour and dashes. Dashes keep overlapping lines visible and distinguishable without colour.</summary>
     public string Class => $"trend-line {ClusterText.OwnerClass(Number)} dash-{Number % 3}";
 }

@@ -5,10 +5,10 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Coterie.WebConsole.Pages;
 
-/// <summary>The metrics of all nodes. The filter is in the address of the page, which restores it.</summary>
+/// <summary>The metrics page for all nodes. The filter is kept in the URL, so that a link restores it.</summary>
 public sealed partial class MetricsPage
 {
-    // What is in the field at first. After that the browser alone writes there: sent back from here, what was typed a moment ago would overwrite what has been typed since.
+    // The field's initial value. Later only the browser writes to it: echoing input from the server would overwrite newer typing.
     private string _first = "";
     private string _filter = "";
     private string? _problem;

@@ -6,14 +6,14 @@ using Microsoft.JSInterop;
 namespace Coterie.WebConsole.Pages;
 
 /// <summary>
-/// CQL and its answer. The statement that is paged through is the one that was run, whatever has been written since; a page that fails leaves the one
-/// before it on the screen, so that it can be asked for again.
+/// The CQL query page. Paging continues the statement that was run, even if the editor has changed since. If a result page fails, the
+/// previous one stays on screen so that the user can retry.
 /// </summary>
 public sealed partial class QueryPage
 {
     private readonly CancellationTokenSource _leaving = new();
 
-    /// <summary>What is in the editor at first. After that the browser alone writes there: sent back from here, what was typed a moment ago would overwrite what has been typed since.</summary>
+    /// <summary>The editor's initial text. Later only the browser writes to it: a server echo would overwrite newer typing.</summary>
     private const string FirstStatement = "SELECT * FROM system.local";
 
     private string _statement = FirstStatement;
@@ -29,7 +29,7 @@ public sealed partial class QueryPage
     private int _active = -1;
     private int _caret;
 
-    /// <summary>Goes up with every key that makes earlier suggestions out of date, those that are still being looked for too.</summary>
+    /// <summary>Incremented by every key that makes earlier suggestions stale, including those still being computed.</summary>
     private int _turn;
 
     public void Dispose()
@@ -73,12 +73,12 @@ public sealed partial class QueryPage
                 _page = page;
             }
 
-            // What has just been asked may have changed it.
+            // The statement may have changed the schema.
             _schema = outcome.Answer is { Columns: null, Vote: null } ? null : _schema;
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
         {
-            // The page has been left.
+            // The user has left the page.
         }
         finally
         {
@@ -127,14 +127,14 @@ public sealed partial class QueryPage
             return;
         }
 
-        // An arrow may have been pressed meanwhile: what it chose stays chosen while it is suggested.
+        // An arrow key may have been pressed meanwhile. Keep that selection if it is still among the suggestions.
         var chosen = _active < 0 ? null : _suggestions[_active];
         _caret = caret;
         _suggestions = Completion.At(_statement, _caret, schema, asked);
         _active = chosen is null ? -1 : _suggestions.ToList().IndexOf(chosen);
     }
 
-    /// <summary>Read once for all keys that wait for it; if no node says, the next key asks again.</summary>
+    /// <summary>Reads the schema once for all waiting keystrokes. If no node replies, the next keystroke retries.</summary>
     private async Task<SchemaNames> SchemaAsync()
     {
         var reading = _schema ??= SchemaNames.ReadAsync(Queries, _leaving.Token);

@@ -5,21 +5,21 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Coterie.WebConsole.Pages;
 
 /// <summary>
-/// The calculator. Verdicts follow a slider at once; what is predicted by trying follows when it rests for a moment, and so does the address of the page,
-/// which restores all of it.
+/// The quorum calculator page. Verdicts follow a slider immediately. Simulated predictions are debounced, as is the page's URL, which holds
+/// the whole state.
 /// </summary>
 public sealed partial class QuorumPage
 {
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(120);
 
-    // Where the page itself has gone, until the browser has said so. By then somebody may have moved on, and must not be taken back.
+    // URLs that the page navigated to itself, until the browser confirms them. A late confirmation must not undo newer input.
     private readonly List<string> _ownMoves = [];
 
     private QuorumState _state = new();
     private Prediction? _prediction;
     private CancellationTokenSource _resting = new();
 
-    /// <summary>All of a link; otherwise those that do not stand beside their field.</summary>
+    /// <summary>The problems for the summary: all of them if the state came from a link, otherwise those not shown at a field.</summary>
     private IReadOnlyList<string> Problems => _state.IsFromLink
         ? [.. _state.Problems.Select(static problem => problem.Key is { } key ? $"{key}: {problem.Text}" : problem.Text)]
         : [.. _state.Problems.Where(static problem => problem.Key is null).Select(static problem => problem.Text)];

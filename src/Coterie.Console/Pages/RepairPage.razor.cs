@@ -2,7 +2,7 @@ using Coterie.WebConsole.Repair;
 
 namespace Coterie.WebConsole.Pages;
 
-/// <summary>How replicas stand, which follows by itself while the page is open; where there is a lab, replicas made to differ; and the trees of any two.</summary>
+/// <summary>The repair page: live replica status, the divergence lab if any, and a comparison of two replicas' Merkle trees.</summary>
 public sealed partial class RepairPage
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
@@ -44,7 +44,7 @@ public sealed partial class RepairPage
         }
         catch (OperationCanceledException)
         {
-            // The page is left.
+            // The user has left the page.
         }
     }
 }

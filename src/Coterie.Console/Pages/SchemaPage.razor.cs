@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Coterie.WebConsole.Pages;
 
 /// <summary>
-/// The schema. Names are read once the page lives, what is in a table when it is opened, and all of it again when somebody asks for it; nothing runs between. Only so many
-/// keyspaces and tables are drawn at a time, whatever there are.
+/// The schema page. It reads the names when it becomes interactive, a table's details when it is expanded, and everything again on request;
+/// it never polls. It renders only a limited number of keyspaces and tables at a time.
 /// </summary>
 public sealed partial class SchemaPage
 {
@@ -19,7 +19,7 @@ public sealed partial class SchemaPage
     private readonly Dictionary<(string Keyspace, string Table), SchemaShown> _tables = [];
     private readonly Dictionary<string, int> _numbers = new(StringComparer.Ordinal);
     private SchemaIndex? _index;
-    // What is in the field at first. After that the browser alone writes there, as it types faster than this is asked.
+    // The field's initial value. Later only the browser writes to it, since typing outpaces the round trip to the server.
     private string _first = "";
     private string _filter = "";
     private string? _problem;
@@ -28,7 +28,9 @@ public sealed partial class SchemaPage
 
     private SchemaView? View => _index is { } index ? SchemaView.Of(index, _filter, _shown, TablesShown) : null;
 
-    private string Found => _index is null ? _problem is null ? "Reading…" : "" : View is { } view ? $"{(view.Found == 1 ? "1 table" : $"{N0(view.Found)} tables")}{(_filter.Trim().Length == 0 ? "" : " found")}" : "";
+    private string Found => _index is null
+        ? _problem is null ? "Reading…" : ""
+        : View is { } view ? $"{(view.Found == 1 ? "1 table" : $"{N0(view.Found)} tables")}{(_filter.Trim().Length == 0 ? "" : " found")}" : "";
 
     public void Dispose()
     {
@@ -82,7 +84,7 @@ public sealed partial class SchemaPage
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
         {
-            // The page has been left.
+            // The user has left the page.
         }
         finally
         {
@@ -94,7 +96,7 @@ public sealed partial class SchemaPage
     {
         var answer = await Schema.TableAsync(keyspace, table, _leaving.Token);
 
-        // It may have been closed meanwhile.
+        // The user may have collapsed the table meanwhile.
         if (_tables.ContainsKey((keyspace, table)))
         {
             _tables[(keyspace, table)] = new SchemaShown(answer.Found, answer.Found is null ? answer.Problem ?? "This table no longer exists." : null);
@@ -108,7 +110,7 @@ public sealed partial class SchemaPage
         _open.Clear();
     }
 
-    /// <summary>What somebody has opened or closed; else what has something that was looked for, if it is not much.</summary>
+    /// <summary>Whether a keyspace is expanded: as the user set it, or else if it has a small number of filter matches.</summary>
     private bool IsOpen(SchemaViewKeyspace keyspace) => _open.TryGetValue(keyspace.Keyspace.Name, out var open)
         ? open
         : _filter.Trim().Length > 0 && keyspace.Found is > 0 and <= SchemaLimits.ShownStep && !keyspace.Keyspace.IsSystem;
@@ -129,7 +131,7 @@ public sealed partial class SchemaPage
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
         {
-            // The page has been left.
+            // The user has left the page.
         }
     }
 
@@ -137,7 +139,7 @@ public sealed partial class SchemaPage
 
     private void ShowMore(string keyspace) => _tablesShown[keyspace] = TablesShown(keyspace) + SchemaLimits.ShownStep;
 
-    /// <summary>Of an element: a name may have characters in it that an id must not.</summary>
+    /// <summary>Returns a number for use in an element id, since a name may contain characters that ids do not allow.</summary>
     private int Number(string name)
     {
         if (!_numbers.TryGetValue(name, out var number))
@@ -148,6 +150,6 @@ public sealed partial class SchemaPage
         return number;
     }
 
-    /// <summary>A table that is open; neither: it is being read.</summary>
+    /// <summary>An expanded table. Both members are null while it is loading.</summary>
     private sealed record SchemaShown(SchemaTable? Found, string? Problem);
 }

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Coterie.WebConsole.Pages;
 
-/// <summary>A page that follows the nodes while it is open. All such pages, in all browsers, follow the same looks at them.</summary>
+/// <summary>The base of pages that show live node status. All of them, in all browsers, share the same polls.</summary>
 public abstract class WatchingPage : ComponentBase, IDisposable
 {
     private readonly CancellationTokenSource _leaving = new();
@@ -39,7 +39,7 @@ public abstract class WatchingPage : ComponentBase, IDisposable
         }
         catch (OperationCanceledException)
         {
-            // The page is left, or the console ends.
+            // The user has left the page, or the console is stopping.
         }
     }
 

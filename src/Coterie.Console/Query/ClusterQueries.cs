@@ -10,15 +10,15 @@ using Coterie.WebConsole.Access;
 namespace Coterie.WebConsole.Query;
 
 /// <summary>
-/// Asks the cluster as any client does. A node that cannot be reached is passed over; one that is lost while it works is not asked again by itself,
-/// since whether the statement was done is unknown, but the next request goes to another.
+/// Runs CQL as an ordinary client, and skips unreachable nodes. If a node is lost during a request, the statement is not retried, since it
+/// may have run; the next request goes to another node.
 /// </summary>
-/// <remarks>A connection for each request: there is no state between requests that a node's death could take along, and nothing is held while nobody asks.</remarks>
-/// <param name="first">Which node is asked first.</param>
-/// <param name="visitor">In whose name.</param>
+/// <remarks>Each request opens its own connection, so a node's death loses no state and an idle console holds nothing.</remarks>
+/// <param name="first">Selects the node to try first.</param>
+/// <param name="visitor">The user whose credentials are used.</param>
 internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode first, Visitor visitor, TimeProvider time)
 {
-    /// <summary>Why it cannot be asked; null if it can.</summary>
+    /// <summary>Returns why the request is invalid, or null if it is valid.</summary>
     public static string? ProblemWith(QueryRequest request) => request switch
     {
         { Statement: null or "" } => "there is no statement",
@@ -31,9 +31,9 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         _ => null,
     };
 
-    /// <summary>To one node, for more than one request.</summary>
-    /// <exception cref="IOException">Nobody answers there.</exception>
-    /// <exception cref="CqlErrorException">It does not let them in.</exception>
+    /// <summary>Opens a connection to one node, for callers that send several requests.</summary>
+    /// <exception cref="IOException">The node is unreachable.</exception>
+    /// <exception cref="CqlErrorException">The node rejected the login.</exception>
     public Task<CqlClientConnection> ConnectAsync(IPEndPoint node, CancellationToken cancellationToken) =>
         CqlClientConnection.ConnectAsync(cluster.Secured(new CqlServer(node) { Credentials = visitor.Credentials }), cancellationToken);
 
@@ -98,7 +98,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
     {
         var level = request.Consistency is { } name && ConsistencyLevelNames.TryParse(name, out var named) ? named : ConsistencyLevel.Quorum;
 
-        // Not by `? :`, which would make an empty state of none.
+        // No `? :` here: it would convert null to an empty paging state.
         ReadOnlyMemory<byte>? state = null;
         if (request.PagingState is { } text)
         {
@@ -120,8 +120,11 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         }
         catch (IOException e) when (e.InnerException is MalformedDataException)
         {
-            // It lives and has answered; another would answer the same.
-            return Failed("Unreadable", $"{cluster.NameOf(node)} answered, but this console cannot read the answer: {e.InnerException.Message}. The statement did run. If it was a SELECT, try other columns.");
+            // The node is alive and has replied; another node would send the same reply.
+            return Failed(
+                "Unreadable",
+                $"{cluster.NameOf(node)} answered, but this console cannot read the answer: {e.InnerException.Message}. "
+                + "The statement did run. If it was a SELECT, try other columns.");
         }
         catch (IOException e)
         {

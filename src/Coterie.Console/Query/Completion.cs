@@ -1,15 +1,15 @@
 namespace Coterie.WebConsole.Query;
 
-/// <param name="Text">What is written.</param>
+/// <param name="Text">The text to insert.</param>
 /// <param name="Kind">keyword, table or column.</param>
 internal sealed record Suggestion(string Text, string Kind);
 
-/// <summary>What may come where the caret stands: words that begin as the one that has been begun.</summary>
+/// <summary>Autocompletion for the CQL editor: suggests words that start with the prefix at the caret.</summary>
 internal static class Completion
 {
     public const int SuggestionsMax = 8;
 
-    /// <summary>Where the word begins that ends at the caret. A dot belongs to it: tables are written with their keyspace.</summary>
+    /// <summary>Returns the start of the word that ends at the caret. Dots count as part of it, for keyspace.table.</summary>
     public static int WordStart(string text, int caret)
     {
         var start = Math.Clamp(caret, 0, text.Length);
@@ -21,7 +21,7 @@ internal static class Completion
         return start;
     }
 
-    /// <param name="asked">Asked for by key: then also without a word begun.</param>
+    /// <param name="asked">True if the user pressed the completion key; suggestions then appear even without a prefix.</param>
     public static IReadOnlyList<Suggestion> At(string text, int caret, SchemaNames schema, bool asked)
     {
         caret = Math.Clamp(caret, 0, text.Length);
@@ -54,12 +54,12 @@ internal static class Completion
         };
 }
 
-/// <summary>Tables, with their keyspaces, and their columns.</summary>
+/// <summary>The column names of each table, keyed by keyspace.table.</summary>
 internal sealed record SchemaNames(IReadOnlyDictionary<string, IReadOnlyList<string>> Tables)
 {
     public static SchemaNames None { get; } = new(new Dictionary<string, IReadOnlyList<string>>());
 
-    /// <summary>From <c>system_schema.columns</c>. Of a cluster with more columns than are read, the rest is not suggested. Null if no node says.</summary>
+    /// <summary>Reads <c>system_schema.columns</c>; columns beyond the row limit are not suggested. Null if no node replies.</summary>
     public static async Task<SchemaNames?> ReadAsync(ClusterQueries queries, CancellationToken cancellationToken)
     {
         var tables = new SortedDictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal);

@@ -14,8 +14,8 @@ internal enum CqlTokenKind
 internal readonly record struct CqlToken(CqlTokenKind Kind, string Text);
 
 /// <summary>
-/// Takes a statement apart for the eye. Not the parser: it takes anything, loses nothing (the pieces, put together, are the text), and what has not
-/// been closed yet reaches to the end.
+/// Tokenizes CQL for syntax highlighting. Unlike the parser, it accepts any input, and its tokens concatenate to the original text. An
+/// unclosed string or comment extends to the end.
 /// </summary>
 internal static class CqlTokens
 {
@@ -43,7 +43,7 @@ internal static class CqlTokens
         var rest = text.AsSpan(at);
         return rest[0] switch
         {
-            // A doubled quote closes and opens again: the same colour, so it needs no rule.
+            // A doubled quote closes the string and opens another of the same colour, so it needs no special case.
             '\'' => (CqlTokenKind.Text, After(text, at, "'")),
             '"' => (CqlTokenKind.Plain, After(text, at, "\"")),
             '$' when rest.StartsWith("$$") => (CqlTokenKind.Text, After(text, at, "$$")),

@@ -1,6 +1,6 @@
 namespace Coterie.WebConsole.Query;
 
-/// <summary>Which node queries go to first: one for the whole console, so that who finds a node dead finds it for all.</summary>
+/// <summary>Selects the node that queries try first. The whole console shares it, so all users skip a node found dead.</summary>
 internal sealed class FirstNode
 {
     private int _passedOver;

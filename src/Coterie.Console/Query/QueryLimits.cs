@@ -1,6 +1,6 @@
 namespace Coterie.WebConsole.Query;
 
-/// <summary>What one request may be. A statement must also fit, escaped, into one message of a page's connection.</summary>
+/// <summary>Limits of one query. An escaped statement must also fit into one message of the page's Blazor connection.</summary>
 internal static class QueryLimits
 {
     public const int StatementLengthMax = 16_384;

@@ -2,20 +2,20 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.WebConsole.Query;
 
-/// <summary>What is asked of <c>/api/query</c>.</summary>
-/// <param name="Consistency">A CQL level; QUORUM if not said.</param>
-/// <param name="PageSize">Rows of a page, at most; 100 if not said.</param>
-/// <param name="PagingState">What the page before brought, for the page after it.</param>
+/// <summary>The request body of <c>/api/query</c>.</summary>
+/// <param name="Consistency">A CQL consistency level; QUORUM by default.</param>
+/// <param name="PageSize">The maximum number of rows per page; 100 by default.</param>
+/// <param name="PagingState">The paging state returned with the previous page.</param>
 public sealed record QueryRequest(string Statement, string? Consistency = null, int? PageSize = null, string? PagingState = null);
 
 /// <summary>A column of the answer and its CQL type.</summary>
 public sealed record QueryColumn(string Name, string Type, bool IsNumeric);
 
-/// <param name="Node">Who coordinated it.</param>
-/// <param name="Columns">Null if the answer is not rows.</param>
+/// <param name="Node">The coordinator's address.</param>
+/// <param name="Columns">Null if the result is not a row set.</param>
 /// <param name="Rows">Each value as a CQL literal.</param>
-/// <param name="PagingState">Asks for the next page; null at the end.</param>
-/// <param name="Vote">Null if no replicas voted, as for the schema's own tables.</param>
+/// <param name="PagingState">The state with which to request the next page; null on the last page.</param>
+/// <param name="Vote">The replica report; null if no replicas took part, as for the schema tables.</param>
 public sealed record QueryAnswer(
     string Node,
     double Milliseconds,
@@ -25,22 +25,22 @@ public sealed record QueryAnswer(
     IReadOnlyList<string> Warnings,
     QueryVote? Vote);
 
-/// <summary>What the replicas answered.</summary>
-/// <param name="Required">How many answers the level waited for, of each part.</param>
-/// <param name="Parts">Requests to a set of replicas that it sums up: partitions of a batch or of IN, ranges of a scan.</param>
+/// <summary>The replica report: which replicas replied to a request, when, and how current they were.</summary>
+/// <param name="Required">The number of replies that the consistency level required for each part.</param>
+/// <param name="Parts">The number of sub-requests that the report sums up: partitions of a batch or of IN, or ranges of a scan.</param>
 public sealed record QueryVote(int Required, IReadOnlyList<ReplicaVote> Replicas, int Parts = 1);
 
-/// <param name="AnsweredAfterUs">Microseconds; null if it had not answered when the client was.</param>
-/// <param name="Newest">The newest write that it knew, in microseconds since 1970.</param>
-/// <param name="Leads">Only of leader-based keyspaces.</param>
-/// <param name="Behind">Only of leader-based keyspaces: committed entries that it may lack.</param>
+/// <param name="AnsweredAfterUs">The replica's latency in microseconds; null if the client was answered first.</param>
+/// <param name="Newest">The timestamp of the replica's newest write, in microseconds since 1970.</param>
+/// <param name="Leads">Whether the replica is the Raft leader; only set for leader-based keyspaces.</param>
+/// <param name="Behind">The number of committed entries that the replica may be missing; only set for leader-based keyspaces.</param>
 public sealed record ReplicaVote(
     string Node, string? Address, bool Asked, string Role, long? AnsweredAfterUs, long? Newest, bool Stale, bool Repaired, bool? Leads = null, long? Behind = null);
 
-/// <summary>Why there is no answer.</summary>
-/// <param name="Code">The protocol's name of the error, or Refused (not sent), NodeLost, or Unreadable (answered, but not in a way that is known here).</param>
-/// <param name="Line">Of a syntax error: where, counted from 1.</param>
-/// <param name="Column">Counted from 0, as the server counts.</param>
+/// <summary>The reason why a query failed.</summary>
+/// <param name="Code">The protocol's error name, or Refused (not sent), NodeLost or Unreadable (undecodable reply).</param>
+/// <param name="Line">The line of a syntax error, counted from 1.</param>
+/// <param name="Column">The column of a syntax error, counted from 0 as the server does.</param>
 public sealed record QueryProblem(string Code, string Message, int? Line = null, int? Column = null);
 
 /// <summary>Either an answer or a problem.</summary>
@@ -52,7 +52,7 @@ internal sealed record QueryOutcome(QueryAnswer? Answer, QueryProblem? Problem);
 [JsonSerializable(typeof(QueryProblem))]
 internal sealed partial class QueryJson : JsonSerializerContext;
 
-/// <summary>The vote as nodes write it.</summary>
+/// <summary>Reads the replica report in the nodes' snake_case JSON.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(QueryVote))]
 internal sealed partial class NodeVoteJson : JsonSerializerContext;

@@ -3,12 +3,12 @@ namespace Coterie.WebConsole.Quorum;
 /// <summary>A point of a curve in the units of its axes.</summary>
 public readonly record struct ChartPoint(double X, double Y);
 
-/// <summary>Numbers that people like to see at an axis.</summary>
+/// <summary>Chooses round numbers for chart axes.</summary>
 internal static class ChartScale
 {
     private static readonly double[] Steps = [1, 1.5, 2, 3, 4, 5, 6, 8, 10];
 
-    /// <summary>A round number that is not less, and not much more.</summary>
+    /// <summary>Rounds a value up to a nearby round number.</summary>
     public static double NiceEnd(double least)
     {
         if (least <= 0)
@@ -21,5 +21,5 @@ internal static class ChartScale
     }
 }
 
-/// <param name="Kind">Its colour: w of writes, r of reads, g of what both make together.</param>
+/// <param name="Kind">Selects the colour: w for writes, r for reads, g for their combination.</param>
 public sealed record ChartCurve(string Name, string Kind, IReadOnlyList<ChartPoint> Points);

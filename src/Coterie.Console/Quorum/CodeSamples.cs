@@ -4,7 +4,10 @@ using Coterie.Quorum;
 
 namespace Coterie.WebConsole.Quorum;
 
-/// <summary>The setting in CQL and for drivers: a keyspace with these copies, a write and a read that need so many. A number that CQL has no name for goes into the payload <c>coterie.required</c>.</summary>
+/// <summary>
+/// Generates CQL and driver code for a quorum setting: a keyspace, a write and a read. A replica count that has no CQL consistency level
+/// goes into the custom payload <c>coterie.required</c>.
+/// </summary>
 internal static class CodeSamples
 {
     private const string Insert = "INSERT INTO app.cart (id, v) VALUES (?, ?)";

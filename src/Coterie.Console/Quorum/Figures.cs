@@ -3,22 +3,22 @@ using Coterie.Quorum.Reports;
 
 namespace Coterie.WebConsole.Quorum;
 
-/// <summary>Numbers as the page writes them.</summary>
+/// <summary>Formats numbers for the quorum page.</summary>
 internal static class Figures
 {
-    /// <summary>Of nines, on the axes of their chart.</summary>
+    /// <summary>Formats an availability in nines, for the chart's axes.</summary>
     public static string Nines(double value) => double.IsInfinity(value) ? "all" : value.ToString("0.#", CultureInfo.InvariantCulture);
 
-    /// <summary>Three digits, or all before the point.</summary>
+    /// <summary>Formats about three significant digits, but keeps all digits before the decimal point.</summary>
     public static string Plain(double value) => value.ToString(value < 10 ? "0.##" : value < 100 ? "0.#" : "0", CultureInfo.InvariantCulture);
 
-    /// <summary>Two digits behind the point, and more only where these would make 100 % of less.</summary>
+    /// <summary>Formats a percentage with two decimals, or more if rounding would wrongly show 100 %.</summary>
     public static string Share(double value) =>
         value is > .9999 and < 1 ? Percentages.Of(value) : value.ToString("0.## %", CultureInfo.InvariantCulture);
 
-    /// <summary>Thousands apart.</summary>
+    /// <summary>Formats a count with thousands separators.</summary>
     public static string Count(int value) => value.ToString("N0", CultureInfo.InvariantCulture);
 
-    /// <summary>Where an axis of shares begins whose least is this. Near 1 what matters is the rest: it begins at a half, nine tenths or more.</summary>
+    /// <summary>Returns the start of a percentage axis for the smallest value. It zooms in on values near 1.</summary>
     public static double SeenFrom(double least) => least switch { < .5 => 0, < .9 => .5, < .98 => .9, _ => .96 };
 }

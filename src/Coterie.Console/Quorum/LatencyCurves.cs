@@ -2,8 +2,8 @@ using Coterie.Quorum.Staleness;
 
 namespace Coterie.WebConsole.Quorum;
 
-/// <summary>How many reads and writes are answered within which time.</summary>
-/// <param name="End">Of the time shown, in milliseconds: all but one in a hundred of the slower kind are answered by then.</param>
+/// <summary>The cumulative latency distributions of reads and writes.</summary>
+/// <param name="End">The end of the time axis in milliseconds. It covers the p99 of the slower curve.</param>
 public sealed record LatencyCurves(IReadOnlyList<ChartPoint> Reads, IReadOnlyList<ChartPoint> Writes, double End)
 {
     private const int Points = 100;

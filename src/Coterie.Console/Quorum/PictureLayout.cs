@@ -3,14 +3,14 @@ using Coterie.Quorum;
 namespace Coterie.WebConsole.Quorum;
 
 /// <summary>
-/// Where things are in the picture of the replicas: a row for each data centre, a dot for each replica, and behind the dots a band for each run of neighbours
-/// in the write set, reaching up, and in the read set, reaching down. Where both are, they overlap as the sets do.
+/// The geometry of the replica diagram: one row per data centre and one dot per replica. Behind each run of adjacent dots is a band, which
+/// extends up for the write set and down for the read set. The bands overlap where the sets do.
 /// </summary>
 internal sealed class PictureLayout
 {
     public const int Radius = 19;
 
-    /// <summary>From so many on in a row they stand closer.</summary>
+    /// <summary>Rows with at least this many replicas use tighter spacing.</summary>
     private const int Many = 7;
     private const int RowHeight = 132;
     private const int Left = 12;
@@ -35,10 +35,10 @@ internal sealed class PictureLayout
 
     public int Height { get; }
 
-    /// <summary>On a telephone it is scrolled rather than drawn too small to press.</summary>
+    /// <summary>Whether a phone scrolls the diagram rather than shrinking it until it is too small to tap.</summary>
     public bool IsWide { get; }
 
-    /// <summary>On the page: few replicas are drawn larger.</summary>
+    /// <summary>The displayed width. Diagrams with few replicas are scaled up more.</summary>
     public int ShownWidth => Width <= WidthLeast ? Width * 3 / 2 : Width * 6 / 5;
 
     public (int X, int Y) Center(int node)
@@ -50,10 +50,10 @@ internal sealed class PictureLayout
         return (start + (_step / 2) + (place * _step), (datacenter * RowHeight) + (RowHeight / 2));
     }
 
-    /// <summary>Where the name of a data centre stands.</summary>
+    /// <summary>The position of a data centre's label.</summary>
     public static (int X, int Y) Name(int datacenter) => (Left, (datacenter * RowHeight) + 16);
 
-    /// <param name="upwards">Of the write set.</param>
+    /// <param name="upwards">True for the write set.</param>
     public IEnumerable<PictureBand> Bands(NodeSet set, bool upwards)
     {
         foreach (var members in Enumerable.Range(0, _layout.Datacenters.Count).Select(_layout.In))
@@ -80,5 +80,5 @@ internal sealed class PictureLayout
     }
 }
 
-/// <param name="LabelY">Of the line that its name stands on.</param>
+/// <param name="LabelY">The baseline of the band's label.</param>
 internal readonly record struct PictureBand(int X, int Y, int Width, int Height, int LabelY);

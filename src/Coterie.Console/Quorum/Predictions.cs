@@ -6,15 +6,15 @@ using Coterie.Quorum.Staleness;
 namespace Coterie.WebConsole.Quorum;
 
 /// <summary>
-/// Predicted latency and staleness, kept for a while: the same question under the same seed has the same answer, and a page asks when it is first
-/// drawn, again when it comes alive, and again for every step back.
+/// Caches latency and staleness predictions, which are deterministic for a question and seed. A page requests one when it is prerendered,
+/// again when it becomes interactive, and on every back navigation.
 /// </summary>
 internal sealed class Predictions
 {
     private const int KeptMax = 64;
     private const ulong Seed = 1;
 
-    /// <summary>Larger clusters get fewer trials, so that each answer takes about as long.</summary>
+    /// <summary>Larger clusters get fewer trials, so that every prediction takes about equally long.</summary>
     private const int TrialsTimesReplicasMax = 900_000;
 
     private readonly TrackedLock _lock = new();
@@ -23,7 +23,7 @@ internal sealed class Predictions
 
     public Prediction Of(QuorumQuestion question)
     {
-        // The dead change nothing in the model, nor does how often nodes are up. Delays that were measured twice differ, by their description, and have one name.
+        // Dead nodes and node availability do not affect the model. All measured delays share one name, so add their description.
         var key = (question.ToWords() with { Dead = "", NodeAvailability = "" }) + question.Delays.Description;
         using (_lock.Enter())
         {
@@ -57,6 +57,6 @@ internal sealed class Predictions
     }
 }
 
-/// <param name="Promise">Of the question that it answers.</param>
-/// <param name="Latency">For drawing; programs get percentiles.</param>
+/// <param name="Promise">The consistency guarantee of the setting that was simulated.</param>
+/// <param name="Latency">The curves for the chart; the API returns percentiles instead.</param>
 public sealed record Prediction(QuorumPromise Promise, DelayReport Report, LatencyCurves Latency);

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace Coterie.WebConsole.Quorum;
 
-/// <summary>A question to the calculator as the query of an address: of the API, and of a link to the page.</summary>
+/// <summary>Converts a calculator question to and from a query string, for the API and for links to the page.</summary>
 internal static class QuorumQuery
 {
     private static readonly QuorumWords Usual = new();
@@ -18,30 +18,32 @@ internal static class QuorumQuery
         new("from", "The data centre that coordinates reads; the first if not given", "dc2", static words => words.ReadFrom ?? "", static (words, text) => words with { ReadFrom = text }),
         new("at", "The data centre that coordinates writes; the first if not given", "dc1", static words => words.WriteFrom ?? "", static (words, text) => words with { WriteFrom = text }),
         new("up", "The probability that each node is up", "0.99", static words => words.NodeAvailability, static (words, text) => words with { NodeAvailability = text }),
-        new("model", "How long messages take: lnkd-ssd, lnkd-disk, ymmr, cluster (as last measured), or your own", "w=exp(5);ars=exp(1)", static words => words.Model, static (words, text) => words with { Model = text }),
-        new("remote", "How many milliseconds longer a message between data centres takes", "40", static words => words.RemoteMilliseconds, static (words, text) => words with { RemoteMilliseconds = text }),
+        new("model", "How long messages take: lnkd-ssd, lnkd-disk, ymmr, cluster (as last measured), or your own", "w=exp(5);ars=exp(1)",
+            static words => words.Model, static (words, text) => words with { Model = text }),
+        new("remote", "How many milliseconds longer a message between data centres takes", "40",
+            static words => words.RemoteMilliseconds, static (words, text) => words with { RemoteMilliseconds = text }),
         new("dead", "Replicas that are dead, numbered from 1 across all data centres", "1,4", static words => words.Dead, static (words, text) => words with { Dead = text }),
     ];
 
     public static ImmutableSortedSet<string> Keys { get; } = [.. Parameters.Select(static parameter => parameter.Key)];
 
-    /// <param name="read">The values of a key, each of which stands once (<see cref="Repeated"/>) or not at all.</param>
+    /// <param name="read">Returns a key's values. Each key must occur at most once (see <see cref="Repeated"/>).</param>
     public static QuorumWords Words(Func<string, StringValues> read) =>
         Parameters.Aggregate(Usual, (words, parameter) => read(parameter.Key).ToString() is { Length: > 0 } text ? parameter.Set(words, text) : words);
 
-    /// <summary>What is said of each key that nobody knows.</summary>
-    /// <param name="also">Keys that are somebody else's.</param>
+    /// <summary>Returns an error message for each unknown key.</summary>
+    /// <param name="also">Additional keys to allow, which the caller handles.</param>
     public static IEnumerable<string> Unknown(IEnumerable<string> keys, params string[] also) =>
         keys.Where(key => !Keys.Contains(key) && !also.Contains(key))
             .Select(key => $"there is no parameter '{Quoted.Of(key)}'; the parameters are {string.Join(", ", Keys.Concat(also))}");
 
-    /// <summary>Why a query cannot be read that says something twice: which of the two is meant, nobody knows.</summary>
+    /// <summary>Returns an error message for each repeated key, since it is ambiguous.</summary>
     public static IEnumerable<string> Repeated(Func<string, StringValues> read) =>
         Parameters.Where(parameter => read(parameter.Key).Count > 1).Select(static parameter => SaidTwice(parameter.Key));
 
     public static string SaidTwice(string key) => $"{key} appears more than once; for several data centres write n=3,3";
 
-    /// <summary>Only what is not as usual, so that a link is as short as what it says.</summary>
+    /// <summary>Returns the query string for a question. It omits default values to keep links short.</summary>
     public static string Link(QuorumQuestion question)
     {
         var words = question.ToWords();
@@ -53,7 +55,7 @@ internal static class QuorumQuery
         return string.Join('&', parts) is { Length: > 0 } query ? $"?{query}" : "";
     }
 
-    // Commas and colons may stand in a query as they are, and are read more easily so.
+    // Commas and colons are legal in a query string, and easier to read unescaped.
     private static string Escape(string text) => Uri.EscapeDataString(text).Replace("%2C", ",", StringComparison.Ordinal).Replace("%3A", ":", StringComparison.Ordinal);
 }
 

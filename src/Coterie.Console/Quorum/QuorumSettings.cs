@@ -5,10 +5,10 @@ using Coterie.Quorum;
 
 namespace Coterie.WebConsole.Quorum;
 
-/// <summary>What the page offers to choose from.</summary>
+/// <summary>The choices that the quorum page offers.</summary>
 internal static class QuorumSettings
 {
-    /// <summary>Of each node, from a machine that is looked after by nobody to one of five nines: the steps of the slider.</summary>
+    /// <summary>The steps of the slider for a node's availability, from one nine to five.</summary>
     public static ImmutableArray<double> NodeAvailabilities { get; } = [.9, .95, .98, .99, .995, .998, .999, .9995, .9999, .99999];
 
     public static ImmutableArray<QuorumPreset> Presets { get; } =
@@ -21,7 +21,7 @@ internal static class QuorumSettings
         new("Two, never apart", "3,3", "LOCAL_QUORUM", "EACH_QUORUM"),
     ];
 
-    /// <summary>The levels that this many replicas can meet, as CQL writes them.</summary>
+    /// <summary>The CQL names of the consistency levels that this replica layout can satisfy.</summary>
     public static IEnumerable<string> Levels(ReplicaLayout layout, bool writes)
     {
         foreach (var level in new[]
@@ -38,13 +38,13 @@ internal static class QuorumSettings
         }
     }
 
-    /// <summary>The step of the slider that is nearest.</summary>
+    /// <summary>Returns the slider step nearest to an availability.</summary>
     public static int NearestStep(double nodeUp) =>
         Enumerable.Range(0, NodeAvailabilities.Length).MinBy(step => Math.Abs(Math.Log10(1 - NodeAvailabilities[step]) - Math.Log10(1 - nodeUp)));
 
     public static string Milliseconds(double value) => $"{Figures.Plain(value)} ms";
 
-    /// <summary>From seconds to hours, in whichever unit is short.</summary>
+    /// <summary>Formats a downtime in the most compact unit, from milliseconds to hours.</summary>
     public static string Downtime(double minutes) => minutes switch
     {
         0 => "none",

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Primitives;
 namespace Coterie.WebConsole.Quorum;
 
 /// <summary>
-/// What somebody has set on the page. Always a question that makes sense: what does not leaves it as it was and is told in <see cref="Problems"/>. Each setting
-/// takes the others along as far as it must: with fewer replicas, R and W come down, and the dead that are gone are forgotten.
+/// The user's settings on the quorum page. The question is always valid: invalid input leaves it unchanged and appears in
+/// <see cref="Problems"/>. Dependent settings adjust: with fewer replicas, R and W shrink and removed replicas no longer count as dead.
 /// </summary>
 public sealed class QuorumState
 {
@@ -18,13 +18,13 @@ public sealed class QuorumState
 
     public QuorumQuestion Question { get; private set; }
 
-    /// <summary>Why what was asked for last was not done, or not all of it.</summary>
+    /// <summary>Why the last change was rejected, in whole or in part.</summary>
     public IReadOnlyList<QuorumProblem> Problems { get; private set; } = [];
 
-    /// <summary>A link asked for it, of which all the rest is kept.</summary>
+    /// <summary>Whether the last change came from a link, whose valid parameters were still applied.</summary>
     public bool IsFromLink { get; private set; }
 
-    /// <summary>The delays of this cluster, which can be chosen as a model; null: not measured.</summary>
+    /// <summary>This cluster's measured delays, selectable as a model; null if not measured.</summary>
     public DelayModel? Measured { get; set; }
 
     public QuorumVerdict Verdict => new(Question);
@@ -33,9 +33,9 @@ public sealed class QuorumState
 
     private QuorumWords Words => Question.ToWords();
 
-    /// <summary>All of a link that makes sense, one parameter after the other; in place of the rest, what is usual.</summary>
-    /// <param name="read">The values of a key of a link.</param>
-    /// <param name="keys">All keys of the link, for what is said of those that nobody knows.</param>
+    /// <summary>Applies a link's valid parameters one by one, and uses the defaults for the rest.</summary>
+    /// <param name="read">Returns the values of a query key.</param>
+    /// <param name="keys">All keys of the link, so that unknown ones can be reported.</param>
     public static QuorumState FromLink(Func<string, StringValues> read, DelayModel? measured = null, IEnumerable<string>? keys = null)
     {
         var state = new QuorumState { Measured = measured };
@@ -50,7 +50,7 @@ public sealed class QuorumState
             }
             else if (values.ToString() is { Length: > 0 } text)
             {
-                // The words so far make sense, so what is wrong now is wrong with this one.
+                // The parameters so far are valid, so any new problem is caused by this one.
                 var next = parameter.Set(words, text);
                 state.Change(next, parameter.Key);
                 words = state.Problems.Count == 0 ? next : words;
@@ -63,7 +63,7 @@ public sealed class QuorumState
         return state;
     }
 
-    /// <summary>What is wrong with what was asked for last of one parameter; null: nothing.</summary>
+    /// <summary>The error from the last change of a parameter; null if there is none.</summary>
     public string? ProblemOf(string key) => Problems.FirstOrDefault(problem => problem.Key == key)?.Text;
 
     public void SetReplicas(int datacenter, int replicas) =>
@@ -104,7 +104,7 @@ public sealed class QuorumState
         Refuse([], null);
     }
 
-    /// <summary>A whole setting at once: replicas, R, W.</summary>
+    /// <summary>Sets the replicas, R and W together.</summary>
     public void Set(string replicas, string read, string write) => Change(new QuorumWords
     {
         Replicas = replicas,
@@ -136,12 +136,12 @@ public sealed class QuorumState
         });
     }
 
-    /// <summary>The same need, or the nearest that so many replicas can meet.</summary>
+    /// <summary>Keeps R or W if the new layout can satisfy it; otherwise lowers it to the number of replicas.</summary>
     private static string Fit(QuorumSide side, char letter, ReplicaLayout layout) =>
         QuorumSide.TryParse(side.Text, letter, layout, 0, out _, out _) ? side.Text
         : layout.Replicas.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The dead by their place in their data centre, which other data centres do not change.</summary>
+    /// <summary>Maps the dead replicas to the new layout by their position within their data centre.</summary>
     private IEnumerable<int> DeadIn(ReplicaLayout layout)
     {
         foreach (var node in Question.Dead.Nodes())
@@ -155,7 +155,7 @@ public sealed class QuorumState
         }
     }
 
-    /// <param name="key">The parameter that is changed; null: it is not one alone.</param>
+    /// <param name="key">The changed parameter; null if the change is not tied to a single one.</param>
     private void Change(QuorumWords words, string? key = null)
     {
         if (QuorumQuestion.TryParse(words, Measured, out var question, out var problems))
@@ -173,5 +173,5 @@ public sealed class QuorumState
     }
 }
 
-/// <param name="Key">The parameter that it is of; null: of none alone.</param>
+/// <param name="Key">The parameter at fault; null if the problem is not tied to a single one.</param>
 public sealed record QuorumProblem(string? Key, string Text);

@@ -2,12 +2,12 @@ using System.Text;
 
 namespace Coterie.WebConsole.Quorum;
 
-/// <summary>The player of recorded runs as one file that needs no cluster and no network. <c>docs/why-quorums.html</c> is a copy of it.</summary>
+/// <summary>Builds the player of recorded runs as one offline HTML file. <c>docs/why-quorums.html</c> is a copy of it.</summary>
 internal static class StoryFile
 {
     public const string Name = "why-quorums.html";
 
-    /// <param name="read">Gives an asset by its name.</param>
+    /// <param name="read">Returns an asset's content by name.</param>
     public static byte[] Compose(Func<string, byte[]> read)
     {
         string Text(string name) => Encoding.UTF8.GetString(read(name));

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>A part of a page that does one thing at a time, says why one was not done, and gives up what is under way when it is left.</summary>
+/// <summary>A component that runs one action at a time, shows its error, and cancels it when the user leaves.</summary>
 public abstract class BusyPart : ComponentBase, IDisposable
 {
     private readonly CancellationTokenSource _leaving = new();
@@ -41,14 +41,14 @@ public abstract class BusyPart : ComponentBase, IDisposable
         }
         catch (OperationCanceledException) when (Leaving.IsCancellationRequested)
         {
-            // The page is left.
+            // The user has left the page.
         }
         finally
         {
             Busy = false;
         }
 
-        // Whoever asked for it may be another part, which is drawn anew instead of this one.
+        // The caller may be another component, and Blazor would re-render only that one.
         StateHasChanged();
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>The row that was made to differ last, as it was and as it is, and who has caught it. It is looked at whenever the overview comes anew.</summary>
+/// <summary>Shows the last diverged row before and after, and which mechanism repaired it. Refreshes with the overview.</summary>
 public sealed partial class DivergenceLab
 {
     private RepairLabState _state = new(null, false);
@@ -19,7 +19,7 @@ public sealed partial class DivergenceLab
     [Parameter, EditorRequired]
     public required RepairOverview Overview { get; set; }
 
-    /// <summary>Somebody wants to see the trees of the two replicas.</summary>
+    /// <summary>Raised when the user asks to compare the two replicas' Merkle trees.</summary>
     [Parameter]
     public EventCallback<ComparedReplicas> Compare { get; set; }
 
@@ -33,7 +33,7 @@ public sealed partial class DivergenceLab
             _ => "Only the trees can find it. Repair gives a new row up to ten seconds to arrive before sending it.",
         };
 
-    /// <summary>Whoever asked for it: a table was compared, and replicas were sent what they lacked.</summary>
+    /// <summary>Handles a completed repair of a table, whichever component started it.</summary>
     public async Task RepairedAsync(RepairOutcome outcome)
     {
         _caughtBy ??= outcome.RowsSent > 0 ? "The trees were compared and the row was sent: the third net caught it." : null;

@@ -2,15 +2,15 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>What the page and the API ask of the lab of repairs. What changes something answers with the reason why it was not done; null: it was.</summary>
+/// <summary>The repair lab as the page and the API use it. Each command returns why it failed, or null on success.</summary>
 internal interface IRepairLab
 {
     RepairLabState Look();
 
-    /// <summary>Makes a row differ on one replica, so that this net can catch it.</summary>
+    /// <summary>Makes a row differ on one replica, in a way that the given repair mechanism can detect.</summary>
     Task<string?> DivergeAsync(RepairNet net);
 
-    /// <summary>Starts the node that was killed for it.</summary>
+    /// <summary>Restarts the node that was killed to create the difference.</summary>
     Task<string?> StartAsync();
 
     /// <summary>Reads the row at ALL.</summary>

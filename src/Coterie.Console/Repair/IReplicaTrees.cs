@@ -2,19 +2,19 @@ using Coterie.Host.Admin.Trees;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>What the page and the API ask about replicas. Nodes are named by their ids.</summary>
+/// <summary>Compares and repairs replicas for the page and the API. Nodes are identified by their ids.</summary>
 internal interface IReplicaTrees
 {
     Task<RepairOverview> OverviewAsync();
 
     Task<RepairReply<TreesReport>> PairsAsync(TableName table, CancellationToken cancellationToken);
 
-    /// <param name="lower">Null, like upper: all of the table.</param>
+    /// <param name="lower">The start of the key range. If it and the upper bound are null, the whole table is compared.</param>
     Task<RepairReply<TreeReport>> CompareAsync(TableName table, string left, string right, string? lower, string? upper, CancellationToken cancellationToken);
 
-    /// <param name="which">key: as a tree names rows; or partition: the partition key.</param>
+    /// <param name="which">"key" for a row key from a Merkle tree report, or "partition" for a partition key.</param>
     Task<RepairReply<RowReport>> RowAsync(TableName table, string left, string right, string which, string hex, CancellationToken cancellationToken);
 
-    /// <summary>Compares all of the table's replicas now, and sends each what it lacks.</summary>
+    /// <summary>Compares all of the table's replicas immediately, and sends each the rows that it is missing.</summary>
     Task<RepairReply<RepairOutcome>> RepairAsync(TableName table, CancellationToken cancellationToken);
 }

@@ -15,7 +15,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
 {
     public static TableName Table { get; } = new("coterie_lab_repair", "notes");
 
-    /// <summary>Enough rows for a tree with several leaves of about 256 rows each.</summary>
+    /// <summary>Enough rows for a Merkle tree with several leaves of about 256 rows each.</summary>
     private const int Rows = 2_000;
     private const int RowsPerBatch = 100;
 
@@ -129,7 +129,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         await UntilCutAsync(cancellationToken);
     }
 
-    /// <summary>Waits until the nodes have split the new table's tree into leaves. After a timeout it continues with one leaf.</summary>
+    /// <summary>Waits until the new table's Merkle tree is split into leaves. After a timeout it continues with one leaf.</summary>
     private async Task UntilCutAsync(CancellationToken cancellationToken)
     {
         var overview = await trees.OverviewAsync();

@@ -4,38 +4,38 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>How well replicas agree, as their nodes know it.</summary>
-/// <param name="Tables">The first of them, by name.</param>
-/// <param name="TablesTotal">How many there are.</param>
-/// <param name="Hints">Who keeps what for whom; none: nothing waits.</param>
+/// <summary>The repair status of the cluster, as its nodes report it.</summary>
+/// <param name="Tables">The first tables in name order, up to a limit.</param>
+/// <param name="TablesTotal">The number of tables, including unlisted ones.</param>
+/// <param name="Hints">The pending hints, by storing node and target node.</param>
 public sealed record RepairOverview(IReadOnlyList<RepairNode> Nodes, IReadOnlyList<RepairTable> Tables, int TablesTotal, IReadOnlyList<RepairHints> Hints)
 {
     public static RepairOverview Nothing { get; } = new([], [], 0, []);
 
-    /// <summary>Empty: there is no node of that name.</summary>
+    /// <summary>Returns a node's id, or an empty string if no node has that name.</summary>
     public string IdOf(string name) => Nodes.FirstOrDefault(node => node.Name == name)?.Id ?? "";
 
     public string NameOf(string id) => Nodes.FirstOrDefault(node => node.Id == id)?.Name ?? id;
 }
 
-/// <param name="Answers">It was asked, and answered; otherwise what is said of it others say.</param>
-/// <param name="Up">Some node sees it alive.</param>
+/// <param name="Answers">Whether the node replied. If not, its details come from other nodes.</param>
+/// <param name="Up">Whether any node sees it as up.</param>
 public sealed record RepairNode(string Id, string Name, bool Answers, bool Up);
 
-/// <param name="Pairs">Pairs of replicas that are compared, as far as the nodes that drive them answer; 0: it has no trees, or those nodes are silent.</param>
-/// <param name="SecondsSinceEqual">How long ago all of them were last known to be equal; null: not known of some pair.</param>
-/// <param name="Failure">Why a comparison failed the last time; null: none did.</param>
+/// <param name="Pairs">The number of replica pairs that reachable nodes compare; 0 also if it has no Merkle trees.</param>
+/// <param name="SecondsSinceEqual">The time since all pairs were last known to be equal; null if that is unknown for any pair.</param>
+/// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
 public sealed record RepairTable(string Keyspace, string Name, int Pairs, double? SecondsSinceEqual, string? Failure);
 
-/// <param name="At">Who keeps them.</param>
-/// <param name="For">Who has missed them.</param>
+/// <param name="At">The node that stores the hints.</param>
+/// <param name="For">The node that missed the writes.</param>
 public sealed record RepairHints(string At, string For, long Count, long Bytes, double OldestSeconds);
 
-/// <summary>What a repair of a table did.</summary>
-/// <param name="Problems">Of nodes that did not take part, and pairs that could not be compared.</param>
+/// <summary>The result of repairing a table.</summary>
+/// <param name="Problems">Messages about nodes that did not take part, and pairs that could not be compared.</param>
 public sealed record RepairOutcome(long RangesCompared, long RowsRead, long RowsDifferent, long RowsSent, double Seconds, IReadOnlyList<string> Problems);
 
-/// <summary>By which net a difference is to be caught: hints, readRepair or trees.</summary>
+/// <summary>The mechanism that is to repair a difference: hints, read repair or Merkle trees.</summary>
 public enum RepairNet
 {
     Hints,
@@ -43,20 +43,20 @@ public enum RepairNet
     Trees,
 }
 
-/// <summary>A difference that the lab has made.</summary>
+/// <summary>A difference between replicas that the lab has created.</summary>
 /// <param name="Table">keyspace.table.</param>
-/// <param name="Node">The replica that is unlike the others.</param>
-/// <param name="Other">One of the others.</param>
-/// <param name="Partition">The row's partition key, hex: for <c>/api/repair/row</c>.</param>
-/// <param name="How">What was done, for people.</param>
+/// <param name="Node">The replica that differs from the others.</param>
+/// <param name="Other">One of the other replicas.</param>
+/// <param name="Partition">The row's partition key in hex, for <c>/api/repair/row</c>.</param>
+/// <param name="How">A description of how the difference was created, for display.</param>
 public sealed record RepairDivergence(RepairNet Net, string Table, string Node, string Other, string Key, string Partition, string How);
 
-/// <summary>What the lab has done last, and what is possible now.</summary>
-/// <param name="Divergence">Null: nothing yet.</param>
-/// <param name="CanStart">The node is dead and can be started.</param>
+/// <summary>The state of the repair lab.</summary>
+/// <param name="Divergence">The last difference created; null if there is none yet.</param>
+/// <param name="CanStart">Whether the differing node is dead and can be started.</param>
 public sealed record RepairLabState(RepairDivergence? Divergence, bool CanStart);
 
-/// <summary>Why something was not done.</summary>
+/// <summary>The reason why a repair request failed.</summary>
 public sealed record RepairProblem(string Problem);
 
 /// <summary>An answer, or the reason why there is none.</summary>

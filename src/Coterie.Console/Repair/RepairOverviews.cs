@@ -2,14 +2,14 @@ using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>Puts together what the nodes say of themselves. Pure.</summary>
+/// <summary>Combines the nodes' status reports into a repair overview.</summary>
 internal static class RepairOverviews
 {
-    /// <summary>Tables that are listed; all can be looked at by name.</summary>
+    /// <summary>The maximum number of tables listed. Any table can still be inspected by name.</summary>
     public const int TablesMax = 200;
 
     /// <param name="places">The nodes that the console knows by name.</param>
-    /// <param name="statuses">Of those that answered.</param>
+    /// <param name="statuses">The status reports of the nodes that replied.</param>
     public static RepairOverview Of(IReadOnlyList<ConsoleNode> places, IReadOnlyList<StatusReport> statuses)
     {
         if (statuses.Count == 0)
@@ -17,7 +17,7 @@ internal static class RepairOverviews
             return RepairOverview.Nothing;
         }
 
-        // Who has heard most of the cluster says who is in it.
+        // The node with the newest metadata determines the membership.
         var latest = statuses.MaxBy(static status => status.Epoch)!;
         var names = latest.Nodes.ToDictionary(static node => node.Id, node => ConsoleCluster.NameOf(places, node.CqlAddress), StringComparer.Ordinal);
         var nodes = latest.Nodes.Select(node => new RepairNode(

@@ -3,7 +3,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>What all nodes say of their replicas, for all who look: asked once a second, however many they are, and not at all while nobody does.</summary>
+/// <summary>Fetches all nodes' status reports on demand. Callers share an overview that is cached for a second.</summary>
 internal sealed class ReplicaStatuses(ConsoleCluster cluster, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
@@ -27,7 +27,7 @@ internal sealed class ReplicaStatuses(ConsoleCluster cluster, TimeProvider time)
         }
     }
 
-    /// <returns>All nodes, and what those say that answer.</returns>
+    /// <returns>All nodes, and the status reports of those that replied.</returns>
     public async Task<(IReadOnlyList<(string Name, AdminTarget Target)> Nodes, IReadOnlyList<StatusReport> Statuses)> AskAsync()
     {
         List<(string Name, AdminTarget Target)> nodes = [.. cluster.Nodes.Select(static node => (node.Name, (AdminTarget)node.Admin))];

@@ -6,10 +6,10 @@ using Coterie.WebConsole.Access;
 namespace Coterie.WebConsole.Repair;
 
 /// <summary>
-/// Asks the cluster how its replicas stand. Any node can be asked about any two replicas, so the first that answers is; only of hints and of what was compared
-/// each node knows its own.
+/// Compares and repairs replicas through the admin API. Any node can compare any two replicas, so the first that replies is used. Only
+/// hints and comparison history must come from each node itself.
 /// </summary>
-/// <param name="visitor">In whose name rows are looked at and sent.</param>
+/// <param name="visitor">The user with whose credentials rows are read and repaired.</param>
 internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statuses, Visitor visitor, TimeProvider time) : IReplicaTrees, IDisposable
 {
     private static readonly TimeSpan RepairPatience = TimeSpan.FromMinutes(2);

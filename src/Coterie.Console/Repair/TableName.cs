@@ -2,13 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>A table as people write it: keyspace.table, both as the schema has them.</summary>
+/// <summary>A table name in the form keyspace.table, with both parts spelled as in the schema.</summary>
 internal sealed record TableName(string Keyspace, string Table)
 {
-    /// <summary>Two names of 48 letters and the point are the longest that CQL has.</summary>
+    /// <summary>The input limit. The longest CQL name has two parts of 48 characters and a dot.</summary>
     public const int LengthMax = 200;
 
-    /// <summary>For the admin address of a node.</summary>
+    /// <summary>The query string that names the table in a node's admin API.</summary>
     public string Query => $"keyspace={Uri.EscapeDataString(Keyspace)}&table={Uri.EscapeDataString(Table)}";
 
     public static bool TryParse(string? text, [NotNullWhen(true)] out TableName? name)

@@ -5,7 +5,8 @@ using Microsoft.AspNetCore.Components;
 namespace Coterie.WebConsole.Repair;
 
 /// <summary>
-/// Two replicas of a table side by side. Trees and rows are shown as they were when they were asked for, so that what was found stays on the screen while it is mended.
+/// Shows two replicas of a table side by side. Merkle trees and rows are snapshots, so that a difference stays on screen while it is
+/// repaired.
 /// </summary>
 public sealed partial class TreeComparison
 {
@@ -22,11 +23,11 @@ public sealed partial class TreeComparison
     [Parameter, EditorRequired]
     public required RepairOverview Overview { get; set; }
 
-    /// <summary>The table that stands there at first.</summary>
+    /// <summary>The initially selected table.</summary>
     [Parameter]
     public string First { get; set; } = "";
 
-    /// <summary>The table was repaired from here.</summary>
+    /// <summary>Raised when this component has repaired the table.</summary>
     [Parameter]
     public EventCallback<RepairOutcome> Repaired { get; set; }
 
@@ -42,7 +43,7 @@ public sealed partial class TreeComparison
     {
         if (_left.Length == 0 && Overview.Nodes.Count > 0)
         {
-            // The same two that the lab makes differ.
+            // Default to the two nodes that the lab makes diverge.
             (_left, _right) = (Overview.Nodes[0].Id, Overview.Nodes[^1].Id);
         }
     }
@@ -128,8 +129,8 @@ public sealed partial class TreeComparison
     });
 }
 
-/// <summary>What is compared with what.</summary>
+/// <summary>A table and the two replicas to compare.</summary>
 /// <param name="Table">keyspace.table</param>
-/// <param name="Left">The id of a node.</param>
-/// <param name="Right">The id of another.</param>
+/// <param name="Left">The first node's id.</param>
+/// <param name="Right">The second node's id.</param>
 public sealed record ComparedReplicas(string Table, string Left, string Right);

@@ -4,8 +4,8 @@ using Coterie.WebConsole.Query;
 namespace Coterie.WebConsole.Schema;
 
 /// <summary>
-/// Reads <c>system_schema</c> of the first node that answers: names of all tables at once, and of a table all that there is when somebody looks at it. Nothing is kept, so
-/// what is shown is what is there.
+/// Reads <c>system_schema</c> from the first node that replies: all table names at once, and a table's details on demand. Nothing is
+/// cached, so the result is always current.
 /// </summary>
 internal sealed class ClusterSchema(ClusterQueries queries)
 {
@@ -23,7 +23,7 @@ internal sealed class ClusterSchema(ClusterQueries queries)
             : new SchemaAnswer<SchemaIndex>(SchemaRead.Index(keyspaces.Rows, tables.Rows, keyspaces.IsCut || tables.IsCut), null);
     }
 
-    /// <returns>Neither a table nor a problem: there is no such table.</returns>
+    /// <returns>The table or a problem; neither if the table does not exist.</returns>
     public async Task<SchemaAnswer<SchemaTable>> TableAsync(string keyspace, string table, CancellationToken cancellationToken)
     {
         var place = $"WHERE keyspace_name = {CqlText.Text(keyspace)} AND table_name = {CqlText.Text(table)}";
@@ -36,7 +36,11 @@ internal sealed class ClusterSchema(ClusterQueries queries)
         }
 
         return options.Rows is [var row, ..]
-            ? new SchemaAnswer<SchemaTable>(SchemaRead.Table(keyspace, table, row, columns.Rows, replication.Rows is [[var text, ..], ..] && text.Contains("LocalStrategy", StringComparison.Ordinal)), null)
+            ? new SchemaAnswer<SchemaTable>(
+                SchemaRead.Table(
+                    keyspace, table, row, columns.Rows,
+                    replication.Rows is [[var text, ..], ..] && text.Contains("LocalStrategy", StringComparison.Ordinal)),
+                null)
             : new SchemaAnswer<SchemaTable>(null, null);
     }
 
@@ -60,6 +64,6 @@ internal sealed class ClusterSchema(ClusterQueries queries)
     }
 }
 
-/// <summary>What there is, or why nobody knows.</summary>
+/// <summary>The result of a schema lookup, or the reason why it failed.</summary>
 internal readonly record struct SchemaAnswer<T>(T? Found, string? Problem)
     where T : class;

@@ -3,7 +3,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.WebConsole.Schema;
 
-/// <summary>The statements that would create what is there.</summary>
+/// <summary>Generates the CREATE statements for existing keyspaces and tables.</summary>
 internal static class SchemaCql
 {
     public static string Keyspace(string name, string strategy, IReadOnlyDictionary<string, string> replicas, bool isLeaderBased, bool durableWrites)

@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.WebConsole.Schema;
 
-/// <summary>Rows of <c>system_schema</c>, as a query brings them, into what is shown. Pure.</summary>
+/// <summary>Converts rows of <c>system_schema</c> into the console's schema reports.</summary>
 internal static class SchemaRead
 {
     public const string KeyspaceColumns = "keyspace_name, consistency, durable_writes, replication";
@@ -13,7 +13,7 @@ internal static class SchemaRead
     public const string ColumnColumns = "column_name, kind, position, type, clustering_order";
 
     /// <param name="keyspaces">Rows of <see cref="KeyspaceColumns"/>.</param>
-    /// <param name="tables">Rows of keyspace and table.</param>
+    /// <param name="tables">Rows of keyspace name and table name.</param>
     public static SchemaIndex Index(IReadOnlyList<IReadOnlyList<string>> keyspaces, IReadOnlyList<IReadOnlyList<string>> tables, bool isCut)
     {
         var names = tables.ToLookup(static row => row[0], static row => row[1], StringComparer.Ordinal);
@@ -23,7 +23,7 @@ internal static class SchemaRead
 
     /// <param name="options">A row of <see cref="TableColumns"/>.</param>
     /// <param name="columns">Rows of <see cref="ColumnColumns"/>.</param>
-    /// <param name="isSystem">Nobody creates it.</param>
+    /// <param name="isSystem">True for a system table, which gets no CREATE statement.</param>
     public static SchemaTable Table(string keyspace, string name, IReadOnlyList<string> options, IReadOnlyList<IReadOnlyList<string>> columns, bool isSystem)
     {
         var read = columns.Select(static row => new SchemaColumn(row[0], row[1], int.Parse(row[2], CultureInfo.InvariantCulture), row[3], row[4])).OrderBy(Rank).ThenBy(static one => one.Position)
@@ -52,7 +52,7 @@ internal static class SchemaRead
             tables);
     }
 
-    /// <summary>Other columns of the table are there for drivers, and are the same for every table.</summary>
+    /// <summary>Reads the options that Coterie honours. The other columns exist for drivers, and are equal for all tables.</summary>
     private static Dictionary<string, string> Options(IReadOnlyList<string> row)
     {
         var options = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -77,7 +77,7 @@ internal static class SchemaRead
         return options;
     }
 
-    /// <summary>Its text, which comes as a blob; null: the table does not have it.</summary>
+    /// <summary>Decodes a table extension's blob as text; null if the table does not have the extension.</summary>
     private static string? Extension(IReadOnlyList<string> row, string key) =>
         SchemaText.Map(row[5]).FirstOrDefault(one => one.Key == key).Value is ['0', 'x', .. var digits] ? Encoding.UTF8.GetString(Convert.FromHexString(digits)) : null;
 

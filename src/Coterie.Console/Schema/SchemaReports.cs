@@ -3,34 +3,34 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.WebConsole.Schema;
 
-/// <summary>All keyspaces and the names of their tables: the answer of <c>/api/schema</c>.</summary>
-/// <param name="IsCut">There are more tables than are read.</param>
+/// <summary>All keyspaces and the names of their tables: the response of <c>/api/schema</c>.</summary>
+/// <param name="IsCut">Whether the list was truncated at the table limit.</param>
 public sealed record SchemaIndex(IReadOnlyList<SchemaKeyspace> Keyspaces, bool IsCut);
 
 /// <param name="Consistency">leaderless or leader-based.</param>
-/// <param name="Strategy">Without its package.</param>
-/// <param name="Replicas">By data centre; with SimpleStrategy, by nothing: <c>replication_factor</c>.</param>
-/// <param name="IsSystem">The cluster's own: each node has it for itself, and nobody creates it.</param>
-/// <param name="Cql">What would create it; null: nobody does.</param>
+/// <param name="Strategy">The replication strategy's class name, without its package.</param>
+/// <param name="Replicas">The replica counts by data centre, or the single key <c>replication_factor</c> for SimpleStrategy.</param>
+/// <param name="IsSystem">Whether it is a built-in keyspace, which is local to each node.</param>
+/// <param name="Cql">The CREATE statement; null for a system keyspace.</param>
 public sealed record SchemaKeyspace(
     string Name, string Consistency, string Strategy, IReadOnlyDictionary<string, string> Replicas, bool DurableWrites, bool IsSystem, string? Cql, IReadOnlyList<string> Tables);
 
-/// <summary>A table: the answer of <c>/api/schema/{keyspace}/{table}</c>.</summary>
-/// <param name="Columns">Those of the key first, in its order.</param>
-/// <param name="Options">Those that Coterie heeds, as CQL has them.</param>
-/// <param name="Cql">What would create it; null: nobody does.</param>
+/// <summary>A table: the response of <c>/api/schema/{keyspace}/{table}</c>.</summary>
+/// <param name="Columns">The columns, starting with those of the primary key in key order.</param>
+/// <param name="Options">The options that Coterie honours, as CQL literals.</param>
+/// <param name="Cql">The CREATE statement; null for system tables and DynamoDB tables.</param>
 public sealed record SchemaTable(string Keyspace, string Name, IReadOnlyList<SchemaColumn> Columns, IReadOnlyDictionary<string, string> Options, string? Cql)
 {
-    /// <summary>Its name in DynamoDB's API; null: it is a table of CQL.</summary>
+    /// <summary>The table's name in DynamoDB's API; null for a CQL table.</summary>
     public string? DynamoDbName { get; init; }
 }
 
 /// <param name="Kind">partition_key, clustering, static or regular.</param>
-/// <param name="Position">In its part of the key; −1: in none.</param>
-/// <param name="Order">asc or desc; none: it orders nothing.</param>
+/// <param name="Position">The index within the partition key or clustering key; −1 for other columns.</param>
+/// <param name="Order">asc or desc for a clustering column, otherwise none.</param>
 public sealed record SchemaColumn(string Name, string Kind, int Position, string Type, string Order);
 
-/// <summary>Why there is no answer.</summary>
+/// <summary>The reason why a schema request failed.</summary>
 public sealed record SchemaProblem(string Problem);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
@@ -39,13 +39,13 @@ public sealed record SchemaProblem(string Problem);
 [JsonSerializable(typeof(SchemaProblem))]
 internal sealed partial class SchemaJson : JsonSerializerContext;
 
-/// <summary>How much of a schema is read and shown.</summary>
+/// <summary>Limits on how much of the schema is read and shown.</summary>
 internal static class SchemaLimits
 {
     public const int TablesMax = 20_000;
     public const int ColumnsMax = 5_000;
 
-    /// <summary>Shown at a time, of keyspaces and of the tables of each.</summary>
+    /// <summary>The number of keyspaces, and of tables per keyspace, that are shown at a time.</summary>
     public const int ShownStep = 50;
 
     public const int FilterLengthMax = 100;

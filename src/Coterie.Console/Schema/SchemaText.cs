@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Coterie.WebConsole.Schema;
 
-/// <summary>Reads small pieces of CQL's text.</summary>
+/// <summary>Parses small CQL literals.</summary>
 internal static class SchemaText
 {
-    /// <summary>The entries of a map as nodes' answers write it: <c>{'class': 'SimpleStrategy', 'replication_factor': '3'}</c>. Values that are no text stay as they are.</summary>
+    /// <summary>Parses a map literal such as <c>{'class': 'SimpleStrategy'}</c>. Unquoted values are returned unchanged.</summary>
     public static IReadOnlyList<(string Key, string Value)> Map(string text)
     {
         var words = new List<string>();

@@ -1,14 +1,14 @@
 namespace Coterie.WebConsole.Schema;
 
-/// <summary>What of the schema a page shows: what has the filter in its name, and of that only so much at a time. Pure.</summary>
-/// <param name="Keyspaces">Shown; the users' come first.</param>
-/// <param name="More">Keyspaces that are not shown yet.</param>
-/// <param name="Found">Tables that have the filter in their names; all, if there is none.</param>
+/// <summary>The part of the schema that the page shows: the names that match the filter, up to a limit.</summary>
+/// <param name="Keyspaces">The keyspaces shown, with the users' first.</param>
+/// <param name="More">The number of matching keyspaces that are not shown yet.</param>
+/// <param name="Found">The number of tables that match the filter; all tables if it is empty.</param>
 internal sealed record SchemaView(IReadOnlyList<SchemaViewKeyspace> Keyspaces, int More, int Found)
 {
-    /// <param name="filter">In the name of a keyspace, or of a table with its keyspace before it.</param>
-    /// <param name="shown">Keyspaces at most.</param>
-    /// <param name="tablesShown">Tables at most, of a keyspace.</param>
+    /// <param name="filter">A substring of a keyspace's name or of keyspace.table.</param>
+    /// <param name="shown">The maximum number of keyspaces to show.</param>
+    /// <param name="tablesShown">Returns the maximum number of tables to show for a keyspace.</param>
     public static SchemaView Of(SchemaIndex index, string filter, int shown, Func<string, int> tablesShown)
     {
         filter = filter.Trim();
@@ -29,8 +29,8 @@ internal sealed record SchemaView(IReadOnlyList<SchemaViewKeyspace> Keyspaces, i
     private static bool Has(string name, string filter) => name.Contains(filter, StringComparison.OrdinalIgnoreCase);
 }
 
-/// <param name="Tables">Shown, if it is open.</param>
-/// <param name="Found">How many there are.</param>
+/// <param name="Tables">The tables shown when the keyspace is expanded.</param>
+/// <param name="Found">The number of the keyspace's tables that match the filter.</param>
 internal sealed record SchemaViewKeyspace(SchemaKeyspace Keyspace, IReadOnlyList<string> Tables, int Found)
 {
     private static readonly string[] ToolPrefixes = ["coterie_check", "coterie_lab", "coterie_trial", "coterie_bench"];
@@ -39,7 +39,7 @@ internal sealed record SchemaViewKeyspace(SchemaKeyspace Keyspace, IReadOnlyList
 
     public SchemaOwner Owner => OwnerOf(Keyspace);
 
-    /// <summary>Where its copies are, in a few words.</summary>
+    /// <summary>A short description of the keyspace's replication.</summary>
     public string Copies => Keyspace switch
     {
         { IsSystem: true } => "each node has its own",
@@ -53,7 +53,7 @@ internal sealed record SchemaViewKeyspace(SchemaKeyspace Keyspace, IReadOnlyList
         : SchemaOwner.Users;
 }
 
-/// <summary>Who made a keyspace, in the order in which the page lists them.</summary>
+/// <summary>The creator of a keyspace, in the order in which the page lists them.</summary>
 internal enum SchemaOwner
 {
     Users,

@@ -3,32 +3,32 @@ using Coterie.Quorum.Staleness;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>What the page and the API ask of trials. There is one at a time.</summary>
+/// <summary>Runs quorum trials (real writes and reads with a setting) for the page and the API, one at a time.</summary>
 internal interface ITrialDesk
 {
-    /// <summary>The delays of this cluster, as measured last; null: never.</summary>
+    /// <summary>The cluster's most recently measured delays; null if never measured.</summary>
     DelayModel? Measured { get; }
 
     TrialLook Look();
 
-    /// <param name="trials">0: only the delays are measured.</param>
-    /// <returns>Why it was not begun, in a sentence; null: it was.</returns>
+    /// <param name="trials">The number of write-read pairs; 0 only measures the delays.</param>
+    /// <returns>A sentence saying why the trial did not start, or null if it did.</returns>
     Task<string?> StartAsync(QuorumQuestion question, int trials, CancellationToken cancellationToken);
 
-    /// <returns>Why there is nothing to stop; null: it ends.</returns>
+    /// <returns>The reason why there is nothing to stop, or null if the trial is stopping.</returns>
     string? Stop();
 }
 
-/// <summary>How a trial stands, and what of it is drawn.</summary>
-/// <param name="Curves">Null: nothing has come of it.</param>
+/// <summary>A trial's state and its chart data.</summary>
+/// <param name="Curves">Null if there are no results.</param>
 internal sealed record TrialLook(TrialSnapshot Snapshot, TrialCurves? Curves)
 {
     public static TrialLook Nothing { get; } = new(TrialSnapshot.Nothing, null);
 }
 
-/// <summary>For drawing; programs get percentiles.</summary>
-/// <param name="Writes">Measured at the coordinator.</param>
-/// <param name="Reads">The same.</param>
-/// <param name="End">Of the time shown, of both and of what was predicted, in milliseconds.</param>
-/// <param name="Predicted">Null: there were no delays to predict from.</param>
+/// <summary>A trial's latency curves for the chart; the API returns percentiles instead.</summary>
+/// <param name="Writes">Write latencies, measured at the coordinator.</param>
+/// <param name="Reads">Read latencies, measured at the coordinator.</param>
+/// <param name="End">The end of the time axis in milliseconds, for both the measured and the predicted curves.</param>
+/// <param name="Predicted">Null if there were no measured delays to predict from.</param>
 internal sealed record TrialCurves(IReadOnlyList<ChartPoint> Writes, IReadOnlyList<ChartPoint> Reads, double End, LatencyCurves? Predicted);

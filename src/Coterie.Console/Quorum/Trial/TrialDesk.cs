@@ -5,7 +5,10 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>Trials on the cluster: at most one at a time, which goes on when its page is closed and ends within two minutes in every case. Nothing runs between.</summary>
+/// <summary>
+/// Runs at most one quorum trial at a time. A trial continues when its page is closed, and always ends within two minutes. Nothing runs
+/// between trials.
+/// </summary>
 internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions, TimeProvider time) : IAsyncDisposable
 {
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(2));
@@ -21,7 +24,7 @@ internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions,
 
     public TrialLook Look() => Volatile.Read(ref _run)?.Look(Delays) ?? TrialLook.Nothing;
 
-    /// <param name="queries">In whose name it writes and reads.</param>
+    /// <param name="queries">Runs the trial's statements with the user's credentials.</param>
     public async Task<string?> StartAsync(ClusterQueries queries, QuorumQuestion question, int trials, CancellationToken cancellationToken)
     {
         if (!await _starting.WaitAsync(TimeSpan.Zero, cancellationToken))
@@ -57,7 +60,7 @@ internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions,
         _ending = true;
         _run?.Stop();
 
-        // A cluster that is gone too answers nobody who wants to remove a keyspace.
+        // Limit the wait: if the cluster is down too, dropping the keyspace gets no reply.
         await Task.WhenAny(_work, Task.Delay(TrialLimits.LeavingPatience, time));
         if (_work.IsCompleted)
         {
@@ -108,7 +111,7 @@ internal sealed class TrialDesk(ConsoleCluster cluster, Predictions predictions,
     }
 }
 
-/// <summary>The desk as one visitor has it.</summary>
+/// <summary>Gives one user access to the shared trials, with that user's credentials.</summary>
 internal sealed class VisitorTrials(TrialDesk desk, ClusterQueries queries) : ITrialDesk
 {
     public DelayModel? Measured => desk.Measured;

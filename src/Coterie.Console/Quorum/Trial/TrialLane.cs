@@ -3,19 +3,19 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>One trial.</summary>
+/// <summary>One write and the read that follows it.</summary>
 internal readonly record struct TrialStep(TrialNode Writer, TrialNode Reader, string Insert, string Select, TrialSide Write, TrialSide Read, TimeSpan Wait);
 
 /// <summary>
-/// Does trials one after another, with a connection of its own to each node: an answer waits for no other trial. A connection on which anything but an answer of the server
-/// came is not used again.
+/// Runs trial steps sequentially on its own connection to each node, so that no reply waits behind another step. A connection that fails
+/// with anything but a server error is discarded.
 /// </summary>
-/// <param name="lost">Is told of a node that does not answer.</param>
+/// <param name="lost">Called with a node that does not reply, and the reason.</param>
 internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Action<TrialNode, string> lost) : IAsyncDisposable
 {
     private readonly SortedDictionary<string, CqlClientConnection> _connections = new(StringComparer.Ordinal);
 
-    /// <exception cref="OperationCanceledException">It was given up.</exception>
+    /// <exception cref="OperationCanceledException">The step was cancelled.</exception>
     public async Task<TrialOutcome> TryAsync(TrialStep step, CancellationToken cancellationToken)
     {
         var write = await AskAsync(step.Writer, step.Insert, step.Write, cancellationToken);
@@ -31,7 +31,7 @@ internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Actio
 
         var read = await AskAsync(step.Reader, step.Select, step.Read, cancellationToken);
 
-        // Votes are read only now: nothing is to come between the write and its read.
+        // Parse the replica reports only here, so that nothing delays the read after the write.
         var gap = time.GetElapsedTime(write.Answered, read.Asked).TotalMilliseconds;
         return new TrialOutcome(
             TrialAnswer.Of(time.GetElapsedTime(write.Asked, write.Answered).TotalMilliseconds, written),
@@ -94,6 +94,6 @@ internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Actio
         }
     }
 
-    /// <param name="Result">Null: there was none, for the reason of the problem.</param>
+    /// <param name="Result">Null if the request failed; the problem then says why.</param>
     private readonly record struct Reply(long Asked, long Answered, CqlResult? Result, string? Problem);
 }

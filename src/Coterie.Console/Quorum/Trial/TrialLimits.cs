@@ -1,45 +1,45 @@
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>What a trial may cost the cluster.</summary>
+/// <summary>Limits on the load that a quorum trial puts on the cluster.</summary>
 internal static class TrialLimits
 {
     public const int TrialsUsual = 1_000;
     public const int TrialsMax = 5_000;
 
-    /// <summary>A write and a read each, of all replicas.</summary>
+    /// <summary>The number of write-read pairs at ALL that measure the delays.</summary>
     public const int Measurements = 400;
 
-    /// <summary>Not counted: connections, plans and caches are cold before.</summary>
+    /// <summary>The number of uncounted write-read pairs that warm up connections, plans and caches.</summary>
     public const int WarmUp = 40;
 
-    /// <summary>Fewer are not taken for the delays of the cluster.</summary>
+    /// <summary>The minimum number of successful pairs for a valid delay model.</summary>
     public const int MeasurementsLeast = 50;
 
-    /// <summary>At a time. More would measure how they wait for one another.</summary>
+    /// <summary>The number of concurrent steps. More would measure how the steps queue behind each other.</summary>
     public const int Lanes = 2;
 
-    /// <summary>A write and a read each.</summary>
+    /// <summary>The maximum rate of write-read pairs.</summary>
     public const int TrialsPerSecond = 200;
 
-    /// <summary>Then nothing comes of it any more.</summary>
+    /// <summary>After this many consecutive failures, the trial gives up.</summary>
     public const int FailuresInARowMax = 20;
 
-    /// <summary>Nodes that are asked to coordinate, in each data centre.</summary>
+    /// <summary>The maximum number of coordinators in each data centre.</summary>
     public const int CoordinatorsMax = 6;
 
-    /// <summary>Between a write and its read.</summary>
+    /// <summary>The longest wait between a write and its read.</summary>
     public const double WaitMillisecondsMax = 500;
 
     public static TimeSpan MeasuringMax { get; } = TimeSpan.FromSeconds(15);
 
     public static TimeSpan TryingMax { get; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>For one answer. A node that does not give it is not asked again.</summary>
+    /// <summary>The timeout of one request. A node that exceeds it is not used again.</summary>
     public static TimeSpan AnswerPatience { get; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>For the removal of the keyspace when the console ends.</summary>
+    /// <summary>How long the console waits at shutdown for the keyspace to be dropped.</summary>
     public static TimeSpan LeavingPatience { get; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>What a trial that could not remove its keyspace has left is removed by a later one, after so long.</summary>
+    /// <summary>The age at which a keyspace that a trial failed to drop is dropped by a later trial.</summary>
     public static TimeSpan LeftoverAge { get; } = TimeSpan.FromMinutes(10);
 }

@@ -4,11 +4,11 @@ using Coterie.Host.Admin;
 namespace Coterie.WebConsole.Quorum.Trial;
 
 /// <summary>A node of the cluster that a trial may use.</summary>
-/// <param name="Name">As the console calls it, or its CQL address.</param>
-/// <param name="Up">As another node, or it itself, says.</param>
+/// <param name="Name">The node's name in the console, or its CQL address.</param>
+/// <param name="Up">Whether the reporting node sees this node as up.</param>
 internal sealed record TrialNode(string Name, string Datacenter, IPEndPoint Cql, bool Up)
 {
-    /// <summary>All nodes of the cluster out of what one of them reports.</summary>
+    /// <summary>Lists all nodes of the cluster from one node's status report.</summary>
     public static IReadOnlyList<TrialNode> Of(StatusReport status, ConsoleCluster cluster) =>
     [
         .. from peer in status.Nodes

@@ -4,18 +4,18 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>One answer of a node.</summary>
-/// <param name="Milliseconds">From sending to the answer, as the console saw it.</param>
-/// <param name="Replicas">How long each replica that had answered took, in milliseconds, as the coordinator saw it.</param>
+/// <summary>The timing and result of one trial request.</summary>
+/// <param name="Milliseconds">The latency as the console measured it.</param>
+/// <param name="Replicas">The latency of each replica that replied, in milliseconds, as the coordinator measured it.</param>
 internal readonly record struct TrialAnswer(double Milliseconds, IReadOnlyList<double> Replicas, bool HasRow)
 {
     /// <summary>
-    /// How long the request took at its coordinator, which is what the model says: the last replica of those that it waited for. Where none had answered (a
-    /// hint was enough), all of it.
+    /// The latency at the coordinator, which the model predicts: that of the slowest replica it waited for. If no replica replied (a hint
+    /// sufficed), it is the whole latency.
     /// </summary>
     public double AtCoordinator => Replicas.Count == 0 ? Milliseconds : Math.Min(Replicas.Max(), Milliseconds);
 
-    /// <summary>The console's own way to the coordinator, one way, if both are alike.</summary>
+    /// <summary>The one-way delay between the console and the coordinator, assuming that both directions are equal.</summary>
     public double OwnWay => (Milliseconds - AtCoordinator) / 2;
 
     public static TrialAnswer Of(double milliseconds, CqlResult result)
@@ -29,14 +29,14 @@ internal readonly record struct TrialAnswer(double Milliseconds, IReadOnlyList<d
 }
 
 /// <summary>A write and a read of the same row.</summary>
-/// <param name="Gap">From the acknowledgement to the sending of the read, in milliseconds, as the console saw it.</param>
-/// <param name="Read">Null: it failed, or the write did.</param>
-/// <param name="Problem">Of the one that failed.</param>
+/// <param name="Gap">The time from the acknowledgement to sending the read, in milliseconds, at the console.</param>
+/// <param name="Read">Null if the read or the write failed.</param>
+/// <param name="Problem">The error of the request that failed.</param>
 internal readonly record struct TrialOutcome(TrialAnswer? Write, double Gap, TrialAnswer? Read, string? Problem)
 {
     /// <summary>
-    /// How long after the acknowledgement left the one coordinator the read came to the other: the acknowledgement was on its way to the console, and the read
-    /// away from it.
+    /// The time from the acknowledgement leaving the write's coordinator to the read reaching its coordinator. It adds the two one-way
+    /// delays to the gap at the console.
     /// </summary>
     public double After => Gap + Write!.Value.OwnWay + Read!.Value.OwnWay;
 }

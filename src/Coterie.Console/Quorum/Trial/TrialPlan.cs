@@ -4,11 +4,11 @@ using Coterie.Quorum;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>What one side asks of the cluster: a level, or a number of replicas whatever the level says.</summary>
-/// <param name="Required">0: as the level says.</param>
+/// <summary>The requirement of a trial's reads or writes: a consistency level, or a replica count that overrides it.</summary>
+/// <param name="Required">The replica count; 0 to use the level.</param>
 internal readonly record struct TrialSide(ConsistencyLevel Level, int Required)
 {
-    /// <summary>Every replica: how delays are measured, since whoever does not answer has none.</summary>
+    /// <summary>Waits for every replica. Used to measure delays, since a replica that has not replied yields no sample.</summary>
     public static TrialSide All { get; } = new(ConsistencyLevel.All, 0);
 
     public static TrialSide Of(QuorumSide side) => side.Level is { } level
@@ -17,17 +17,17 @@ internal readonly record struct TrialSide(ConsistencyLevel Level, int Required)
 }
 
 /// <summary>
-/// What a trial does, decided before it does anything: a keyspace of its own with the replicas that were set, who coordinates writes and reads, and how long
-/// each read waits after its write.
+/// A trial's plan, fixed before it starts: a temporary keyspace with the chosen replication, the coordinators of writes and reads, and how
+/// long each read waits after its write.
 /// </summary>
-/// <param name="Writers">Nodes where writes are asked from, turn by turn.</param>
-/// <param name="Readers">The same for reads.</param>
+/// <param name="Writers">The coordinators of writes, used round-robin.</param>
+/// <param name="Readers">The coordinators of reads, used round-robin.</param>
 internal sealed record TrialPlan(
     QuorumQuestion Question, string Keyspace, string Replication, IReadOnlyList<TrialNode> Writers, IReadOnlyList<TrialNode> Readers, int Trials)
 {
     public const string KeyspacePrefix = "coterie_trial_";
 
-    /// <summary>How far the golden ratio goes beyond 1: its multiples, without their whole parts, fill any range evenly, from the first few on.</summary>
+    /// <summary>The golden ratio minus 1. Its multiples modulo 1 are evenly spread, even the first few.</summary>
     private const double Golden = 0.6180339887498949;
 
     public TrialSide Write => TrialSide.Of(Question.Write);
@@ -42,13 +42,17 @@ internal sealed record TrialPlan(
 
     public string Removal => RemovalOf(Keyspace);
 
-    /// <param name="question">What is tried. Its delays and its dead replicas are the model's alone.</param>
-    /// <param name="nodes">All of the cluster.</param>
-    /// <param name="trials">0: only the delays are measured.</param>
-    /// <param name="problem">Why it cannot be tried, in a sentence; null: it can.</param>
+    /// <param name="question">The setting to try. Its delays and dead replicas apply only to the model, and are ignored.</param>
+    /// <param name="nodes">All nodes of the cluster.</param>
+    /// <param name="trials">The number of write-read pairs; 0 only measures the delays.</param>
+    /// <param name="problem">A sentence saying why the setting cannot be tried; null if it can.</param>
     public static TrialPlan? Make(QuorumQuestion question, IReadOnlyList<TrialNode> nodes, int trials, DateTimeOffset now, out string? problem)
     {
-        problem = trials is < 0 or > TrialLimits.TrialsMax ? string.Create(CultureInfo.InvariantCulture, $"The number of trials must be from 0 to {Figures.Count(TrialLimits.TrialsMax)}, not {trials}.") : null;
+        problem = trials is < 0 or > TrialLimits.TrialsMax
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"The number of trials must be from 0 to {Figures.Count(TrialLimits.TrialsMax)}, not {trials}.")
+            : null;
         var names = problem is null ? NamesOf(question.Layout, nodes, out problem) : null;
         if (names is null)
         {
@@ -78,9 +82,10 @@ internal sealed record TrialPlan(
     public string SelectOf(int id) => string.Create(CultureInfo.InvariantCulture, $"SELECT v FROM {Keyspace}.t WHERE id = {id}");
 
     /// <summary>
-    /// How long the read of a trial waits after the acknowledgement, in milliseconds. Every third does not: most happens at once. The others lie the closer the sooner.
+    /// Returns how long a read waits after its write's acknowledgement, in milliseconds. Every third read does not wait, since most changes
+    /// happen at once. The other waits are denser near zero.
     /// </summary>
-    /// <param name="end">Of what is of interest.</param>
+    /// <param name="end">The longest wait of interest.</param>
     public static double WaitOf(int trial, double end)
     {
         var at = trial * Golden % 1;
@@ -89,7 +94,7 @@ internal sealed record TrialPlan(
 
     public static string RemovalOf(string keyspace) => $"DROP KEYSPACE IF EXISTS {keyspace}";
 
-    /// <summary>Whether it is of a trial that must have ended: its name says when it began.</summary>
+    /// <summary>Whether the keyspace belongs to a trial that must have ended, judging by the start time in its name.</summary>
     public static bool IsLeftover(string keyspace, DateTimeOffset now) =>
         keyspace.StartsWith(KeyspacePrefix, StringComparison.Ordinal)
         && long.TryParse(keyspace.AsSpan(KeyspacePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var began)
@@ -98,7 +103,7 @@ internal sealed record TrialPlan(
     private static List<TrialNode> Coordinators(IReadOnlyList<TrialNode> nodes, string datacenter) =>
         [.. nodes.Where(node => node.Up && node.Datacenter == datacenter).Take(TrialLimits.CoordinatorsMax)];
 
-    /// <summary>Which data centre of the cluster stands for each one of the setting: the one of its name; or, where both have only one, that.</summary>
+    /// <summary>Maps each data centre of the setting to the cluster's by name, or directly if both have only one.</summary>
     private static List<string>? NamesOf(ReplicaLayout layout, IReadOnlyList<TrialNode> nodes, out string? problem)
     {
         var sizes = nodes.GroupBy(static node => node.Datacenter, StringComparer.Ordinal).ToDictionary(static one => one.Key, static one => one.Count(), StringComparer.Ordinal);

@@ -4,33 +4,33 @@ using Coterie.Quorum.Reports;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>Where a trial stands.</summary>
+/// <summary>The phase of a quorum trial.</summary>
 public enum TrialPhase
 {
-    /// <summary>There has been none.</summary>
+    /// <summary>No trial has run yet.</summary>
     Idle,
 
-    /// <summary>Makes its keyspace and connects.</summary>
+    /// <summary>The trial creates its keyspace and connects.</summary>
     Preparing,
 
-    /// <summary>Writes to and reads from all replicas, to know how long each takes.</summary>
+    /// <summary>The trial writes to and reads from all replicas, to measure their delays.</summary>
     Measuring,
 
-    /// <summary>Writes and reads as was set.</summary>
+    /// <summary>The trial writes and reads with the chosen setting.</summary>
     Trying,
 
-    /// <summary>Removes its keyspace.</summary>
+    /// <summary>The trial drops its keyspace.</summary>
     Removing,
 
     Done,
 }
 
-/// <summary>How the trial stands: the answer of <c>/api/quorum/trial</c>.</summary>
-/// <param name="Sentence">The same for people.</param>
-/// <param name="Problem">What went wrong; null: nothing.</param>
-/// <param name="Done">Of what the phase does.</param>
-/// <param name="Delays">As measured last, by whichever trial; null: never.</param>
-/// <param name="Result">Of the trial that runs or ran last, so far; null: none, or it only measured.</param>
+/// <summary>The state of the trial: the response of <c>/api/quorum/trial</c>.</summary>
+/// <param name="Sentence">The state as display text.</param>
+/// <param name="Problem">What went wrong; null if nothing did.</param>
+/// <param name="Done">The number of completed steps in the current phase.</param>
+/// <param name="Delays">The delays most recently measured by any trial; null if never measured.</param>
+/// <param name="Result">The results so far of the current or last trial; null if there is none, or if it only measured delays.</param>
 public sealed record TrialSnapshot(TrialPhase Phase, string Sentence, string? Problem, int Done, int Total, TrialDelays? Delays, TrialResult? Result)
 {
     public static TrialSnapshot Nothing { get; } = new(TrialPhase.Idle, "", null, 0, 0, null, null);
@@ -39,17 +39,20 @@ public sealed record TrialSnapshot(TrialPhase Phase, string Sentence, string? Pr
     public bool IsActive => Phase is not (TrialPhase.Idle or TrialPhase.Done);
 }
 
-/// <summary>Round trips between coordinators and replicas, the replica's work included, in milliseconds. The model <c>cluster</c> is made of them.</summary>
+/// <summary>
+/// Round-trip times from coordinators to replicas in milliseconds, including the replica's work. The delay model <c>cluster</c> is built
+/// from them.
+/// </summary>
 public sealed record TrialDelays(DateTimeOffset MeasuredAt, int Samples, IReadOnlyList<PercentileReport> Write, IReadOnlyList<PercentileReport> Read);
 
-/// <summary>What came of real writes and reads, beside what was predicted.</summary>
-/// <param name="N">As in a link to the page; so are W and R.</param>
-/// <param name="Trials">Of which both the write and the read were answered.</param>
-/// <param name="FailedWrites">Refused, or nobody knows.</param>
-/// <param name="SeenShare">Of all these reads, those that saw their write.</param>
-/// <param name="Seen">The share that saw its write, over the time since the acknowledgement.</param>
-/// <param name="Predicted">From the delays that were measured just before; null: there were none.</param>
-/// <param name="ReadsElsewhere">Each read was coordinated by another node than its write.</param>
+/// <summary>The results of a trial's real writes and reads, together with the prediction.</summary>
+/// <param name="N">The replicas in the syntax of a link to the page, like W and R.</param>
+/// <param name="Trials">The number of pairs in which both the write and the read succeeded.</param>
+/// <param name="FailedWrites">The number of writes that were refused or whose outcome is unknown.</param>
+/// <param name="SeenShare">The fraction of the successful pairs whose read saw the write.</param>
+/// <param name="Seen">That fraction as a function of the time since the acknowledgement.</param>
+/// <param name="Predicted">The prediction from the delays measured just before; null if there were none.</param>
+/// <param name="ReadsElsewhere">Whether every read had a different coordinator than its write.</param>
 public sealed record TrialResult(
     string N,
     string W,
@@ -64,15 +67,15 @@ public sealed record TrialResult(
     TrialLatency Read,
     DelayReport? Predicted);
 
-/// <param name="Milliseconds">On average, since the acknowledgement.</param>
-/// <param name="Trials">Its standard error is at most 0.5/√trials.</param>
+/// <param name="Milliseconds">The average time since the acknowledgement.</param>
+/// <param name="Trials">The number of samples. The point's standard error is at most 0.5/√trials.</param>
 public readonly record struct TrialSeen(double Milliseconds, double Seen, int Trials);
 
-/// <param name="AtCoordinator">Until enough replicas had answered: what is predicted.</param>
-/// <param name="AtConsole">Until the console had the answer.</param>
+/// <param name="AtCoordinator">The time until enough replicas had replied, which is what the model predicts.</param>
+/// <param name="AtConsole">The time until the console had the response.</param>
 public sealed record TrialLatency(IReadOnlyList<PercentileReport> AtCoordinator, IReadOnlyList<PercentileReport> AtConsole);
 
-/// <summary>Why nothing was done.</summary>
+/// <summary>The reason why a trial request was refused.</summary>
 public sealed record TrialProblem(string Problem);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]

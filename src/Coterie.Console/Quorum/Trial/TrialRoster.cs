@@ -2,14 +2,14 @@ using Coterie.Model.Threading;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>Who coordinates which trial. A node that was lost once is not asked again: the others take its turns. Safe from any thread.</summary>
+/// <summary>Picks the coordinators of each trial step. A node that was lost once is never used again. Thread-safe.</summary>
 internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyList<TrialNode> readers)
 {
     private readonly TrackedLock _gate = new();
     private readonly SortedDictionary<string, string> _lost = new(StringComparer.Ordinal);
     private bool _sameNode;
 
-    /// <summary>Each read so far was given to another node than its write.</summary>
+    /// <summary>Whether every read so far had a different coordinator than its write.</summary>
     public bool ReadsElsewhere
     {
         get
@@ -21,7 +21,7 @@ internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyLis
         }
     }
 
-    /// <summary>What is to be said of those that were lost; null: none was.</summary>
+    /// <summary>A message about the lost nodes; null if there are none.</summary>
     public string? Problem
     {
         get
@@ -33,7 +33,7 @@ internal sealed class TrialRoster(IReadOnlyList<TrialNode> writers, IReadOnlyLis
         }
     }
 
-    /// <summary>Null: nobody is left who could.</summary>
+    /// <summary>Picks a step's coordinators; null if no node is left for the write or the read.</summary>
     public (TrialNode Writer, TrialNode Reader)? Pick(int trial)
     {
         using (_gate.Enter())

@@ -8,8 +8,8 @@ using Coterie.WebConsole.Query;
 namespace Coterie.WebConsole.Quorum.Trial;
 
 /// <summary>
-/// One trial, from making its keyspace to removing it: first the delays are measured, by requests that wait for every replica; then writes and reads are done as was set.
-/// It ends by itself, by time, when nothing comes of it any more, or when it is stopped; and removes its keyspace in every case.
+/// One quorum trial. It creates a keyspace, measures delays with requests that wait for every replica, and then writes and reads with the
+/// chosen setting. It ends when it is complete, times out, keeps failing or is stopped, and always drops its keyspace.
 /// </summary>
 internal sealed class TrialRun : IDisposable
 {
@@ -36,7 +36,7 @@ internal sealed class TrialRun : IDisposable
         _roster = new TrialRoster(plan.Writers, plan.Readers);
     }
 
-    /// <summary>What was measured; null: not yet, or it could not be.</summary>
+    /// <summary>The measured delays; null before the measurement, or if it failed.</summary>
     public MeasuredDelays? Measured { get; private set; }
 
     public bool IsActive
@@ -52,12 +52,12 @@ internal sealed class TrialRun : IDisposable
 
     public void Stop() => _stopping.Cancel();
 
-    /// <summary>When it is done.</summary>
+    /// <summary>Call only after the run has finished.</summary>
     public void Dispose() => _stopping.Dispose();
 
     public async Task WorkAsync()
     {
-        // Whoever asked may be a page, whose turn none of this is to wait for.
+        // The caller may be a page; leave its dispatcher so that the trial never waits for it.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var lanes = Enumerable.Range(0, TrialLimits.Lanes).Select(_ => new TrialLane(_queries, _time, _roster.Lose)).ToList();
         try
@@ -73,7 +73,7 @@ internal sealed class TrialRun : IDisposable
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
-            // Stopped while the keyspace was made.
+            // Stopped while the keyspace was being created.
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -97,7 +97,9 @@ internal sealed class TrialRun : IDisposable
         using (_gate.Enter())
         {
             var result = _tried ? Result() : null;
-            var (done, total) = _phase == TrialPhase.Trying || (_phase == TrialPhase.Done && _tried) ? (_tally.Done, _plan.Trials) : _phase == TrialPhase.Measuring ? (Math.Min(_tally.Done, _total), _total) : (0, 0);
+            var (done, total) = _phase == TrialPhase.Trying || (_phase == TrialPhase.Done && _tried)
+                ? (_tally.Done, _plan.Trials)
+                : _phase == TrialPhase.Measuring ? (Math.Min(_tally.Done, _total), _total) : (0, 0);
             var problem = string.Join(' ', new[] { _problem, _roster.Problem }.OfType<string>());
             var snapshot = new TrialSnapshot(
                 _phase,
@@ -205,7 +207,7 @@ internal sealed class TrialRun : IDisposable
         }
     }
 
-    /// <summary>Ids are never used twice, so that no read finds the row of another phase.</summary>
+    /// <summary>Begins a phase and returns its first row id. Ids never repeat, so no read finds another phase's row.</summary>
     private int Begin(TrialPhase phase, int count)
     {
         using (_gate.Enter())
@@ -215,7 +217,7 @@ internal sealed class TrialRun : IDisposable
         }
     }
 
-    /// <returns>False: it is of no use to go on.</returns>
+    /// <returns>False if too many steps in a row have failed to continue.</returns>
     private bool Add(TrialOutcome outcome)
     {
         using (_gate.Enter())
@@ -251,7 +253,7 @@ internal sealed class TrialRun : IDisposable
         }
     }
 
-    /// <summary>Not given up when the trial is stopped, or when the console ends: then there is the patience of a query.</summary>
+    /// <summary>Drops the keyspace. Neither a stop nor a shutdown cancels this; only the query timeout applies.</summary>
     private async Task RemoveAsync()
     {
         if ((await _queries.AskAsync(new QueryRequest(_plan.Removal), CancellationToken.None)).Problem is { } problem)
@@ -300,5 +302,5 @@ internal sealed class TrialRun : IDisposable
         samples.Count == 0 ? [] : [.. Percentiles.Select(share => new PercentileReport(share, samples.At(share)))];
 }
 
-/// <summary>The delays of this cluster: to predict from, and to tell of.</summary>
+/// <summary>The cluster's measured delays, as a model for predictions and as a report for display.</summary>
 internal sealed record MeasuredDelays(DelayModel Model, TrialDelays Report);

@@ -2,7 +2,7 @@ using Coterie.Quorum.Reports;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>How a trial stands, in one sentence or two.</summary>
+/// <summary>Describes a trial's state in one or two sentences.</summary>
 internal static class TrialSentence
 {
     public static string Of(TrialPhase phase, TrialPlan plan, TrialResult? result, bool stopped) => phase switch

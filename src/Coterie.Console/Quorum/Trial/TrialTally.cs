@@ -2,7 +2,7 @@ using Coterie.Quorum.Staleness;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>Counts what came of trials. Not safe from several threads.</summary>
+/// <summary>Accumulates the outcomes of trial steps. Not thread-safe.</summary>
 internal sealed class TrialTally
 {
     private const int PointsMax = 20;
@@ -20,7 +20,7 @@ internal sealed class TrialTally
 
     public string? LastProblem { get; private set; }
 
-    /// <summary>Trials of which both halves were answered.</summary>
+    /// <summary>The number of steps in which both the write and the read succeeded.</summary>
     public int Whole => _whole.Count;
 
     public void Add(TrialOutcome outcome)
@@ -45,8 +45,8 @@ internal sealed class TrialTally
     public double SeenShare => _whole.Count == 0 ? 0 : (double)_whole.Count(static one => one.Read!.Value.HasRow) / _whole.Count;
 
     /// <summary>
-    /// Of trials that waited about as long, which share saw its write: groups of as many trials each, so that each point is as sure as any other, over the time
-    /// that they waited on average.
+    /// Returns the fraction of reads that saw their write, by time since the write. Steps are grouped by that time into buckets of equal
+    /// size, so that all points are equally precise; each point is at its bucket's average.
     /// </summary>
     public IReadOnlyList<TrialSeen> Seen()
     {
@@ -62,17 +62,15 @@ internal sealed class TrialTally
         ];
     }
 
-    /// <summary>Round trips of single replicas that have been seen, to write and to read.</summary>
+    /// <summary>The number of replica round trips observed, for writes and reads together.</summary>
     public int Samples => _whole.Sum(static one => one.Write!.Value.Replicas.Count + one.Read!.Value.Replicas.Count);
 
     public SortedSamples WriteTrips() => new([.. _whole.SelectMany(static one => one.Write!.Value.Replicas)]);
 
     public SortedSamples ReadTrips() => new([.. _whole.SelectMany(static one => one.Read!.Value.Replicas)]);
 
-    /// <summary>
-    /// The delays between nodes, from trials that waited for every replica; null: too few were answered.
-    /// </summary>
-    /// <param name="when">For people: when it was measured.</param>
+    /// <summary>Builds a delay model from steps that waited for every replica; null if too few succeeded.</summary>
+    /// <param name="when">The time of the measurement, for display.</param>
     public DelayModel? Delays(string when)
     {
         double[] writes = [.. _whole.SelectMany(static one => one.Write!.Value.Replicas)];
@@ -85,5 +83,5 @@ internal sealed class TrialTally
     private SortedSamples Sorted(Func<TrialOutcome, double> of) => new([.. _whole.Select(of)]);
 }
 
-/// <summary>The same requests, as seen from two places.</summary>
+/// <summary>The latencies of the same requests, at the coordinator and at the console.</summary>
 internal sealed record TrialLatencies(SortedSamples AtCoordinator, SortedSamples AtConsole);
