@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>The API page, tried on a real cluster.</summary>
+/// <summary>Tests the API page against a real cluster.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class ApiPageTests(ConsoleInBrowser console)
 {

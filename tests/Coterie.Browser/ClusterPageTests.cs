@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>The Cluster and Metrics pages, over a real cluster.</summary>
+/// <summary>Tests the Cluster and Metrics pages against a real cluster.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class ClusterPageTests(ConsoleInBrowser console)
 {
@@ -24,7 +24,7 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
         Assert.Equal(3, (await page.Page.EvaluateAsync<string[]>("[...new Set([...document.querySelectorAll('.arc')].map(a => getComputedStyle(a).stroke))]")).Length);
         await Expect(page.Page.GetByRole(AriaRole.Table, new() { Name = "The owners of the ring" }).GetByRole(AriaRole.Row)).ToHaveCountAsync(4);
 
-        // It moves by itself: each node has been asked twice.
+        // The page updates itself: a rate appears once each node has been polled twice.
         await Expect(page.Page.Locator("[data-node=node1] td").Nth(3)).Not.ToHaveTextAsync("–");
         Assert.Empty(page.Complaints);
     }

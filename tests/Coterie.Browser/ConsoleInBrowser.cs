@@ -6,22 +6,22 @@ using Microsoft.Playwright;
 [assembly: Coterie.Integration]
 [assembly: AssemblyFixture(typeof(Coterie.Browser.ConsoleInBrowser))]
 
-// Those that share a cluster run one after the other, and beside them those with clusters of their own: both wait more than they compute.
+// Tests that share a cluster run serially, in parallel with those that have their own. Both mostly wait rather than compute.
 [assembly: Xunit.v3.Parallelization(MaxThreads = 2)]
 
 namespace Coterie.Browser;
 
-/// <summary>A development cluster of three nodes with its console, and Debian's Chromium to look at it.</summary>
+/// <summary>A fixture with a three-node development cluster, its console, and Debian's Chromium.</summary>
 public sealed class ConsoleInBrowser : IAsyncLifetime
 {
-    /// <summary>The collection of all tests that look at the one console they share.</summary>
+    /// <summary>The name of the test collection that shares one console.</summary>
     public const string Shared = "the shared console";
 
     public const int PhoneWidth = 360;
     public const int TabletWidth = 768;
     public const int LaptopWidth = 1280;
 
-    /// <summary>How long a page may take to show what a test waits for: for nodes that start again, beside other tests.</summary>
+    /// <summary>The timeout for page expectations. It allows for node restarts while other tests run.</summary>
     public const int PatienceMs = 120_000;
 
     private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome"];
@@ -32,20 +32,20 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
-    /// <summary>Whether clients must log in, and so who looks.</summary>
+    /// <summary>Whether clients, and therefore console users, must log in.</summary>
     public bool NeedsLogin { get; init; }
 
-    /// <summary>Whether requests are kept from timing out on a busy machine. Not where a test waits for the writes to a node that is cut off to fail.</summary>
+    /// <summary>Raises request timeouts for busy machines. Leave it off if a test waits for writes to a cut-off node to fail.</summary>
     public bool IsPatient { get; init; }
 
     public string Address => $"http://{_first}:9080/";
 
-    /// <summary>The directory for pictures of all pages, which the environment names; null: nobody wants any.</summary>
+    /// <summary>The screenshot directory from <c>COTERIE_PICTURES</c>; null if no screenshots are wanted.</summary>
     public static string? Pictures { get; } = Environment.GetEnvironmentVariable("COTERIE_PICTURES") is { Length: > 0 } named ? Directory.CreateDirectory(named).FullName : null;
 
     public async ValueTask InitializeAsync()
     {
-        // What a test makes differ, it mends itself: nodes that compare by themselves may be faster.
+        // Tests repair their own differences; background repair could get there first.
         Environment.SetEnvironmentVariable("COTERIE__Repair__Enabled", "false");
         string[] arguments = ["dev", "--exit-with-parent", "--address", _first.ToString(), "--data", _directory.Path];
         var start = CoterieCommand.StartInfo(CoterieCommand.Path, NeedsLogin ? [.. arguments, "--auth"] : arguments);
@@ -58,7 +58,7 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
         Assertions.SetDefaultExpectTimeout(PatienceMs);
         _playwright = await Playwright.CreateAsync();
 
-        // Without a graphics card the browser would emulate one, and draw more slowly.
+        // Without a GPU the browser would emulate one, and render more slowly.
         _browser = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = Executable(), Args = ["--disable-gpu"] });
         await _supervisor.LineAsync(static line => line.StartsWith("console: ", StringComparison.Ordinal));
     }
@@ -79,7 +79,7 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
         _directory.Dispose();
     }
 
-    /// <summary>Opens a page of its own and waits until it is alive.</summary>
+    /// <summary>Opens a new page and waits until it is interactive.</summary>
     public async Task<ConsolePage> OpenAsync(string query = "", int width = LaptopWidth, ColorScheme scheme = ColorScheme.Light)
     {
         var page = await NewPageAsync(width, scheme);
@@ -88,9 +88,12 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     }
 
     /// <summary>The name and the password of the first role, if clients must log in.</summary>
-    public (string Name, string Password) FirstRole => File.ReadAllLines(Path.Combine(_directory.Path, "first-role")) is [var name, var password, ..] ? (name, password) : throw new InvalidDataException("first-role");
+    public (string Name, string Password) FirstRole =>
+        File.ReadAllLines(Path.Combine(_directory.Path, "first-role")) is [var name, var password, ..]
+        ? (name, password)
+        : throw new InvalidDataException("first-role");
 
-    /// <summary>Empty, in a browser profile of its own.</summary>
+    /// <summary>Opens a blank page in a separate browser profile.</summary>
     public async Task<ConsolePage> NewPageAsync(int width = LaptopWidth, ColorScheme scheme = ColorScheme.Light)
     {
         var context = await _browser!.NewContextAsync(new BrowserNewContextOptions
@@ -103,10 +106,10 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
         return new ConsolePage(context, await context.NewPageAsync(), Address);
     }
 
-    /// <summary>Ends the process of a node as a power cut does.</summary>
+    /// <summary>Kills a node's process with SIGKILL.</summary>
     public void Kill(string node) => Signals.Send(ProcessOf(node), PosixSignalNumber.Kill);
 
-    /// <summary>Stops the process of a node in its tracks.</summary>
+    /// <summary>Suspends a node's process with SIGSTOP.</summary>
     public void Pause(string node) => Signals.Send(ProcessOf(node), PosixSignalNumber.Stop);
 
     public void Resume(string node) => Signals.Send(ProcessOf(node), PosixSignalNumber.Continue);

@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Coterie.Browser;
 
-/// <summary>One page of the console in a browser profile of its own, with whatever the browser complained of.</summary>
+/// <summary>A console page in its own browser profile. It records the browser's errors and requests.</summary>
 public sealed class ConsolePage : IAsyncDisposable
 {
     private readonly IBrowserContext _context;
@@ -30,10 +30,10 @@ public sealed class ConsolePage : IAsyncDisposable
 
     public string Address { get; }
 
-    /// <summary>Errors and warnings of the browser, among them whatever the content policy has stopped.</summary>
+    /// <summary>The browser's errors and warnings, including content security policy violations.</summary>
     public IReadOnlyCollection<string> Complaints => _complaints;
 
-    /// <summary>All addresses that were asked for.</summary>
+    /// <summary>The URLs of all requests that the page made.</summary>
     public IReadOnlyCollection<string> Requests => _requests;
 
     public ILocator Promise => Page.Locator(".promise");
@@ -45,12 +45,12 @@ public sealed class ConsolePage : IAsyncDisposable
         await Assertions.Expect(Page.Locator("[aria-busy=true]")).ToHaveCountAsync(0);
     }
 
-    /// <summary>Does to a node what the buttons of the lab do.</summary>
+    /// <summary>Applies a lab action to a node through the API, as the lab's buttons do.</summary>
     public async Task ActAsync(string node, string action) => Assert.Equal(200, await Page.EvaluateAsync<int>(
         "async path => (await fetch(`api/lab/nodes/${path}`, { method: 'POST', headers: { 'X-Coterie-Token': document.querySelector('meta[name=coterie-token]').content } })).status",
         $"{node}/{action}"));
 
-    /// <summary>The whole page, for people to look at. Only where they have asked for pictures: one takes as long as a test.</summary>
+    /// <summary>Saves a full-page screenshot, but only if screenshots are enabled: one takes as long as a test.</summary>
     public Task PictureAsync(string name) => ConsoleInBrowser.Pictures is { } pictures
         ? Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(pictures, name + ".png"), FullPage = true })
         : Task.CompletedTask;

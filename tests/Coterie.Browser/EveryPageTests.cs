@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>What holds for every page in the menu.</summary>
+/// <summary>Checks that apply to every page in the menu.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class EveryPageTests(ConsoleInBrowser console)
 {

@@ -4,10 +4,10 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>The lab, as somebody uses it, on a cluster for each test alone: its nodes are taken away.</summary>
+/// <summary>End-to-end tests of the lab page. Each test has its own cluster, since it takes nodes down.</summary>
 public sealed class LabPageTests : IAsyncLifetime
 {
-    /// <summary>Waits until a stream's drawing has a coloured ground that begins at most a second after the last fault, and ends between it and now.</summary>
+    /// <summary>Waits until a timeline shades a write gap that starts at most a second after the last fault and has ended.</summary>
     private const string GroundAtFaultEnds = """
         (svg, patience) => new Promise((done, failed) => {
           const end = performance.now() + patience;
@@ -24,7 +24,7 @@ public sealed class LabPageTests : IAsyncLifetime
         })
         """;
 
-    /// <summary>The costs of faults that are to be seen only after scrolling.</summary>
+    /// <summary>Finds the cells of the fault table that are visible only after scrolling.</summary>
     private const string CostsOutOfSight = """
         () => [...document.querySelectorAll(".faults tbody td:not(:first-child, :last-child)")]
           .filter(cell => cell.getBoundingClientRect().right > cell.closest(".scroll").getBoundingClientRect().right + 0.5)
@@ -45,7 +45,7 @@ public sealed class LabPageTests : IAsyncLifetime
         await using var page = await OpenWritingAsync();
         await Expect(page.Page.Locator(".stream.r .gap.counting")).ToHaveCountAsync(0);
 
-        // That the line waits may be over between two looks of the page; that it waited stays drawn.
+        // The pause may end between two page updates, so check the timeline, where it stays visible.
         var leader = await TakeLeaderAsync(page, take, taken, bringBack);
         await page.Page.Locator(".stream.r .bars").EvaluateAsync(GroundAtFaultEnds, ConsoleInBrowser.PatienceMs);
         await GoesOnAsync(page, "w");
@@ -134,7 +134,10 @@ public sealed class LabPageTests : IAsyncLifetime
         Assert.Contains("Up", states);
     }
 
-    /// <summary>The nodes are above the timelines, and both fit in a window of 720 pixels (800 on a phone). On a laptop they are in sight without scrolling, with the legend.</summary>
+    /// <summary>
+    /// Asserts that the nodes are above the timelines and both fit in 720 pixels (800 on a phone). On a laptop they and the legend must be
+    /// visible without scrolling.
+    /// </summary>
     private static async Task CauseAndEffectFitOnOneScreenAsync(ConsolePage page, int width)
     {
         var nodes = (await page.Page.Locator(".nodes").BoundingBoxAsync())!;
@@ -154,11 +157,12 @@ public sealed class LabPageTests : IAsyncLifetime
     private static ILocator LastAway(ConsolePage page) => page.Page.Locator(".faults tbody tr:first-child td:last-child");
 
     /// <summary>
-    /// By keyboard, takes away the node that leads, and says which it was. A group that has just begun hands its leadership on once, to spread the leaders: whoever has led a moment ago and does not is brought back.
+    /// Takes the leader down by keyboard and returns its name. A new Raft group transfers leadership once to balance the leaders, so if the
+    /// node had just lost it, the node is brought back and the attempt repeats.
     /// </summary>
     private static async Task<string> TakeLeaderAsync(ConsolePage page, string take, string taken, string bringBack)
     {
-        // By then, six seconds after the start, that has usually been done; while it is being done the page may name who has just led.
+        // After 300 writes (six seconds) the transfer is usually done. During it the page may show the previous leader.
         await Expect(page.Page.Locator(".stream.r dd").First).ToHaveTextAsync(new Regex("^([3-9][0-9]{2}|[0-9]+,[0-9]{3})$"));
         for (var tries = 0; tries < 5; tries++)
         {
@@ -191,7 +195,7 @@ public sealed class LabPageTests : IAsyncLifetime
         return (await leader.GetAttributeAsync("data-node"))!;
     }
 
-    /// <summary>A stream takes writes: more than it has taken by now.</summary>
+    /// <summary>Waits until a stream has acknowledged more writes than it has so far.</summary>
     private static async Task GoesOnAsync(ConsolePage page, string stream)
     {
         var taken = page.Page.Locator($".stream.{stream} dd").First;
@@ -206,13 +210,13 @@ public sealed class LabPageTests : IAsyncLifetime
         await Expect(page.Page.Locator("#writes")).ToHaveTextAsync("Start again");
     }
 
-    /// <summary>The page with the writes running, started by keyboard.</summary>
+    /// <summary>Opens the lab page and starts the writes by keyboard.</summary>
     private async Task<ConsolePage> OpenWritingAsync()
     {
         var page = await _console.OpenAsync("lab");
         await PressAsync(page, page.Page.Locator("#writes"));
 
-        // The whole card, since it also says why they cannot begin.
+        // Check the whole card, so that a failure shows why the writes could not start.
         await Expect(page.Page.Locator(".now")).ToContainTextAsync("Stop the writes");
         await GoesOnAsync(page, "w");
         await GoesOnAsync(page, "c");

@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>The console of a cluster whose clients must log in.</summary>
+/// <summary>Tests the console of a cluster that requires login.</summary>
 public sealed class LoginTests : IAsyncLifetime
 {
     private readonly ConsoleInBrowser _console = new() { NeedsLogin = true, IsPatient = true };
@@ -23,7 +23,7 @@ public sealed class LoginTests : IAsyncLifetime
         await Looks.AreRightInBothThemesAsync(page, "login", ConsoleInBrowser.LaptopWidth);
         await LogInAsync(page, root, password);
 
-        // It was sent where it wanted to go, and the lab writes, too.
+        // The login redirected to the requested page, and the lab can write.
         await page.Page.Locator("#writes").ClickAsync();
         await Expect(page.Page.Locator("#writes")).ToHaveTextAsync("Stop the writes");
         await page.Page.Locator("#writes").ClickAsync();
@@ -39,7 +39,7 @@ public sealed class LoginTests : IAsyncLifetime
         await Expect(other.Page.Locator("#problem")).ToContainTextAsync("User ben has no SELECT permission");
         await Looks.AreRightAsync(other);
 
-        // A page that is open ends with the session, whichever page has ended it.
+        // An open page ends with its session, even if another page logged out.
         var second = await other.Page.Context.NewPageAsync();
         await second.GotoAsync(_console.Address);
         await second.GetByRole(AriaRole.Button, new() { Name = "Log out" }).ClickAsync();

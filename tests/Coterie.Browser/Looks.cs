@@ -3,12 +3,13 @@ using Microsoft.Playwright;
 
 namespace Coterie.Browser;
 
-/// <summary>How a page looks, as far as a program can tell: nothing cut off, nothing on top of another, everything named, the browser complains of nothing, and nobody else was asked for anything.</summary>
+/// <summary>
+/// Automated checks of a page's appearance: no clipped or overlapping text, no accessibility violations, no browser errors, and no requests
+/// to other hosts.
+/// </summary>
 internal static class Looks
 {
-    /// <summary>
-    /// Text that is cut off, or that another text lies on: of every element with text of its own, and of the texts in pictures.
-    /// </summary>
+    /// <summary>A script that finds clipped or overlapping text in all elements that have their own text, including SVG.</summary>
     private const string FindCollisions = """
         () => {
           const shown = [...document.querySelectorAll("main *, header *")].filter(e => {
@@ -38,7 +39,7 @@ internal static class Looks
         }
         """;
 
-    /// <summary>What the rules for accessibility object to; if none of them had anything to say, it has not looked.</summary>
+    /// <summary>A script that lists axe's accessibility violations. If no rule passed, axe did not run, which is reported too.</summary>
     private const string FindViolations = """
         async rules => {
           const { violations, passes } = await axe.run(document, { resultTypes: ["violations"], runOnly: rules ?? undefined });
@@ -47,7 +48,7 @@ internal static class Looks
         }
         """;
 
-    /// <summary>Tables, code and fields that are wider than their place. An empty field counts with its placeholder.</summary>
+    /// <summary>A script that finds tables, code and fields that overflow. An empty field is measured with its placeholder.</summary>
     private const string FindSideways = """
         () => [...document.querySelectorAll(".scroll, .code pre, input")].filter(e => {
           const hints = e.placeholder && !e.value;
@@ -60,7 +61,7 @@ internal static class Looks
 
     private static readonly string[] RulesOfColours = ["color-contrast", "link-in-text-block"];
 
-    /// <summary>The rules themselves. The package's own way of running them opens a second page each time, and takes seven times as long.</summary>
+    /// <summary>The source of axe. The package's own runner opens a second page each time, and takes seven times as long.</summary>
     private static readonly string Axe = ReadAxe();
 
     public static IReadOnlyList<int> Widths { get; } = [ConsoleInBrowser.LaptopWidth, ConsoleInBrowser.TabletWidth, ConsoleInBrowser.PhoneWidth];
@@ -68,14 +69,14 @@ internal static class Looks
     public static string Name(int width, ColorScheme scheme) =>
         $"{width switch { ConsoleInBrowser.PhoneWidth => "phone", ConsoleInBrowser.TabletWidth => "tablet", _ => "laptop" }}-{(scheme == ColorScheme.Dark ? "dark" : "light")}";
 
-    /// <param name="picture">The name of the picture that is kept of it.</param>
+    /// <param name="picture">The name of the screenshot to save.</param>
     public static async Task AreRightAsync(ConsolePage page, string picture)
     {
         await page.PictureAsync(picture);
         await AreRightAsync(page);
     }
 
-    /// <summary>The same page in both themes, which it changes when the machine does. Of the rules for accessibility, the second time those that are about colours.</summary>
+    /// <summary>Checks the page in the light and the dark system theme. The dark pass runs only axe's colour rules.</summary>
     public static async Task AreRightInBothThemesAsync(ConsolePage page, string name, int width)
     {
         foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })

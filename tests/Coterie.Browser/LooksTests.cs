@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>Both themes, laptop and phone: nothing cut off, nothing on top of another, everything named; and nothing asked of anybody else.</summary>
+/// <summary>Checks layout, accessibility and the absence of external requests, in both themes on laptop and phone.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class LooksTests(ConsoleInBrowser console)
 {

@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>The charts of the Metrics page, over a real cluster.</summary>
+/// <summary>Tests the charts of the Metrics page against a real cluster.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class MetricsChartsTests(ConsoleInBrowser console)
 {

@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>CQL in the browser, as somebody writes it.</summary>
+/// <summary>End-to-end tests of the CQL query page.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class QueryPageTests(ConsoleInBrowser console)
 {
@@ -114,7 +114,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         await RunAsync(page, "SELECT v FROM lost.t WHERE id = 1");
         await Expect(page.Page.Locator(".replica-vote")).ToHaveCountAsync(3);
 
-        // The first cannot have a quorum while the others are silent, and then dies.
+        // Node 1 cannot reach a quorum while the others are paused, and is killed while it waits.
         own.Pause("node2");
         own.Pause("node3");
         await RunAsync(page, "SELECT v FROM lost.t WHERE id = 2");
@@ -184,13 +184,14 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
 
     private static ILocator Statement(ConsolePage page) => page.Page.Locator("#statement");
 
-    /// <summary>The page, and a keyspace of that name with a table <c>t</c> of some rows.</summary>
+    /// <summary>Opens the query page, and creates the keyspace with a table <c>t</c> and some rows.</summary>
     private static async Task<ConsolePage> OpenAsync(ConsoleInBrowser console, string keyspace, int width = ConsoleInBrowser.LaptopWidth)
     {
         var page = await console.OpenAsync("query", width);
         await DoAsync(page, $"CREATE KEYSPACE IF NOT EXISTS {keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 3}}");
         await DoAsync(page, $"CREATE TABLE IF NOT EXISTS {keyspace}.t (id int PRIMARY KEY, v text, a_long_name text)");
-        var inserts = Enumerable.Range(0, Rows).Select(id => $"INSERT INTO {keyspace}.t (id, v, a_long_name) VALUES ({id}, 'row {id}', 'a value of row {id} that is longer than a column of a telephone')");
+        var inserts = Enumerable.Range(0, Rows).Select(id =>
+            $"INSERT INTO {keyspace}.t (id, v, a_long_name) VALUES ({id}, 'row {id}', 'a value of row {id} that is longer than a column of a telephone')");
         await DoAsync(page, $"BEGIN UNLOGGED BATCH {string.Join("; ", inserts)}; APPLY BATCH");
         return page;
     }
@@ -203,7 +204,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         await Expect(Statement(page)).ToHaveValueAsync("");
     }
 
-    /// <summary>Writes it and runs it by keyboard.</summary>
+    /// <summary>Enters a statement and runs it by keyboard.</summary>
     private static async Task RunAsync(ConsolePage page, string statement)
     {
         await Statement(page).FillAsync(statement);
@@ -211,7 +212,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         await page.Page.Keyboard.PressAsync("Control+Enter");
     }
 
-    /// <summary>By the API, with the token of the page, until it has been done: a cluster that has just come up, or lost a node, may refuse at first.</summary>
+    /// <summary>Runs a statement through the API, with retries: a cluster that just started or lost a node may refuse it.</summary>
     private static async Task DoAsync(ConsolePage page, string statement)
     {
         var problem = "";

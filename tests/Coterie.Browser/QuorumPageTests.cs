@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>The calculator, as somebody uses it.</summary>
+/// <summary>End-to-end tests of the quorum calculator.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class QuorumPageTests(ConsoleInBrowser console)
 {
@@ -81,7 +81,7 @@ public sealed class QuorumPageTests(ConsoleInBrowser console)
         await page.Page.Locator("#r-from").SelectOptionAsync("dc2");
         await page.Page.Locator("#model").SelectOptionAsync("ymmr");
 
-        // What is drawn anew while it is clicked does not feel the click.
+        // Wait for the re-render: an element that is replaced during a click loses the click.
         await Expect(page.Page).ToHaveURLAsync(new Regex("model=ymmr"));
         await page.Page.Locator("[data-node='4']").ClickAsync();
         await Expect(page.Page).ToHaveURLAsync(new Regex("dead=4"));

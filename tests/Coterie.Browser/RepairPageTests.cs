@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>Replicas made to differ, and mended, as somebody does it who wants to see it.</summary>
+/// <summary>End-to-end tests of the repair page, which makes replicas diverge and repairs them.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class RepairPageTests(ConsoleInBrowser console)
 {
@@ -80,7 +80,7 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
         await LooksAsync(page, $"repair-equal-{width}-{scheme}");
     }
 
-    /// <summary>A table that has just been filled is one leaf until its nodes have read it.</summary>
+    /// <summary>Compares until the Merkle tree is split: a newly filled table is one leaf until its nodes have scanned it.</summary>
     private static async Task CompareUntilCutAsync(ConsolePage page)
     {
         for (var attempt = 0; attempt < 100; attempt++)

@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>The schema of the real cluster.</summary>
+/// <summary>Tests the schema page against a real cluster.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class SchemaPageTests(ConsoleInBrowser console)
 {
@@ -22,7 +22,10 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("[data-keyspace=system_schema]")).ToBeVisibleAsync();
         await AskAsync(page, "CREATE KEYSPACE IF NOT EXISTS seen WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}");
         await AskAsync(page, "DROP TABLE IF EXISTS seen.\"Carts\"");
-        await AskAsync(page, "CREATE TABLE seen.\"Carts\" (id int, at timestamp, note text STATIC, items map<text, int>, PRIMARY KEY (id, at)) WITH CLUSTERING ORDER BY (at DESC) AND comment = 'it''s a cart'");
+        await AskAsync(
+            page,
+            "CREATE TABLE seen.\"Carts\" (id int, at timestamp, note text STATIC, items map<text, int>, PRIMARY KEY (id, at)) "
+            + "WITH CLUSTERING ORDER BY (at DESC) AND comment = 'it''s a cart'");
 
         await page.Page.Locator("#again").ClickAsync();
         await Expect(page.Page.Locator(".keyspaces").First.Locator("[data-keyspace=seen]")).ToBeVisibleAsync();
@@ -66,7 +69,10 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
     {
         await using var page = await console.OpenAsync("schema", ConsoleInBrowser.PhoneWidth);
         await AskAsync(page, "CREATE KEYSPACE IF NOT EXISTS pocket WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
-        await AskAsync(page, "CREATE TABLE IF NOT EXISTS pocket.orders (id int, at timestamp, delivery_addresses map<text, frozen<list<text>>>, PRIMARY KEY (id, at)) WITH CLUSTERING ORDER BY (at DESC)");
+        await AskAsync(
+            page,
+            "CREATE TABLE IF NOT EXISTS pocket.orders (id int, at timestamp, delivery_addresses map<text, frozen<list<text>>>, "
+            + "PRIMARY KEY (id, at)) WITH CLUSTERING ORDER BY (at DESC)");
         await page.GoAsync("schema?filter=pocket.orders");
         await page.Page.Locator(".tables .opener").ClickAsync();
         await Expect(page.Page.Locator(".schema-table")).ToContainTextAsync("delivery_addresses");

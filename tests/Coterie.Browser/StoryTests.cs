@@ -4,13 +4,13 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>The player of recorded runs, on the Quorum page and as a file. The browser asks for less motion unless a test says otherwise.</summary>
+/// <summary>Tests the player of recorded runs, on the Quorum page and as a file. Reduced motion is on by default.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class StoryTests(ConsoleInBrowser console)
 {
     private const int TabletWidth = 768;
 
-    /// <summary>Steps through every run of every setting, and returns whatever differs from the recording or does not fit.</summary>
+    /// <summary>A script that steps through all runs of all settings, and lists mismatches with the recording and overflows.</summary>
     private const string PlayAll = """
         () => {
           const player = document.querySelector("quorum-story"), wrong = [], tops = new Set();
@@ -75,7 +75,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await using var page = await console.OpenAsync();
         var second = page.Page.Locator("[data-copy='2']");
 
-        // The picture as a whole takes clicks: what is in it is drawn anew all the time.
+        // Force the click: the picture as a whole handles clicks, since its children are redrawn constantly.
         await second.ClickAsync(new() { Force = true });
         await StepToAsync(page, "return");
         await Expect(page.Page.Locator(".story-copy")).ToHaveTextAsync(["coffee", "down", "coffee"]);

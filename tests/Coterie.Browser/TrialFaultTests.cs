@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>A trial on a cluster of its own: a node of it is taken away, and what became of the trial is on every page of that console.</summary>
+/// <summary>Tests a trial with a node failure. It needs its own cluster, since every page of a console shows the trial.</summary>
 public sealed class TrialFaultTests : IAsyncLifetime
 {
     private readonly ConsoleInBrowser _console = new();
@@ -21,7 +21,7 @@ public sealed class TrialFaultTests : IAsyncLifetime
         await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync("Writing with W = QUORUM, reading with R = QUORUM.");
         await page.ActAsync("node3", "kill");
 
-        // A quorum of the two that live: no read misses its write, and only what was on its way to the dead one may fail.
+        // The two live nodes form a quorum: no read misses its write, and only requests in flight to the dead node may fail.
         await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^All [0-9,]+ reads saw the preceding write\\."));
         await Expect(page.Page.Locator("#trial-problem")).ToContainTextAsync("node3");
         await Expect(page.Page.Locator(".trial-charts svg[role=img] .curve.measured")).ToHaveCountAsync(3);

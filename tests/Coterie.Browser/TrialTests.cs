@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>Real writes and reads from the page, on the real cluster.</summary>
+/// <summary>Tests quorum trials (real writes and reads) from the page, against a real cluster.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class TrialTests(ConsoleInBrowser console)
 {
@@ -36,7 +36,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#model")).ToHaveValueAsync("cluster");
         await Expect(page.Page).ToHaveURLAsync(new Regex("model=cluster"));
 
-        // Another page, on a phone and in the dark, shows the same and is drawn as well.
+        // A second page, on a phone in the dark theme, shows the same trial and also looks right.
         await using var other = await console.OpenAsync(new Uri(page.Page.Url).Query, ConsoleInBrowser.PhoneWidth, ColorScheme.Dark);
         await Expect(other.Page.Locator("#model")).ToHaveValueAsync("cluster");
         await Looks.AreRightAsync(other);

@@ -4,7 +4,7 @@ using Bunit;
 
 namespace Coterie.WebConsole.Tests;
 
-/// <summary>How long a page may take to show what a test waits for, before that is a failure: much longer than it takes on a machine that is busy with other tests.</summary>
+/// <summary>Raises bUnit's wait timeout far above what a page needs, even on a machine that is busy with other tests.</summary>
 public sealed class PatientPages
 {
     public PatientPages() => BunitContext.DefaultWaitTimeout = TimeSpan.FromSeconds(60);

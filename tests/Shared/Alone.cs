@@ -1,5 +1,5 @@
 namespace Coterie;
 
-/// <summary>The collection of tests that measure their whole process, such as its memory. No other test of the project runs beside them.</summary>
+/// <summary>The collection for tests that measure their whole process, such as its memory. They run without parallelism.</summary>
 [CollectionDefinition(nameof(Alone), DisableParallelization = true)]
 public sealed class Alone;

@@ -4,7 +4,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie;
 
-/// <summary>Fails the run if code could have deadlocked, even if the product caught the exception that said so.</summary>
+/// <summary>Fails the test run on a lock order violation (a possible deadlock), even if the product caught the exception.</summary>
 public sealed class LockViolations : IDisposable
 {
     public void Dispose()

@@ -13,7 +13,7 @@ internal static class Properties
     /// <param name="inputs">The generator.</param>
     /// <param name="assert">Throws if the property does not hold.</param>
     /// <param name="iterations">How many inputs the long tier tries.</param>
-    /// <param name="inEveryTier">All tiers try that many, because the test counts what happens among them.</param>
+    /// <param name="inEveryTier">Makes every tier try that many inputs, for tests that count outcomes across them.</param>
     public static void ForAll<T>(this Gen<T> inputs, Action<T> assert, int iterations = Few, bool inEveryTier = false)
     {
         var count = inEveryTier || Tier.IsLong ? iterations : Math.Max(iterations / 10, Math.Min(iterations, Few));
@@ -40,7 +40,7 @@ internal static class Properties
     public static void ForAll<T1, T2, T3, T4>(this Gen<(T1, T2, T3, T4)> inputs, Action<T1, T2, T3, T4> assert, int iterations = Few) =>
         inputs.ForAll(input => assert(input.Item1, input.Item2, input.Item3, input.Item4), iterations);
 
-    /// <summary>CsCheck's own seed fixes only the first input. This fixes all of them, so the seed in a failure's message is not needed to repeat it.</summary>
+    /// <summary>Makes all inputs deterministic, so a failure repeats without its seed. CsCheck's seed fixes only the first.</summary>
     private sealed class Seeded<T>(Gen<T> inputs) : Gen<T>
     {
         private readonly PCG _random = new(stream: 1, seed: 1);

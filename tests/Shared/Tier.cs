@@ -8,7 +8,7 @@ internal static class Tier
     /// <summary><c>./test.sh --long</c> runs every test, with all its seeds and iterations.</summary>
     public static bool IsLong { get; } = Environment.GetEnvironmentVariable("COTERIE_TIER") == "long";
 
-    /// <summary>The first count in the quick and integration tiers, and the second in the long tier.</summary>
+    /// <summary>Returns <paramref name="full"/> in the long tier, and <paramref name="usual"/> otherwise.</summary>
     public static int Count(int usual, int full) => IsLong ? full : usual;
 }
 

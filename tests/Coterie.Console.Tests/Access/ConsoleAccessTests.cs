@@ -14,18 +14,18 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.WebConsole.Tests.Access;
 
-/// <summary>The console where clients must log in: root may do everything, ben reads shop.cart, ann may do nothing.</summary>
+/// <summary>Tests the console's access control: root may do everything, ben may read shop.cart, ann has no permissions.</summary>
 public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<GuardedNode>, IAsyncLifetime
 {
     private const string Everybody = "ann ben root";
 
-    /// <summary>Who is answered. A path of the API without a line here fails.</summary>
+    /// <summary>The roles that may call each endpoint. An API path that is missing here fails the test.</summary>
     private static readonly (string Method, string Path, string Asked, string Answered)[] Lines =
     [
         ("GET", "/api/quorum", "?n=3&r=2&w=2", Everybody),
         ("GET", "/api/quorum/trial", "", Everybody),
 
-        // What it writes is written in the name of the role.
+        // The trial writes with the role's own credentials.
         ("POST", "/api/quorum/trial", "?trials=no", Everybody),
         ("DELETE", "/api/quorum/trial", "", Everybody),
         ("GET", "/api/cluster", "", Everybody),
@@ -133,7 +133,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         Assert.Equal((HttpStatusCode.Redirect, "/login"), (status, headers.Location?.OriginalString));
     }
 
-    /// <summary>The name and the password may be right: whoever shows them is not to look for others.</summary>
+    /// <summary>The credentials may be right, so the user must not be led to try others.</summary>
     [Fact]
     public async Task While_no_node_answers_nobody_is_told_that_the_password_is_wrong()
     {
@@ -187,7 +187,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         Assert.Equal(HttpStatusCode.Unauthorized, (await SendAsync("GET", "/api/schema", cookie: cookie)).Status);
     }
 
-    /// <summary>Otherwise who hangs up once a minute would keep a session for as long as it can last.</summary>
+    /// <summary>Otherwise a client that disconnects once a minute would keep its session for the maximum lifetime.</summary>
     [Fact]
     public async Task Who_hangs_up_while_a_node_is_asked_gets_no_more_time()
     {
@@ -197,7 +197,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         await root.QueryAsync("DROP ROLE dan", ConsistencyLevel.Quorum, Cancel);
         _time.Pass(TimeSpan.FromMinutes(1));
 
-        // A wrong password is answered after a while: long before the next look.
+        // The node delays its reply to a wrong password, but by much less than the check interval.
         var began = _time.GetTimestamp();
         using var hangingUp = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         hangingUp.CancelAfter(TimeSpan.FromMilliseconds(100));
@@ -208,7 +208,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         }
     }
 
-    /// <summary>Its page could be made to send what its visitor did not mean.</summary>
+    /// <summary>Otherwise a forged request (CSRF) could act with the user's session.</summary>
     [Fact]
     public async Task A_session_changes_nothing_without_the_token_of_a_page()
     {
@@ -260,7 +260,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         return (response.StatusCode, await response.Content.ReadAsStringAsync(Cancel), response.Headers);
     }
 
-    /// <summary>The real one, but that the clock may jump.</summary>
+    /// <summary>The real clock, with an offset that a test can advance.</summary>
     private sealed class LaterTime : TimeProvider
     {
         private TimeSpan _ahead;

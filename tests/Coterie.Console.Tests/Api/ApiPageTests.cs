@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Tests.Api;
 
-/// <summary>The page, over the document that a real console serves.</summary>
+/// <summary>Tests the API page with the OpenAPI document of a real console.</summary>
 public sealed class ApiPageTests : BunitContext
 {
     private readonly ApiDescription _description = new();

@@ -4,7 +4,7 @@ using Coterie.WebConsole.Tests.Http;
 
 namespace Coterie.WebConsole.Tests.Cluster;
 
-/// <summary><c>/api/cluster</c> and <c>/api/metrics</c> over a real socket, beside one node that answers and one that does not.</summary>
+/// <summary>Tests <c>/api/cluster</c> and <c>/api/metrics</c> over a socket, with one live and one unreachable node.</summary>
 public sealed class ClusterApiTests : IAsyncLifetime
 {
     private FakeAdmin _node = null!;

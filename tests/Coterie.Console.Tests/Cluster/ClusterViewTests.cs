@@ -56,7 +56,10 @@ public sealed class ClusterViewTests
 
         Assert.Equal("node3 is joining. node1 is leaving.", report.Sentence);
         Assert.Equal("1 node is joining and 1 node is leaving: step 1 of 2, copying data to the new replicas; 7 of 12 tables and groups of replicas are ready", report.Moving);
-        Assert.EndsWith("10 of 12 tables and groups of replicas are ready, the rest is up to 127.0.0.3:9042", ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 6), Moving(3, 4))).Moving, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "10 of 12 tables and groups of replicas are ready, the rest is up to 127.0.0.3:9042",
+            ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 6), Moving(3, 4))).Moving,
+            StringComparison.Ordinal);
         Assert.Null(ClusterView.Of(Moments.Calm()).Moving);
 
         static NodeAnswer Moving(int number, int ready) => Moments.Answer(number) with
@@ -80,7 +83,11 @@ public sealed class ClusterViewTests
 
         NodeAnswer Waiting(int number) => Moments.Answer(number) with
         {
-            Status = Moments.Status(number) with { Moving = new MovingReport("None", 0, 0), Nodes = [Moments.Peer(1, true), Moments.Peer(2, true), Moments.Peer(3, false) with { Removed = isRemoved }] },
+            Status = Moments.Status(number) with
+            {
+                Moving = new MovingReport("None", 0, 0),
+                Nodes = [Moments.Peer(1, true), Moments.Peer(2, true), Moments.Peer(3, false) with { Removed = isRemoved }],
+            },
         };
     }
 
@@ -95,13 +102,20 @@ public sealed class ClusterViewTests
         Assert.Equal(("node3", 14L, 2_500L, 30.0), (hint.For, hint.Count, hint.Bytes, hint.OldestSeconds));
         Assert.Equal(["node1", "node2"], hint.At);
 
-        static NodeAnswer Keeping(NodeAnswer answer, HintsReport hints) => answer with { Status = answer.Status! with { Nodes = [Moments.Peer(1, true), Moments.Peer(2, true), Moments.Peer(3, false, hints)] } };
+        static NodeAnswer Keeping(NodeAnswer answer, HintsReport hints) => answer with
+        {
+            Status = answer.Status! with { Nodes = [Moments.Peer(1, true), Moments.Peer(2, true), Moments.Peer(3, false, hints)] },
+        };
     }
 
     [Fact]
     public void Of_a_table_the_pair_that_lags_most_counts_and_the_worst_table_is_first()
     {
-        var one = With(Moments.Answer(1), new TableReport("k", "a", [new PairReport(Moments.Id(2), 5, null), new PairReport(Moments.Id(3), 90, null)]), new TableReport("k", "b", [new PairReport(Moments.Id(2), 7, null)]), new TableReport("k", "none", []));
+        var one = With(
+            Moments.Answer(1),
+            new TableReport("k", "a", [new PairReport(Moments.Id(2), 5, null), new PairReport(Moments.Id(3), 90, null)]),
+            new TableReport("k", "b", [new PairReport(Moments.Id(2), 7, null)]),
+            new TableReport("k", "none", []));
         var two = With(Moments.Answer(2), new TableReport("k", "b", [new PairReport(Moments.Id(3), null, null)]));
 
         var report = ClusterView.Of(Moments.Of(one, two, Moments.Answer(3)));

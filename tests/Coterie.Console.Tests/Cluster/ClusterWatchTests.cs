@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.WebConsole.Tests.Cluster;
 
-/// <summary>The loop that asks the nodes, with a clock that a test turns.</summary>
+/// <summary>Tests the loop that polls the nodes, with a fake clock.</summary>
 public sealed class ClusterWatchTests : IAsyncLifetime
 {
     private readonly ArmedTime _time = new();
@@ -27,7 +27,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
         Assert.All(first, moment => Assert.Same(first[0], moment));
         Assert.Equal(1, _node.Asked("/api/status"));
 
-        // Whoever comes within the second is given the same.
+        // A caller within the same second gets the same snapshot.
         Assert.Same(first[0], await watch.NextAsync(0, Cancel));
         Assert.Equal(1, _node.Asked("/api/status"));
     }
@@ -59,7 +59,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     [Fact]
     public async Task Nodes_on_other_machines_are_asked_through_the_one_that_the_console_stands_beside()
     {
-        // Each has its admin address on loopback: the same for all.
+        // Each node binds its admin address to loopback, so all report the same one.
         _node.Status = Moments.Status(1, 3) with { Nodes = [.. Enumerable.Range(1, 3).Select(i => Moments.Peer(i, true) with { AdminAddress = $"{_node.Address}" })] };
         _node.Peers[Moments.Id(2)] = Moments.Status(2, 3);
         _node.Peers[Moments.Id(3)] = Moments.Status(3, 3);
@@ -78,7 +78,13 @@ public sealed class ClusterWatchTests : IAsyncLifetime
         peer.Status = Moments.Status(2, 3);
         _node.Status = Moments.Status(1, 3) with
         {
-            Nodes = [Moments.Peer(1, true), Moments.Peer(2, true) with { AdminAddress = $"{peer.Address}" }, Moments.Peer(3, true) with { AdminAddress = "127.0.0.1:1" }, Moments.Peer(4, true) with { AdminAddress = $"{peer.Address}" }],
+            Nodes =
+            [
+                Moments.Peer(1, true),
+                Moments.Peer(2, true) with { AdminAddress = $"{peer.Address}" },
+                Moments.Peer(3, true) with { AdminAddress = "127.0.0.1:1" },
+                Moments.Peer(4, true) with { AdminAddress = $"{peer.Address}" },
+            ],
         };
         await using var watch = Watch();
 
@@ -105,7 +111,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
 
     private ClusterWatch Watch() => new(new ConsoleCluster([new ConsoleNode("this node", new IPEndPoint(IPAddress.Loopback, 1), _node.Address)]), _time);
 
-    /// <summary>Turns the clock once, when the loop has begun to wait for it.</summary>
+    /// <summary>Advances the clock once the loop has started its timer, and returns the next snapshot.</summary>
     private async Task<ClusterMoment> TurnedAsync(Task<ClusterMoment> next)
     {
         await _time.Armed.Task.WaitAsync(Cancel);
@@ -113,7 +119,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
         return await next;
     }
 
-    /// <summary>A clock that tells when somebody first waits for it.</summary>
+    /// <summary>A fake clock that signals when its first timer is created.</summary>
     private sealed class ArmedTime : FakeTimeProvider
     {
         public TaskCompletionSource Armed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -10,7 +10,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.WebConsole.Tests.Cluster;
 
-/// <summary>The admin address of a node that says what a test wants, on a real socket.</summary>
+/// <summary>A fake admin API of a node on a real socket, with responses that the test sets.</summary>
 internal sealed class FakeAdmin : IAsyncDisposable
 {
     private readonly WebApplication _application;
@@ -22,7 +22,7 @@ internal sealed class FakeAdmin : IAsyncDisposable
 
     public StatusReport Status { get; set; } = Moments.Status(1, 1);
 
-    /// <summary>Whom it asks for others, by id. Nobody: as a node of an earlier version.</summary>
+    /// <summary>The peers that it forwards requests to, by id. If empty, it acts like a node of an earlier version.</summary>
     public Dictionary<string, StatusReport> Peers { get; } = [];
 
     public string Metrics { get; set; } = Counted(1);
@@ -31,7 +31,7 @@ internal sealed class FakeAdmin : IAsyncDisposable
 
     public HistoryReport History { get; set; } = new(10, []);
 
-    /// <summary>A node of an earlier version refuses.</summary>
+    /// <summary>The HTTP status of history requests. An error simulates a node of an earlier version.</summary>
     public int HistoryStatus { get; set; } = StatusCodes.Status200OK;
 
     public static string Counted(int requests) => $"# TYPE coterie_cql_requests_total counter\ncoterie_cql_requests_total {requests}\n";

@@ -29,7 +29,8 @@ public sealed class RingLayoutTests
     public void However_many_tokens_there_are_the_arcs_are_few_cover_the_ring_and_the_shares_stay_exact()
     {
         var random = new Random(7);
-        var nodes = Enumerable.Range(1, 9).Select(i => Moments.Owner(i, "dc1", [.. Enumerable.Range(0, 256).Select(_ => random.NextInt64(long.MinValue, long.MaxValue).ToString(System.Globalization.CultureInfo.InvariantCulture))])).ToList();
+        var nodes = Enumerable.Range(1, 9).Select(i => Moments.Owner(i, "dc1", [.. Enumerable.Range(0, 256).Select(_ =>
+            random.NextInt64(long.MinValue, long.MaxValue).ToString(System.Globalization.CultureInfo.InvariantCulture))])).ToList();
 
         var ring = Assert.Single(RingLayout.Of(new RingReport("c", 1, nodes)));
 

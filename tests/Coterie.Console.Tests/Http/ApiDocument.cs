@@ -5,7 +5,7 @@ using Microsoft.OpenApi;
 
 namespace Coterie.WebConsole.Tests.Http;
 
-/// <summary><c>/api/openapi.json</c>, which must be valid, and what it says of answers.</summary>
+/// <summary>Validates <c>/api/openapi.json</c>, and checks responses against its schemas.</summary>
 internal sealed class ApiDocument
 {
     private readonly JsonNode _paths;
@@ -13,20 +13,20 @@ internal sealed class ApiDocument
 
     public ApiDocument(string text)
     {
-        // What leads nowhere is only a warning.
+        // A dangling reference is only a warning, so warnings fail too.
         var read = OpenApiDocument.Parse(text, OpenApiConstants.Json).Diagnostic!;
         Assert.Empty(read.Errors.Concat(read.Warnings).Select(static problem => problem.ToString()));
 
-        // A schema is evaluated by itself, with the types in it.
+        // Each schema is evaluated standalone, with the types embedded as $defs.
         var document = JsonNode.Parse(text.Replace("#/components/schemas/", "#/$defs/", StringComparison.Ordinal))!;
         _paths = document["paths"]!;
         _types = document["components"]!["schemas"]!;
     }
 
-    /// <summary>What can be looked at, by its path.</summary>
+    /// <summary>The paths that support GET.</summary>
     public IEnumerable<string> Readable => _paths.AsObject().Where(static path => path.Value!["get"] is not null).Select(static path => path.Key);
 
-    /// <summary>The names of what is answered.</summary>
+    /// <summary>The property names of a response's schema.</summary>
     public IEnumerable<string> PropertiesOf(string method, string path, int status) => TypeOf(method, path, status)["properties"]!.AsObject().Select(static one => one.Key);
 
     public void AssertDescribes(string method, string path, int status, string answer)

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.WebConsole.Tests.Http;
 
-/// <summary>A console on a port of its own, and a client that asks its API as any program does.</summary>
+/// <summary>A console on its own port, with an HTTP client for its API.</summary>
 internal sealed class ConsoleOverSocket : IAsyncDisposable
 {
     private ConsoleOverSocket(ConsoleServer server) => Server = server;
@@ -18,21 +18,21 @@ internal sealed class ConsoleOverSocket : IAsyncDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <param name="cluster">Null: it stands beside no node.</param>
-    /// <param name="lab">Null: it has none.</param>
+    /// <param name="cluster">Null for a console without nodes.</param>
+    /// <param name="lab">Null for a console without a lab.</param>
     public static async Task<ConsoleOverSocket> StartAsync(ConsoleCluster? cluster = null, ILabNodes? lab = null) => new(await ConsoleServer.StartAsync(
         new IPEndPoint(IPAddress.Loopback, 0), cluster ?? new ConsoleCluster([]), TimeProvider.System, NullLoggerFactory.Instance, lab, Cancel));
 
     public async Task<ApiDocument> DocumentAsync() => new(await Client.GetStringAsync(Address("/api/openapi.json"), Cancel));
 
-    /// <param name="page">That has it.</param>
+    /// <param name="page">The page to read the token from.</param>
     public async Task<string> TokenAsync(string page = "/") =>
         Regex.Match(await Client.GetStringAsync(Address(page), Cancel), "name=\"coterie-token\" content=\"([^\"]+)\"").Groups[1].Value;
 
     public string Address(string path) => $"http://{Server.Address}{path}";
 
-    /// <param name="token">Null: without the header.</param>
-    /// <param name="body">JSON; null: none.</param>
+    /// <param name="token">The page token; null to omit the header.</param>
+    /// <param name="body">The JSON body; null for none.</param>
     public async Task<(HttpStatusCode Status, JsonObject Answer)> SendAsync(string method, string path, string? token, string? body = null)
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), Address(path));

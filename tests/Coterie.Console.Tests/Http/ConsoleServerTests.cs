@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.WebConsole.Tests.Http;
 
-/// <summary>The console over a real socket, without a browser.</summary>
+/// <summary>Tests the console over a real socket, without a browser.</summary>
 public sealed class ConsoleServerTests : IAsyncLifetime
 {
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
@@ -64,7 +64,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
         }
     }
 
-    /// <summary>All pages have all styles: a class that two of them name would make the one look like the other.</summary>
+    /// <summary>Every page loads all styles, so a class defined for two pages would leak between them.</summary>
     [Fact]
     public void No_two_pages_have_a_style_for_a_class_of_the_same_name()
     {
@@ -73,7 +73,9 @@ public sealed class ConsoleServerTests : IAsyncLifetime
         foreach (var file in assembly.GetManifestResourceNames().Where(static name => name.EndsWith(".css", StringComparison.Ordinal) && !name.EndsWith("console.css", StringComparison.Ordinal)))
         {
             using var reader = new StreamReader(assembly.GetManifestResourceStream(file)!);
-            foreach (var name in System.Text.RegularExpressions.Regex.Matches(reader.ReadToEnd(), @"(?:^|,\s*)\.([\w-]+)(?=\s*[,{])", System.Text.RegularExpressions.RegexOptions.Multiline).Select(static match => match.Groups[1].Value))
+            foreach (var name in System.Text.RegularExpressions.Regex.Matches(
+                reader.ReadToEnd(), @"(?:^|,\s*)\.([\w-]+)(?=\s*[,{])", System.Text.RegularExpressions.RegexOptions.Multiline)
+                .Select(static match => match.Groups[1].Value))
             {
                 Assert.True(owners.TryAdd(name, file) || owners[name] == file, $"the class {name} has a style in {owners[name]} and in {file}");
             }
@@ -132,8 +134,10 @@ public sealed class ConsoleServerTests : IAsyncLifetime
         Assert.Equal(["n", "r", "w", "from", "at", "up", "model", "remote", "dead"], get["parameters"]!.AsArray().Select(static one => (string)one!["name"]!));
         foreach (var parameter in get["parameters"]!.AsArray())
         {
-            // Its example, in a cluster that has what it names.
-            var (one, said, _) = await GetAsync($"/api/quorum?n=3,3&{(string)parameter!["name"]! switch { "n" => "", var name => $"{name}={Uri.EscapeDataString((string)parameter["example"]!)}" }}".TrimEnd('&'));
+            // Try the parameter's example, with two data centres so that every example is valid.
+            var (one, said, _) = await GetAsync(
+                $"/api/quorum?n=3,3&{(string)parameter!["name"]! switch { "n" => "", var name => $"{name}={Uri.EscapeDataString((string)parameter["example"]!)}" }}"
+                .TrimEnd('&'));
             Assert.True(one == HttpStatusCode.OK, said);
         }
     }
@@ -155,7 +159,9 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     public async Task What_is_not_there_is_said_not_to_be()
     {
         var paths = JsonNode.Parse((await GetAsync("/api/openapi.json")).Text)!["paths"]!.AsObject().Select(static path => path.Key).ToList();
-        Assert.Equal((HttpStatusCode.NotFound, $"Available paths: {string.Join(' ', paths)} /api/openapi.json\n"), (await GetAsync("/api/nothing")) is var (status, text, _) ? (status, text) : default);
+        Assert.Equal(
+            (HttpStatusCode.NotFound, $"Available paths: {string.Join(' ', paths)} /api/openapi.json\n"),
+            (await GetAsync("/api/nothing")) is var (status, text, _) ? (status, text) : default);
         Assert.DoesNotContain(paths, static path => path.Contains("/lab", StringComparison.Ordinal));
         Assert.Equal(HttpStatusCode.NotFound, (await GetAsync("/nothing")).Status);
         Assert.Equal(HttpStatusCode.NotFound, (await GetAsync("/assets/nothing.css")).Status);
@@ -191,7 +197,9 @@ public sealed class ConsoleServerTests : IAsyncLifetime
         Assert.Contains("<h1>That link is too long</h1>", page, StringComparison.Ordinal);
         Assert.Contains("4,096 characters", page, StringComparison.Ordinal);
         Assert.Equal(RequestGuard.ContentPolicy, Assert.Single(headers.GetValues("Content-Security-Policy")));
-        Assert.Equal((HttpStatusCode.RequestUriTooLong, "A query string can have at most 4096 characters.\n"), (await GetAsync("/api/quorum" + query)) is var (refused, text, _) ? (refused, text) : default);
+        Assert.Equal(
+            (HttpStatusCode.RequestUriTooLong, "A query string can have at most 4096 characters.\n"),
+            (await GetAsync("/api/quorum" + query)) is var (refused, text, _) ? (refused, text) : default);
         Assert.Equal(HttpStatusCode.RequestUriTooLong, (await GetAsync("/?n=" + new string('3', 50_000))).Status);
     }
 

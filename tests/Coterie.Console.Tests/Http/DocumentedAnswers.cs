@@ -1,6 +1,6 @@
 namespace Coterie.WebConsole.Tests.Http;
 
-/// <summary>Asks a console, and holds each answer of its API against the document that describes it.</summary>
+/// <summary>An HTTP handler that validates each JSON response of the console's API against the OpenAPI document.</summary>
 internal sealed class DocumentedAnswers() : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
 {
     private const string Document = "/api/openapi.json";

@@ -4,7 +4,7 @@ using Coterie.WebConsole.Http;
 
 namespace Coterie.WebConsole.Tests.Http;
 
-/// <summary>What the console asks itself when it has begun.</summary>
+/// <summary>Tests the warm-up request that the console sends to itself at startup.</summary>
 public sealed class FirstPageTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

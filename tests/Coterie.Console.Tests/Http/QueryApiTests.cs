@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Coterie.WebConsole.Tests.Http;
 
-/// <summary><c>/api/query</c> over a real socket, with a cluster that is not there: what is refused before a node is asked.</summary>
+/// <summary>Tests the request validation of <c>/api/query</c> over a real socket, without a cluster.</summary>
 public sealed class QueryApiTests : IAsyncLifetime
 {
     private ConsoleOverSocket _console = null!;

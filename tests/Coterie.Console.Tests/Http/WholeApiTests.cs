@@ -3,7 +3,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.WebConsole.Tests.Http;
 
-/// <summary>Everything that the API can be asked, beside whole nodes. The client holds each answer against the document.</summary>
+/// <summary>Tests the whole API against real nodes. The client validates each response against the OpenAPI document.</summary>
 public sealed class WholeApiTests
 {
     [Fact]

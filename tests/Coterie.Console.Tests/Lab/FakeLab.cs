@@ -62,7 +62,7 @@ internal static class Labs
     public static LabSnapshot Calm(LabPhase phase = LabPhase.Writing) => With(phase, LabNodeState.Up, 2, null);
 
     /// <param name="second">The state of node2.</param>
-    /// <param name="leader">The number of the node that leads; 0: none.</param>
+    /// <param name="leader">The number of the leader node; 0 for none.</param>
     public static LabSnapshot With(LabPhase phase, LabNodeState second, int leader, LabFaultReport? fault, double waitsMs = 0)
     {
         var nodes = Enumerable.Range(1, 3).Select(i => new LabNodeReport($"node{i}", $"127.0.0.{i}:9042", i == 2 ? second : LabNodeState.Up, i == leader ? 1 : 0, 1));

@@ -4,7 +4,7 @@ using Coterie.WebConsole.Tests.Http;
 
 namespace Coterie.WebConsole.Tests.Lab;
 
-/// <summary>The lab's API over a real socket, with nodes that are none.</summary>
+/// <summary>Tests the lab's API over a real socket, with fake nodes.</summary>
 public sealed class LabApiTests : IAsyncLifetime
 {
     private readonly FakeNodes _nodes = new();
@@ -44,7 +44,12 @@ public sealed class LabApiTests : IAsyncLifetime
     [Fact]
     public async Task A_node_is_killed_and_paused_and_comes_back()
     {
-        foreach (var (action, state, shown) in new[] { ("pause", LabProcess.Paused, "Paused"), ("resume", LabProcess.Running, "Starting"), ("cutoff", LabProcess.CutOff, "CutOff"), ("join", LabProcess.Running, "Starting"), ("kill", LabProcess.Dead, "Dead"), ("start", LabProcess.Running, "Starting") })
+        foreach (var (action, state, shown) in new[]
+        {
+            ("pause", LabProcess.Paused, "Paused"), ("resume", LabProcess.Running, "Starting"),
+            ("cutoff", LabProcess.CutOff, "CutOff"), ("join", LabProcess.Running, "Starting"),
+            ("kill", LabProcess.Dead, "Dead"), ("start", LabProcess.Running, "Starting"),
+        })
         {
             var (status, answer) = await _console.SendAsync("POST", $"/api/lab/nodes/node2/{action}", await _console.TokenAsync());
             Assert.Equal((HttpStatusCode.OK, state), (status, _nodes.StateOf("node2")));
@@ -80,9 +85,16 @@ public sealed class LabApiTests : IAsyncLifetime
     public async Task The_API_answers_as_its_document_says()
     {
         var paths = (await _console.SendAsync("GET", "/api/openapi.json", null)).Answer["paths"]!.AsObject();
-        Assert.Equal(["/api/lab", "/api/lab/stream", "/api/lab/nodes/{name}/{action}"], paths.Select(static path => path.Key).Where(static path => path.StartsWith("/api/lab", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["/api/lab", "/api/lab/stream", "/api/lab/nodes/{name}/{action}"],
+            paths.Select(static path => path.Key).Where(static path => path.StartsWith("/api/lab", StringComparison.Ordinal)));
         Assert.Equal((await _console.DocumentAsync()).PropertiesOf("get", "/api/lab", 200), (await _console.SendAsync("GET", "/api/lab", null)).Answer.Select(static one => one.Key));
-        foreach (var (change, statuses) in new[] { (paths["/api/lab/stream"]!["post"]!, "200 403 409 400"), (paths["/api/lab/stream"]!["delete"]!, "200 403 409"), (paths["/api/lab/nodes/{name}/{action}"]!["post"]!, "200 403 409 400 404") })
+        foreach (var (change, statuses) in new[]
+        {
+            (paths["/api/lab/stream"]!["post"]!, "200 403 409 400"),
+            (paths["/api/lab/stream"]!["delete"]!, "200 403 409"),
+            (paths["/api/lab/nodes/{name}/{action}"]!["post"]!, "200 403 409 400 404"),
+        })
         {
             Assert.Equal("pageToken", Assert.Single(change["security"]![0]!.AsObject()).Key);
             Assert.Equal(statuses.Split(' '), change["responses"]!.AsObject().Select(static one => one.Key));

@@ -88,11 +88,18 @@ public sealed class LabPageTests : BunitContext
     {
         _desk.Snapshot = Labs.With(phase, LabNodeState.Dead, 0, null) with
         {
-            Faults = [new LabFaultReport("node2", "killed", true, 1, null, 21, 14_800, ConditionalGapMs: 900), new LabFaultReport("node1", "killed", false, 5, null, 22, 0, LeaderBasedInOutage: true, ConditionalInOutage: true)],
+            Faults =
+            [
+                new LabFaultReport("node2", "killed", true, 1, null, 21, 14_800, ConditionalGapMs: 900),
+                new LabFaultReport("node1", "killed", false, 5, null, 22, 0, LeaderBasedInOutage: true, ConditionalInOutage: true),
+            ],
         };
         var page = Render<LabPage>();
 
-        Assert.Equal(["node1 killed", "22 ms", "in the outage before", "in the outage before"], page.FindAll(".faults tbody tr:first-child th, .faults tbody tr:first-child td").Skip(1).Take(4).Select(static cell => cell.TextContent));
+        Assert.Equal(
+            ["node1 killed", "22 ms", "in the outage before", "in the outage before"],
+            page.FindAll(".faults tbody tr:first-child th, .faults tbody tr:first-child td")
+            .Skip(1).Take(4).Select(static cell => cell.TextContent));
         Assert.Equal("14.8 s without a write when node2 was killed", page.Find(".stream.r .gap").TextContent);
         Assert.Equal("22 ms without a write when node1 was killed", page.Find(".stream.w .gap").TextContent);
         Assert.Equal("900 ms without a write when node2 was killed", page.Find(".stream.c .gap").TextContent);

@@ -50,7 +50,8 @@ public sealed class LabSentenceTests
     {
         // Three of five nodes are down. Rows that still have two replicas can be written.
         Assert.Equal(
-            "node1 is dead. node2 is dead. node3 is dead. Rows with two replicas down cannot be written. Recently, about half of the leaderless and about three quarters of the leader-based writes were not acknowledged.",
+            "node1 is dead. node2 is dead. node3 is dead. Rows with two replicas down cannot be written. "
+            + "Recently, about half of the leaderless and about three quarters of the leader-based writes were not acknowledged.",
             LabSentence.Of(OfFive(3, 0.45, 0.7)));
         Assert.Equal(
             "node1 is dead. node2 is dead. Rows with two replicas down cannot be written. Recently, none of the leaderless and a few of the leader-based writes were not acknowledged.",
@@ -110,8 +111,8 @@ public sealed class LabSentenceTests
         Assert.Equal("node2 leads. Leaderless writes are waiting. Leader-based writes continue.", LabSentence.Of(calm with { Conditional = waiting, Leaderless = waiting }));
     }
 
-    /// <summary>A hundred seconds after the start of writes to five nodes.</summary>
-    /// <param name="away">How many of them are dead.</param>
+    /// <summary>A snapshot of a five-node lab, 100 seconds after the writes started.</summary>
+    /// <param name="away">The number of dead nodes.</param>
     /// <param name="leaderless">The share of the writes that failed during the last minute.</param>
     /// <param name="fault">When the last of the nodes went down.</param>
     private static LabSnapshot OfFive(int away, double leaderless, double leaderBased, double leaderlessMs = 5, double leaderBasedMs = 5, double fault = 80)

@@ -37,7 +37,10 @@ public sealed class MetricsChartsTests : BunitContext
         var charts = Show(Moments.Answer(1) with { Target = node.Address });
 
         Assert.Equal(
-            ["Requests 20/s", "Errors 0.5/s", "Read latency, p50 0.25 ms", "Read latency, p99 12.5 ms", "Write latency, p50 2 ms", "Write latency, p99 30 ms", "Pending hints 1,200", $"Disk {ClusterText.Bytes(5 << 20)}", "Replicas last equal 1min 15s"],
+            [
+                "Requests 20/s", "Errors 0.5/s", "Read latency, p50 0.25 ms", "Read latency, p99 12.5 ms", "Write latency, p50 2 ms",
+                "Write latency, p99 30 ms", "Pending hints 1,200", $"Disk {ClusterText.Bytes(5 << 20)}", "Replicas last equal 1min 15s",
+            ],
             charts.FindAll(".trend").Select(static chart => $"{chart.QuerySelector("h3")!.TextContent} {chart.QuerySelector("td")!.TextContent}"));
         Assert.Equal("M0 75L10 0M900 95", charts.Find("#trend-requests .trend-plot .trend-line").GetAttribute("d"));
         Assert.Equal("M900 95h0.1", charts.Find("#trend-requests .trend-dots").GetAttribute("d"));

@@ -5,12 +5,12 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Tests.Query;
 
-/// <summary>What nodes may do to a query.</summary>
+/// <summary>Tests how queries handle failing nodes.</summary>
 public sealed class ClusterQueriesTests
 {
     private const byte Int = 0x09;
 
-    /// <summary>Its fields should follow, and do not.</summary>
+    /// <summary>The tuple type id. The test omits the field types that must follow it, so the result is malformed.</summary>
     private const byte Tuple = 0x31;
 
     private static readonly QueryRequest Request = new("SELECT a FROM k.t");
@@ -63,7 +63,7 @@ public sealed class ClusterQueriesTests
 
     private static ClusterQueries Over(ConsoleCluster cluster) => new(cluster, new FirstNode(), new Visitor(cluster), TimeProvider.System);
 
-    /// <summary>A port that was free a moment ago.</summary>
+    /// <summary>A node that nothing listens for: its port was free a moment ago.</summary>
     private static ConsoleNode Nobody()
     {
         using var free = new TcpListener(IPAddress.Loopback, 0);
@@ -71,7 +71,7 @@ public sealed class ClusterQueriesTests
         return new ConsoleNode("nobody", (IPEndPoint)free.LocalEndpoint, (IPEndPoint)free.LocalEndpoint);
     }
 
-    /// <summary>RESULT: one row of one column <c>a</c> of <c>k.t</c>, the int 7 if it is one.</summary>
+    /// <summary>A RESULT body with one row of <c>k.t</c>, whose column <c>a</c> has the given type and the bytes of int 7.</summary>
     private static byte[] RowsOf(byte type) =>
     [
         0, 0, 0, 2, // rows

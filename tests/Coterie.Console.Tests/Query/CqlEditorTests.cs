@@ -2,7 +2,7 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Tests.Query;
 
-/// <summary>What is drawn behind the statement, and what is suggested for it.</summary>
+/// <summary>Tests the CQL editor's syntax highlighting and autocompletion.</summary>
 public sealed class CqlEditorTests
 {
     private static readonly SchemaNames Schema = new(new Dictionary<string, IReadOnlyList<string>>

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Coterie.WebConsole.Tests.Query;
 
-/// <summary>A socket that speaks as much CQL as it takes to be asked: it says READY to STARTUP, and does to a query what the test wants.</summary>
+/// <summary>A minimal fake CQL server. It replies READY to STARTUP, and then handles one query as the test specifies.</summary>
 internal sealed class OneNode : IAsyncDisposable
 {
     private const int HeaderBytes = 9;
@@ -17,7 +17,7 @@ internal sealed class OneNode : IAsyncDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly Task _serving;
 
-    /// <param name="result">The body of the RESULT that it answers; null: it reads the query and closes.</param>
+    /// <param name="result">The RESULT body to reply with; null to close the connection after reading the query.</param>
     public OneNode(byte[]? result)
     {
         _result = result;
@@ -27,7 +27,7 @@ internal sealed class OneNode : IAsyncDisposable
 
     public ConsoleNode Place => new("node1", (IPEndPoint)_listener.LocalEndpoint, (IPEndPoint)_listener.LocalEndpoint);
 
-    /// <summary>Queries that it has read.</summary>
+    /// <summary>The number of queries received.</summary>
     public int Asked { get; private set; }
 
     public async ValueTask DisposeAsync()
@@ -75,7 +75,7 @@ internal sealed class OneNode : IAsyncDisposable
         }
     }
 
-    /// <returns>The header of a frame, the body of which has been read.</returns>
+    /// <returns>The frame's header. The body is read and discarded.</returns>
     private async Task<byte[]> ReadAsync(NetworkStream stream)
     {
         var header = new byte[HeaderBytes];

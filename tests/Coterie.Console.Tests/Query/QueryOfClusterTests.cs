@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.WebConsole.Tests.Query;
 
-/// <summary>The console's query over whole nodes, by its API.</summary>
+/// <summary>Tests <c>/api/query</c> against real nodes.</summary>
 public sealed partial class QueryOfClusterTests : IAsyncLifetime
 {
     private readonly HttpClient _client = new(new DocumentedAnswers());
@@ -73,14 +73,14 @@ public sealed partial class QueryOfClusterTests : IAsyncLifetime
         Assert.Contains((string)problem["code"]!, (string[])["Unavailable", "ReadTimeout"]);
     }
 
-    /// <returns>Its CQL address.</returns>
+    /// <returns>The killed node's CQL address.</returns>
     private async Task<string> DieAsync(int node)
     {
         await _cluster.Nodes[node].KillAsync();
         return _cluster.ContactPoints[node].ToString();
     }
 
-    /// <summary>Until it is answered: a node that has just died is not missed by the others at once.</summary>
+    /// <summary>Retries a statement until it succeeds, since the other nodes take a while to notice a dead one.</summary>
     private async Task<JsonNode> AskAsync(string statement, int? pageSize = null, string? pagingState = null)
     {
         JsonNode? answer = null;

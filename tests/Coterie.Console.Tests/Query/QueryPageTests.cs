@@ -13,7 +13,7 @@ public sealed class QueryPageTests : BunitContext
 {
     public QueryPageTests()
     {
-        // A port that nobody listens at: it was free a moment ago.
+        // A port that nothing listens on: it was free a moment ago.
         using var free = new TcpListener(IPAddress.Loopback, 0);
         free.Start();
         Services.AddSingleton(new ConsoleCluster([new ConsoleNode("node1", (IPEndPoint)free.LocalEndpoint, (IPEndPoint)free.LocalEndpoint)]));
@@ -56,7 +56,7 @@ public sealed class QueryPageTests : BunitContext
         Assert.Equal("SELECT", page.Find(".cql-keyword").TextContent);
     }
 
-    /// <summary>The browser says where the caret is after each key, and may say so after an arrow was pressed.</summary>
+    /// <summary>The browser reports the caret after each key, and the report may arrive after an arrow key was pressed.</summary>
     [Fact]
     public void What_an_arrow_chose_stays_chosen_when_the_suggestions_for_a_later_key_come()
     {

@@ -11,7 +11,7 @@ namespace Coterie.WebConsole.Tests.Quorum;
 
 public sealed class QuorumPageTests : BunitContext
 {
-    /// <summary>A page that rests predicts, and what is done to it meanwhile waits: here it rests when a test says so.</summary>
+    /// <summary>Controls the debounce timer, since a prediction that starts by itself would delay the test's input.</summary>
     private readonly FakeTimeProvider _time = new();
 
     public QuorumPageTests()
@@ -71,7 +71,10 @@ public sealed class QuorumPageTests : BunitContext
         Assert.Equal("Replica 1: dead", page.Find("[data-node='1']").GetAttribute("aria-label"));
 
         page.Find("[data-node='3']").Click();
-        Assert.Equal(["Reads fail", "Writes fail", "Acknowledged data may be lost"], page.FindAll(".chip.bad").Select(static chip => string.Join(' ', chip.TextContent.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))));
+        Assert.Equal(
+            ["Reads fail", "Writes fail", "Acknowledged data may be lost"],
+            page.FindAll(".chip.bad")
+            .Select(static chip => string.Join(' ', chip.TextContent.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))));
         Assert.Contains("with 1, 3 dead", page.Find(".states").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll(".band.r"));
 
@@ -200,7 +203,9 @@ public sealed class QuorumPageTests : BunitContext
     [Theory]
     [InlineData("?n=3&n=4&r=3", "n appears more than once; for several data centres write n=3,3", "N = 3 · W = 2 · R = 3")]
     [InlineData("?n=5&rr=2&r=1", "there is no parameter 'rr'; the parameters are at, dead, from, model, n, r, remote, up, w", "N = 5 · W = 3 · R = 1")]
-    [InlineData("?n=x&r=3&w=4", "n: N must be a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not 'x'|w: W must be from 1 to 3, the number of replicas, not 4", "N = 3 · W = 2 · R = 3")]
+    [InlineData("?n=x&r=3&w=4",
+        "n: N must be a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not 'x'|w: W must be from 1 to 3, the number of replicas, not 4",
+        "N = 3 · W = 2 · R = 3")]
     [InlineData("?n=3,3&r=LOCAL_QUORUM&from=dc3&at=dc2", "from: there is no data centre 'dc3'; the data centres are dc1, dc2", "N = 6 · W = 4 · R = 2")]
     public void What_a_link_says_twice_or_in_unknown_words_is_named_and_the_rest_is_kept(string link, string problems, string setting)
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.WebConsole.Tests.Quorum;
 
-/// <summary><c>COTERIE_REWRITE=1</c> writes <c>docs/why-quorums.html</c> anew.</summary>
+/// <summary>Checks that <c>docs/why-quorums.html</c> is current. <c>COTERIE_REWRITE=1</c> regenerates it.</summary>
 public sealed class StoryFileTests
 {
     [Fact]

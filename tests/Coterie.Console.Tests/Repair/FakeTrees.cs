@@ -4,7 +4,7 @@ using Coterie.WebConsole.Repair;
 
 namespace Coterie.WebConsole.Tests.Repair;
 
-/// <summary>Three nodes and a tree of two levels, in which one row of one leaf differs until it is repaired.</summary>
+/// <summary>Fakes three nodes and a two-level Merkle tree, in which one row differs until it is repaired.</summary>
 internal sealed class FakeTrees : IReplicaTrees
 {
     public const string RowId = "00000007aa";
@@ -31,7 +31,9 @@ internal sealed class FakeTrees : IReplicaTrees
     public Task<RepairReply<TreeReport>> CompareAsync(TableName table, string left, string right, string? lower, string? upper, CancellationToken cancellationToken)
     {
         Asked.Add((lower, upper));
-        return Task.FromResult(Problem is { } problem ? RepairReply<TreeReport>.Refused(problem, 409) : new RepairReply<TreeReport>(lower is null ? Trees.Whole(IsEqual ? -1 : 2) : Trees.Leaf(IsEqual ? 0 : 1), null));
+        return Task.FromResult(Problem is { } problem
+            ? RepairReply<TreeReport>.Refused(problem, 409)
+            : new RepairReply<TreeReport>(lower is null ? Trees.Whole(IsEqual ? -1 : 2) : Trees.Leaf(IsEqual ? 0 : 1), null));
     }
 
     public Task<RepairReply<RowReport>> RowAsync(TableName table, string left, string right, string which, string hex, CancellationToken cancellationToken)
@@ -49,7 +51,7 @@ internal sealed class FakeTrees : IReplicaTrees
     }
 }
 
-/// <summary>Pieces of trees.</summary>
+/// <summary>Builds Merkle tree reports for tests.</summary>
 internal static class Trees
 {
     public static TreeReport Whole(int different) => new(
@@ -79,7 +81,7 @@ internal static class Trees
     public static TreeHashReport Hash(string digit, long rows) => new(string.Concat(Enumerable.Repeat(digit, 32)), rows);
 }
 
-/// <summary>A lab that does as a test says.</summary>
+/// <summary>A fake repair lab that returns a given state and records its commands.</summary>
 internal sealed class FakeRepairLab : IRepairLab
 {
     public RepairLabState State { get; set; } = new(null, false);
@@ -88,7 +90,7 @@ internal sealed class FakeRepairLab : IRepairLab
 
     public List<string> Asked { get; } = [];
 
-    /// <summary>What a difference waits for before it is made.</summary>
+    /// <summary>A task that must complete before a difference is created.</summary>
     public Task Before { get; set; } = Task.CompletedTask;
 
     public RepairLabState Look() => State;

@@ -5,7 +5,7 @@ using Coterie.WebConsole.Tests.Lab;
 
 namespace Coterie.WebConsole.Tests.Repair;
 
-/// <summary><c>/api/repair</c> over a real socket, with nodes that do not answer.</summary>
+/// <summary>Tests <c>/api/repair</c> over a real socket, with unreachable nodes.</summary>
 public sealed class RepairApiTests : IAsyncLifetime
 {
     private readonly FakeNodes _nodes = new();

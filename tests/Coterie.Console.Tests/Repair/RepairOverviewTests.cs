@@ -6,7 +6,8 @@ namespace Coterie.WebConsole.Tests.Repair;
 
 public sealed class RepairOverviewTests
 {
-    private static readonly IReadOnlyList<ConsoleNode> Places = [.. Enumerable.Range(1, 3).Select(static i => new ConsoleNode($"node{i}", IPEndPoint.Parse($"127.0.0.{i}:9042"), IPEndPoint.Parse($"127.0.0.{i}:9180")))];
+    private static readonly IReadOnlyList<ConsoleNode> Places = [.. Enumerable.Range(1, 3).Select(static i =>
+        new ConsoleNode($"node{i}", IPEndPoint.Parse($"127.0.0.{i}:9042"), IPEndPoint.Parse($"127.0.0.{i}:9180")))];
 
     [Fact]
     public void What_the_nodes_say_is_put_together_by_name()

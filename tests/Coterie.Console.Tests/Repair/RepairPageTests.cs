@@ -189,7 +189,7 @@ public sealed class RepairPageTests : BunitContext
         Assert.Equal(_lab.Refusal, page.Find("#lab-problem").TextContent);
     }
 
-    /// <summary>After all services are there: the renderer takes no more.</summary>
+    /// <summary>Renders the page. Register all services first, since the renderer accepts none afterwards.</summary>
     private IRenderedComponent<RepairPage> Open()
     {
         SetRendererInfo(new RendererInfo("Server", isInteractive: true));

@@ -13,14 +13,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.WebConsole.Tests.Schema;
 
-/// <summary>The page and the API without a node that answers, and what they draw of a table.</summary>
+/// <summary>Tests the schema page and API without a reachable node, and the rendering of a table.</summary>
 public sealed class SchemaPageTests : BunitContext
 {
     private readonly ConsoleCluster _cluster;
 
     public SchemaPageTests()
     {
-        // A port that nobody listens at: it was free a moment ago.
+        // A port that nothing listens on: it was free a moment ago.
         using var free = new TcpListener(IPAddress.Loopback, 0);
         free.Start();
         _cluster = new ConsoleCluster([new ConsoleNode("node1", (IPEndPoint)free.LocalEndpoint, (IPEndPoint)free.LocalEndpoint)]);

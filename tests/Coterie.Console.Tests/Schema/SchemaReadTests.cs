@@ -33,7 +33,11 @@ public sealed class SchemaReadTests
     public void The_keyspaces_of_users_come_first_even_when_only_some_are_shown()
     {
         string[] names = ["coterie_bench", "coterie_check", "coterie_lab_repair", "coterie_labels", "coterie_trial_1", "system", "zoo"];
-        var index = SchemaRead.Index([.. names.Select(static name => new[] { name, "eventual", "true", name == "system" ? "{'class': 'LocalStrategy'}" : "{'class': 'SimpleStrategy', 'replication_factor': '1'}" })], [], false);
+        var index = SchemaRead.Index([.. names.Select(static name => new[]
+        {
+            name, "eventual", "true",
+            name == "system" ? "{'class': 'LocalStrategy'}" : "{'class': 'SimpleStrategy', 'replication_factor': '1'}",
+        })], [], false);
 
         Assert.Equal(["coterie_labels", "zoo", "coterie_bench", "coterie_check", "coterie_lab_repair", "coterie_trial_1", "system"], Shown(9));
         Assert.Equal(["coterie_labels", "zoo"], Shown(2));

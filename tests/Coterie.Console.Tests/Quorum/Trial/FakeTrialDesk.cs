@@ -7,7 +7,7 @@ using Coterie.WebConsole.Quorum.Trial;
 
 namespace Coterie.WebConsole.Tests.Quorum.Trial;
 
-/// <summary>A desk that shows what a test wants it to, and remembers what it was asked.</summary>
+/// <summary>A fake trial service that returns a given state and records its commands.</summary>
 internal sealed class FakeTrialDesk : ITrialDesk
 {
     public DelayModel? Measured { get; set; }
@@ -45,7 +45,7 @@ internal static class Trials
             ? question!
             : throw new InvalidOperationException(string.Join("; ", problems));
 
-    /// <summary>A write and a read that took so long at three replicas and half a millisecond more each way to the console.</summary>
+    /// <summary>A write and a read with the given coordinator latencies, plus 0.5 ms each way to the console.</summary>
     public static TrialOutcome Outcome(double gap, bool seen, double write = 2, double read = 1) => new(
         new TrialAnswer(write + 1, [write / 4, write / 2, write], false), gap, new TrialAnswer(read + 1, [read], seen), null);
 
@@ -59,7 +59,9 @@ internal static class Trials
 
         var prediction = new Predictions().Of(Question() with { Delays = Delays });
         var percentiles = new[] { .5, .9, .95, .99 }.Select(share => new PercentileReport(share, share * 10)).ToList();
-        var result = new TrialResult("3", "1", "1", 100, 2, 0, true, tally.SeenShare, tally.Seen(), new TrialLatency(percentiles, percentiles), new TrialLatency(percentiles, percentiles), prediction.Report);
+        var result = new TrialResult(
+            "3", "1", "1", 100, 2, 0, true, tally.SeenShare, tally.Seen(),
+            new TrialLatency(percentiles, percentiles), new TrialLatency(percentiles, percentiles), prediction.Report);
         var snapshot = new TrialSnapshot(phase, "90 % of 100 reads saw the preceding write.", null, 50, 100, new TrialDelays(DateTimeOffset.UnixEpoch, 9, percentiles, percentiles), result);
         return new TrialLook(snapshot, new TrialCurves([new ChartPoint(0, 0), new ChartPoint(10, 1)], [new ChartPoint(0, 0), new ChartPoint(10, 1)], 10, prediction.Latency));
     }

@@ -5,7 +5,7 @@ using Coterie.WebConsole.Tests.Http;
 
 namespace Coterie.WebConsole.Tests.Quorum.Trial;
 
-/// <summary><c>/api/quorum/trial</c> over a real socket, with a cluster that does not answer.</summary>
+/// <summary>Tests <c>/api/quorum/trial</c> over a real socket, with an unreachable cluster.</summary>
 public sealed class TrialApiTests : IAsyncLifetime
 {
     private ConsoleOverSocket _console = null!;
@@ -14,7 +14,7 @@ public sealed class TrialApiTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        // A port that nobody listens at: it was free a moment ago.
+        // A port that nothing listens on: it was free a moment ago.
         using var free = new TcpListener(IPAddress.Loopback, 0);
         free.Start();
         var nobody = (IPEndPoint)free.LocalEndpoint;

@@ -7,7 +7,7 @@ public sealed class TrialTallyTests
     [Fact]
     public void Time_is_counted_between_the_coordinators()
     {
-        // 2 ms at the coordinator and 3 at the console: half a millisecond each way. 1 and 2 for the read.
+        // The write takes 2 ms at the coordinator and 3 at the console, so 0.5 ms each way. The read takes 1 and 2 ms.
         var outcome = Trials.Outcome(gap: 4, seen: true);
         Assert.Equal(5, outcome.After);
     }
@@ -61,7 +61,7 @@ public sealed class TrialTallyTests
         Assert.Equal((8, 9), (tally.Writes().AtCoordinator.At(.5), tally.Writes().AtConsole.At(.5)));
         Assert.Equal((3, 4), (tally.Reads().AtCoordinator.At(.5), tally.Reads().AtConsole.At(.5)));
 
-        // Of an answer that no replica had a part in, nothing else is known.
+        // If no replica replied, only the console's latency is known.
         Assert.Equal((7, 0), (new TrialAnswer(7, [], false).AtCoordinator, new TrialAnswer(7, [], false).OwnWay));
     }
 
