@@ -2,36 +2,36 @@ using Coterie.Model;
 
 namespace Coterie.Coordinator;
 
-/// <summary>What a coordinator has done since it started. Written from any thread, read by the metrics.</summary>
+/// <summary>A coordinator's statistics since startup. Any thread may update them; the metrics read them.</summary>
 public sealed class CoordinatorCounters
 {
     private readonly long[] _writes = new long[(int)RequestResult.Moved + 1];
     private readonly long[] _reads = new long[(int)RequestResult.Moved + 1];
 
     /// <summary>
-    /// Mutations that a replica has missed or may have missed: it was thought dead, or did not acknowledge. A hint brings them to it; where there is none, read
-    /// repair or anti-entropy.
+    /// Mutations that a replica may have missed, because it was marked down or did not acknowledge. A hint delivers them later, or else
+    /// read repair or anti-entropy does.
     /// </summary>
     public Counter MutationsMissed { get; } = new();
 
-    /// <summary>Reads whose replicas did not agree.</summary>
+    /// <summary>Reads whose replicas returned different digests.</summary>
     public Counter DigestMismatches { get; } = new();
 
-    /// <summary>Entries (rows and deletions) that were sent to a replica that lacked them.</summary>
+    /// <summary>Entries (rows and deletions) that read repair sent to a replica that was missing them.</summary>
     public Counter EntriesRepaired { get; } = new();
 
     public Counter RepairsSent { get; } = new();
 
-    /// <summary>Background read repairs that were left out because too many were under way.</summary>
+    /// <summary>Background read repairs that were skipped because too many were running.</summary>
     public Counter RepairsDropped { get; } = new();
 
     /// <summary>Repair mutations that were not acknowledged.</summary>
     public Counter RepairsFailed { get; } = new();
 
-    /// <summary>Replicas asked because another was slow.</summary>
+    /// <summary>Extra replica reads sent because another replica was slow.</summary>
     public Counter SpeculativeReads { get; } = new();
 
-    /// <summary>Reads that were asked on because too little of what replicas returned was left after merging.</summary>
+    /// <summary>Follow-up reads needed because too few live rows remained after the replies were merged.</summary>
     public Counter ShortReads { get; } = new();
 
     /// <summary>Replies to reads that could not be decoded.</summary>

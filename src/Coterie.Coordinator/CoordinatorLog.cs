@@ -24,7 +24,8 @@ internal static partial class CoordinatorLog
     public static partial void BatchDamaged(ILogger logger, string reason);
 
     [LoggerMessage(3015, LogLevel.Warning,
-        "Logged batch {Batch} was left unfinished for so long that {TooLate} of its {Mutations} partitions are no longer accepted by any replica; any of those writes that were not applied earlier are lost")]
+        "Logged batch {Batch} was left unfinished for so long that {TooLate} of its {Mutations} partitions are no longer accepted "
+        + "by any replica; any of those writes that were not applied earlier are lost")]
     public static partial void BatchTooLate(ILogger logger, Guid batch, int tooLate, int mutations);
 
     [LoggerMessage(3016, LogLevel.Warning, "Logged batch {Batch} of {Mutations} partitions is given up: all replicas refuse some of it, and it is old")]

@@ -2,40 +2,44 @@ using Coterie.Model;
 
 namespace Coterie.Coordinator;
 
-/// <summary>How a node coordinates.</summary>
+/// <summary>Limits and tuning options for request coordination.</summary>
 public sealed record CoordinatorOptions
 {
     public static CoordinatorOptions Default { get; } = new();
 
-    /// <summary>Writes that may wait for their answer at the same time; more are refused.</summary>
+    /// <summary>The maximum number of writes whose client is waiting; more are refused.</summary>
     public int WritesInFlightMax { get; init; } = Limits.CoordinatedWritesMax;
 
-    /// <summary>Writes, answered or not, of which some replica may still reply.</summary>
+    /// <summary>The maximum number of writes that still expect a replica's reply, even if the client has its answer.</summary>
     public int WritesHeldMax { get; init; } = Limits.CoordinatedWritesHeldMax;
 
-    /// <summary>Reads that may wait for their answer at the same time; more are refused.</summary>
+    /// <summary>The maximum number of reads whose client is waiting; more are refused.</summary>
     public int ReadsInFlightMax { get; init; } = Limits.CoordinatedReadsMax;
 
-    /// <summary>Steps of reads, answered or not, of which some replica may still reply.</summary>
+    /// <summary>The maximum number of read rounds that still expect a replica's reply, even if the client has its answer.</summary>
     public int ReadsHeldMax { get; init; } = Limits.CoordinatedReadsHeldMax;
 
-    /// <summary>Repairs that follow an answer (read_repair = ASYNC) under way at the same time; more are left to the next read.</summary>
+    /// <summary>The maximum number of concurrent ASYNC read repairs; more are left to a later read.</summary>
     public int BackgroundRepairsMax { get; init; } = Limits.BackgroundRepairsMax;
 
-    /// <summary>How often reads are looked at for being slow. Coarse on purpose: one timer for all of them, and none while there are none.</summary>
+    /// <summary>How often reads are checked for speculative retry. Coarse on purpose: all share one timer, which stops when idle.</summary>
     public TimeSpan SpeculationTick { get; init; } = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
-    /// After so long what was counted by a client's id is added to a replica's sum, and would be counted again with it. Clients are promised less (docs/compatibility.md): clocks of nodes may differ.
+    /// How long a counter increment's id prevents duplicates. After that it is folded into the sum, and a retry would count again. Clients
+    /// are promised less (docs/compatibility.md), because node clocks may differ.
     /// </summary>
     public TimeSpan CounterIdsKept { get; init; } = TimeSpan.FromMinutes(20);
 
-    /// <summary>Whether conditional writes that have rivals wait for their turn. False: they race, as below format level 8. The simulator uses that to try the agreement harder.</summary>
+    /// <summary>
+    /// Whether contending conditional writes use wait queues. If false they race, as they do below format level 8. The simulator uses that
+    /// to stress Paxos.
+    /// </summary>
     internal bool RivalsWaitInLine { get; init; } = true;
 
     /// <summary>
-    /// Whether whoever awaits an answer goes on elsewhere than on the thread that brought the last reply, which is a connection's reader or
-    /// the writer loop.
+    /// Whether awaiting callers resume asynchronously, instead of on the thread that delivered the last reply (a connection's reader or the
+    /// writer loop).
     /// </summary>
     public bool RunContinuationsAsynchronously { get; init; } = true;
 }

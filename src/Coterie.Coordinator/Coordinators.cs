@@ -3,5 +3,5 @@ using Coterie.Coordinator.Writes;
 
 namespace Coterie.Coordinator;
 
-/// <summary>The three kinds of request that both APIs are built from, for every kind of keyspace.</summary>
+/// <summary>The coordinators for the three kinds of request that both CQL and DynamoDB's API are built from.</summary>
 public sealed record Coordinators(IReadCoordinator Reads, IWriteCoordinator Writes, IConditionalWriteCoordinator ConditionalWrites);

@@ -7,30 +7,30 @@ public enum RequestResult : byte
 {
     Success = 0,
 
-    /// <summary>Fewer replicas alive than required, known before anything was sent: nothing was applied.</summary>
+    /// <summary>Too few replicas were alive. This was known before anything was sent, so nothing was applied.</summary>
     Unavailable,
 
-    /// <summary>Fewer answered in time than required. A write may still have been applied, and is not rolled back.</summary>
+    /// <summary>Too few replicas replied in time. A write may still have been applied, and is not rolled back.</summary>
     Timeout,
 
     /// <summary>So many replicas failed that the required number cannot be reached.</summary>
     Failure,
 
-    /// <summary>This node, or so many replicas that the required number cannot be reached, refused for lack of room.</summary>
+    /// <summary>This node was overloaded, or so many replicas were that the required number cannot be reached.</summary>
     Overloaded,
 
-    /// <summary>Others answer for the range since the request began. What came of it is unknown: it is made again, and no client hears of this.</summary>
+    /// <summary>The range moved to other replicas, and the outcome is unknown. The request is retried; clients never see this.</summary>
     Moved,
 }
 
-/// <summary>What a client is told, whatever the level was called.</summary>
+/// <summary>The result of a request as it is reported to the client, with counts instead of a consistency level.</summary>
 /// <param name="Required">How many replicas had to answer.</param>
-/// <param name="Answered">How many did; for <see cref="RequestResult.Unavailable"/>: how many were alive.</param>
+/// <param name="Answered">How many replicas answered, or for <see cref="RequestResult.Unavailable"/>, how many were alive.</param>
 /// <param name="Failed">How many answered with a failure.</param>
 /// <param name="DataPresent">For reads: whether the replica asked for data answered.</param>
 public readonly record struct RequestOutcome(RequestResult Result, int Required, int Answered, int Failed, bool DataPresent)
 {
-    // Every request hands several copies on, and waits with them: small counts keep them small.
+    // Stored as ushort to keep the struct small: each request copies it several times and holds it while waiting.
     private readonly ushort _required = Count(Required);
     private readonly ushort _answered = Count(Answered);
     private readonly ushort _failed = Count(Failed);
@@ -55,9 +55,9 @@ public readonly record struct RequestOutcome(RequestResult Result, int Required,
 
     public bool IsSuccess => Result == RequestResult.Success;
 
-    /// <summary>Who answered with a failure, where failures decided; null: it was something else, or nobody knows who.</summary>
+    /// <summary>The replicas whose failures made the request fail; null for other results, or if they are unknown.</summary>
     public IReadOnlyList<NodeId>? FailedReplicas { get; init; }
 
-    /// <summary>No cluster has so many nodes, whatever a keyspace asks for.</summary>
+    /// <summary>Clamps a count to 16 bits. No cluster has that many nodes, whatever a keyspace's replication factor.</summary>
     private static ushort Count(int replicas) => (ushort)Math.Min(replicas, ushort.MaxValue);
 }

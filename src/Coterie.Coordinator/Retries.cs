@@ -26,13 +26,11 @@ internal static class Retries
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Whether replicas chosen at that epoch may be wrong now. A replica that has left only looks dead; no reply says why.</summary>
+    /// <summary>Whether replicas chosen at that epoch may be outdated. One that has left sends no refusal; it just looks dead.</summary>
     public static bool HasMovedSince(this ClusterMetadata now, Epoch placed) => now.Ring.Epoch > placed || now.Ring.LeastPlaced > placed;
 
-    /// <summary>Resends a request that ended with <see cref="RequestResult.Moved"/> to the range's current replicas, until its timeout.</summary>
-    /// <remarks>
-    /// Nothing is applied twice: a write keeps its timestamp, and an increment ends as moved only if no replica has taken it.
-    /// </remarks>
+    /// <summary>Resends a request that ended as <see cref="RequestResult.Moved"/> to the new replicas, until its timeout.</summary>
+    /// <remarks>Nothing is applied twice: a write keeps its timestamp, and an increment is Moved only if it was not applied.</remarks>
     public static async Task<TOutcome> RetryMovedAsync<TRequest, TOutcome>(
         this ClusterContext cluster, TRequest request, TOutcome first, Func<TRequest, ValueTask<TOutcome>> send)
         where TRequest : struct, IRequest<TRequest>
@@ -58,7 +56,7 @@ internal static class Retries
         }
     }
 
-    /// <summary>The table as it is now, if a TRUNCATE may have made the request fail. Otherwise null.</summary>
+    /// <summary>Returns the table's current schema if a TRUNCATE may have made the request fail; otherwise null.</summary>
     /// <remarks>
     /// Replicas refuse requests for the old storage id, which is a timeout if others do not reply. A retry applies nothing twice, since
     /// the old data is gone. A request for a dropped table must not reach a later table of the same name.

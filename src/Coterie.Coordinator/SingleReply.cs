@@ -5,16 +5,16 @@ using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator;
 
-/// <summary>One request and its reply, awaited, and then the next: costs no task.</summary>
+/// <summary>A reusable awaitable for one request and its reply at a time. It allocates no task.</summary>
 internal sealed class SingleReply(IMessenger messenger, bool runContinuationsAsynchronously) : IReplySink, IValueTaskSource<ReplyStatus>
 {
     private readonly PooledBuffer _body = new();
     private ManualResetValueTaskSourceCore<ReplyStatus> _completion = new() { RunContinuationsAsynchronously = runContinuationsAsynchronously };
 
-    /// <summary>Of the last reply, until the next request.</summary>
+    /// <summary>The last reply's body, valid until the next request.</summary>
     public ReadOnlyMemory<byte> Body => _body.Memory;
 
-    /// <summary>Not before the last one has been answered.</summary>
+    /// <summary>Sends a request. The previous one must have completed.</summary>
     public ValueTask<ReplyStatus> AskAsync(NodeId target, Verb verb, ReadOnlySpan<byte> request, TimeSpan timeout)
     {
         _completion.Reset();

@@ -4,8 +4,8 @@ using Coterie.Model.Time;
 namespace Coterie.Coordinator;
 
 /// <summary>
-/// Which replicas answered a request, when, with which timestamp, which were stale and which were repaired. Kept only for requests that
-/// ask for it, and sent to the client in the custom payload.
+/// The replica report: which replicas answered a request, when and with which timestamp, and which were stale or repaired. It is collected
+/// only if the client asks for it, and returned in the custom payload.
 /// </summary>
 public sealed class Vote
 {
@@ -15,20 +15,20 @@ public sealed class Vote
 
     public required IReadOnlyList<VoteEntry> Replicas { get; init; }
 
-    /// <summary>How many had to answer, of the replicas of each part.</summary>
+    /// <summary>The number of replicas that had to answer each part of the request.</summary>
     public required int Required { get; init; }
 
     /// <summary>
-    /// How many requests to a set of replicas it sums up, each with sets of its own that may overlap: the partitions of a batch or of IN, the ranges of tokens of a scan,
-    /// and every further read that one of them takes.
+    /// The number of requests to replica sets that this report combines: one for each partition of a batch or IN, each token range of a
+    /// scan, and each follow-up read. The sets may overlap.
     /// </summary>
     public int Parts { get; init; } = 1;
 
-    /// <summary>Whether the keyspace is leader-based: then entries say who leads and how far behind the others are.</summary>
+    /// <summary>Whether the keyspace is leader-based, in which case entries show the Raft leader and each replica's lag.</summary>
     public bool IsOfGroup { get; init; }
 
-    /// <summary>The vote of a request with several parts: of each replica the latest answer, the newest timestamp, and whether it was stale in any.</summary>
-    /// <param name="votes">Null: of that part there is none.</param>
+    /// <summary>Combines the reports of a request's parts: each replica's slowest reply, newest timestamp and any staleness.</summary>
+    /// <param name="votes">The parts' reports; null for a part that has none.</param>
     public static Vote? Join(params ReadOnlySpan<Vote?> votes)
     {
         Vote? joined = null;
@@ -48,18 +48,24 @@ public sealed class Vote
 }
 
 /// <param name="Node">The replica.</param>
-/// <param name="Asked">Whether it was asked at all.</param>
-/// <param name="Role">What for: a write, data or a digest.</param>
-/// <param name="AnsweredAfter">From sending to the answer; null if it had not answered when the client was.</param>
-/// <param name="Newest">The newest timestamp it returned or, of a write, acknowledged; null where it did neither, and for writes in leader-based keyspaces, whose leader stamps them.</param>
-/// <param name="Stale">It lacked something that another replica had.</param>
-/// <param name="Repaired">What it lacked was written to it before (BLOCKING) or started to be written after (ASYNC) the answer.</param>
+/// <param name="Asked">Whether the replica was sent a request.</param>
+/// <param name="Role">The kind of request: a write, a data read or a digest read.</param>
+/// <param name="AnsweredAfter">The replica's latency; null if it had not replied when the client was answered.</param>
+/// <param name="Newest">
+/// The newest timestamp that the replica returned or acknowledged. Null if there is none, and for leader-based writes, whose timestamp the
+/// leader assigns.
+/// </param>
+/// <param name="Stale">Whether the replica was missing data that another one had.</param>
+/// <param name="Repaired">Whether the missing data was written to it before the answer (BLOCKING), or a repair was started (ASYNC).</param>
 public sealed record VoteEntry(NodeId Node, bool Asked, string Role, TimeSpan? AnsweredAfter, WriteTimestamp? Newest, bool Stale, bool Repaired)
 {
-    /// <summary>It led the group.</summary>
+    /// <summary>Whether the replica was the Raft leader.</summary>
     public bool Leads { get; init; }
 
-    /// <summary>For reads of any replica: at most so many entries had been committed that it had not applied. Null: there was no leader to compare with, or it was not asked.</summary>
+    /// <summary>
+    /// For a read from any replica, an upper bound on the committed Raft entries that this one had not applied. Null if it was not queried
+    /// or there was no leader to compare with.
+    /// </summary>
     public long? Behind { get; init; }
 
     public static VoteEntry Join(VoteEntry one, VoteEntry other) => new(
@@ -75,7 +81,7 @@ public sealed record VoteEntry(NodeId Node, bool Asked, string Role, TimeSpan? A
         Behind = Latest(one.Behind, other.Behind),
     };
 
-    /// <summary>Null is before all.</summary>
+    /// <summary>The greater of two values, where null is the least.</summary>
     private static T? Latest<T>(T? one, T? other)
         where T : struct => Comparer<T?>.Default.Compare(one, other) >= 0 ? one : other;
 }

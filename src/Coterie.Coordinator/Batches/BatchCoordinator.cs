@@ -12,18 +12,18 @@ using Coterie.Model.Wire;
 namespace Coterie.Coordinator.Batches;
 
 /// <summary>
-/// Keeps the batch here and at one other live node before anything of it is sent; then writes it as any other; then, if every write met its level, has it
-/// forgotten. Whatever ends in between, someone has the whole of it, and finishes it.
+/// Coordinates logged batches. It first stores the batch on this node and one other live node, then sends its writes, and deletes the
+/// record once all have met their consistency level. After any crash in between, a holder of the record finishes the batch.
 /// </summary>
 /// <remarks>
-/// Forgotten only when every write has succeeded: then each is on as many replicas as were asked for, and those that missed it have their hints, or will be
-/// repaired as after any write. After anything else the record stays, and <see cref="BatchReplayer"/> is who decides.
-/// A client that is told Unavailable may rely on nothing having been applied: so that is found out before the record is stored, and not said after.
+/// Once all writes have succeeded, hints or repair reach the remaining replicas as usual. After any other outcome the record stays, and
+/// <see cref="BatchReplayer"/> takes over. Unavailable promises that nothing was applied, so it is checked before the record is stored and
+/// never reported afterwards.
 /// </remarks>
 public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator writes, HintKeeper hints)
     : IBatchCoordinator
 {
-    /// <summary>How many nodes are asked, one after the other, to keep the batch too.</summary>
+    /// <summary>The maximum number of nodes that are tried, one after another, to store the batch's second copy.</summary>
     private const int AttemptsMax = 3;
 
     public async ValueTask<BatchOutcome> WriteAsync(IReadOnlyList<WriteRequest> requests, TimeSpan timeout)
@@ -78,7 +78,7 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
         return null;
     }
 
-    /// <param name="holders">Filled with all that were asked, whether they have it or not.</param>
+    /// <param name="holders">Receives every node that was asked to store the batch, whether or not it succeeded.</param>
     private async Task<bool> StoreAsync(Guid id, IReadOnlyList<WriteRequest> requests, List<NodeId> holders, TimeSpan timeout)
     {
         var mutations = new ReadOnlyMemory<byte>[requests.Count];
@@ -100,7 +100,8 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
         for (var i = 0; i < Math.Min(candidates.Count, AttemptsMax) && !kept; i++)
         {
             holders.Add(candidates[i]);
-            var (_, status, _) = await cluster.Messenger.AskAsync(candidates[i], Verb.BatchStore, Encoded(candidates[i]), timeout / AttemptsMax, CancellationToken.None);
+            var (_, status, _) = await cluster.Messenger.AskAsync(
+                candidates[i], Verb.BatchStore, Encoded(candidates[i]), timeout / AttemptsMax, CancellationToken.None);
             kept = status == ReplyStatus.Ok;
         }
 
@@ -115,7 +116,7 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
         id.TryWriteBytes(body, bigEndian: true, out _);
         foreach (var holder in holders)
         {
-            // Whoever does not hear of it finishes the batch once more, which changes nothing.
+            // A holder that misses this message replays the batch, which is harmless.
             cluster.Messenger.Send(holder, Verb.BatchForget, body, timeout, NoReply.Instance, 0);
         }
     }

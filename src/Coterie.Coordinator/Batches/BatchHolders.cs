@@ -4,13 +4,13 @@ using Coterie.Model.Metadata;
 namespace Coterie.Coordinator.Batches;
 
 /// <summary>
-/// Who else keeps a logged batch, besides the node that coordinates it: a live node of the same data centre, in another rack if there is one, so that one
-/// failure does not take both. A node that leaves comes last. Pure.
+/// Chooses the node that stores a logged batch besides its coordinator. It prefers a live node in the same data centre and another rack, so
+/// that one failure does not lose both copies. Leaving nodes come last. Pure.
 /// </summary>
 internal static class BatchHolders
 {
-    /// <param name="seed">Of the batch: so that the load is spread over the equally good.</param>
-    /// <returns>The best first.</returns>
+    /// <param name="seed">A hash of the batch id, which spreads the load over equally good candidates.</param>
+    /// <returns>The candidates, best first.</returns>
     public static List<NodeId> Candidates(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive, int seed)
     {
         if (!metadata.Nodes.TryGetValue(self, out var own))
@@ -24,7 +24,7 @@ internal static class BatchHolders
             .OrderBy(one => metadata.Ring.Leaving.Contains(one.Node.Id)).ThenBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];
     }
 
-    /// <summary>Who can take what a node keeps that leaves: members that stay and are alive. Each node that leaves begins with another.</summary>
+    /// <summary>The live, staying members that can take over a leaving node's batches. Each node starts at a different one.</summary>
     public static List<NodeId> Heirs(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive) =>
     [
         .. metadata.Nodes.Values.Where(node => node.Id != self && !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id) && isAlive(node.Id))

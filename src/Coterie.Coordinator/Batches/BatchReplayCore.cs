@@ -1,27 +1,27 @@
 namespace Coterie.Coordinator.Batches;
 
-/// <summary>What a replica came to when a batch's mutation was replayed.</summary>
+/// <summary>The result of replaying one mutation of a batch to one replica.</summary>
 internal enum ReplayedTo : byte
 {
     Applied,
 
-    /// <summary>It has no place there any more: the table is gone, or the mutation is older than deletions allow it to be.</summary>
+    /// <summary>The mutation is obsolete: its table is gone, or it is so old that it could resurrect deleted data.</summary>
     Gone,
 
-    /// <summary>A hint for it is durable.</summary>
+    /// <summary>A hint for the replica is durable.</summary>
     Hinted,
 
-    /// <summary>It did not answer, or had no room; and there is no hint.</summary>
+    /// <summary>The replica did not reply or was overloaded, and no hint was stored.</summary>
     Missed,
 
-    /// <summary>It answered that it could not; and there is no hint.</summary>
+    /// <summary>The replica replied with a failure, and no hint was stored.</summary>
     Refused,
 }
 
-/// <summary>How the replay of one mutation ended, or of several together.</summary>
-/// <param name="IsSettled">All of it is where it belongs, or has no place any more.</param>
-/// <param name="IsOver">There is no use in trying again.</param>
-/// <param name="TooLate">Mutations that nobody had a place for any more.</param>
+/// <summary>The outcome of replaying one or more mutations of a batch.</summary>
+/// <param name="IsSettled">Whether every mutation is delivered or obsolete.</param>
+/// <param name="IsOver">Whether retrying is pointless.</param>
+/// <param name="TooLate">The number of mutations that were obsolete and that no replica applied.</param>
 internal readonly record struct BatchEnd(bool IsSettled, bool IsOver, int TooLate)
 {
     public static BatchEnd OfNothing => new(IsSettled: true, IsOver: true, 0);
@@ -31,10 +31,10 @@ internal readonly record struct BatchEnd(bool IsSettled, bool IsOver, int TooLat
     public BatchEnd And(BatchEnd other) => new(IsSettled && other.IsSettled, IsOver && other.IsOver, TooLate + other.TooLate);
 }
 
-/// <summary>Decides whether a batch that is replayed may be forgotten. Pure.</summary>
+/// <summary>Decides whether a replayed batch may be deleted from the batch log. Pure.</summary>
 internal static class BatchReplayCore
 {
-    /// <param name="isOld">It is so old that who refuses it now will refuse it always.</param>
+    /// <param name="isOld">Whether the mutation is so old that a refusal is permanent.</param>
     public static BatchEnd EndOf(ReadOnlySpan<ReplayedTo> replicas, bool isOld)
     {
         var isSettled = IsSettled(replicas);
@@ -42,8 +42,8 @@ internal static class BatchReplayCore
     }
 
     /// <summary>
-    /// Whether this mutation will be everywhere without the record: every replica has it or a hint, or one has it, and hints are not kept for the others
-    /// (they are over their limits): then it is as after any write.
+    /// Whether the mutation will reach all replicas without the batch record. That is so if each has it or a hint. It is also so if one has
+    /// it and the hint limits left the others without: repair then spreads it, as after any write.
     /// </summary>
     public static bool IsSettled(ReadOnlySpan<ReplayedTo> replicas)
     {
@@ -59,12 +59,12 @@ internal static class BatchReplayCore
     }
 
     /// <summary>
-    /// Whether it came too late, as far as is known: nobody took it, and someone has no place for it any more. It may have been written before its coordinator
-    /// went away, or never.
+    /// Whether the replay came too late: no replica applied the mutation, and at least one found it obsolete. It is unknown whether the
+    /// original coordinator wrote it before failing.
     /// </summary>
     public static bool IsTooLate(ReadOnlySpan<ReplayedTo> replicas) => replicas.Contains(ReplayedTo.Gone) && !replicas.Contains(ReplayedTo.Applied);
 
-    /// <summary>Whether no replica will ever take it: all have answered, none did, and it is so old that it is too late for it.</summary>
+    /// <summary>Whether no replica will ever accept the mutation: all have refused it, and it is too old for that to change.</summary>
     public static bool IsHopeless(ReadOnlySpan<ReplayedTo> replicas, bool isTooOld)
     {
         foreach (var replica in replicas)

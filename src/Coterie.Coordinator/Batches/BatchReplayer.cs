@@ -13,12 +13,12 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Coordinator.Batches;
 
 /// <summary>
-/// Finishes the batches that this node keeps and that nobody has had forgotten for longer than a write may take: sends each mutation, as it was formed, to all
-/// of its replicas, leaves hints for those that do not answer, and then has the batch forgotten by all that keep it.
+/// Replays the logged batches that this node has stored for longer than a write may take. It sends each mutation unchanged to all its
+/// replicas, stores hints for those that do not reply, and then has all holders delete the batch.
 /// </summary>
 /// <remarks>
-/// Two nodes may finish the same batch at the same time, or one that has been finished: a mutation that arrives twice changes nothing. A node that leaves the cluster gives another member
-/// the batches that it cannot finish, and in the end all that it still keeps.
+/// Mutations are idempotent, so two nodes may replay a batch at once, or replay a finished one. A leaving node hands another member the
+/// batches that it cannot finish, and before it exits, all that remain.
 /// </remarks>
 public sealed class BatchReplayer : BackgroundLoop
 {
@@ -27,12 +27,12 @@ public sealed class BatchReplayer : BackgroundLoop
     private static readonly TimeSpan HandOverPause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// How old a batch must be that all replicas refuse, before it is given up: no deletion is kept for longer by default, so replicas have reason to
-    /// refuse what is as old. Whatever else makes them refuse, a full disk, passes sooner.
+    /// The age at which a batch that all replicas refuse is dropped. By default no tombstone is kept longer, so replicas have reason to
+    /// refuse such old mutations. Other causes of refusal, such as a full disk, end sooner.
     /// </summary>
     private static readonly TimeSpan HopelessAge = TimeSpan.FromDays(10);
 
-    // Mutations of one batch that are on their way at a time.
+    // The maximum number of one batch's mutations in flight.
     private const int MutationsAtATime = 16;
 
     private readonly ClusterContext _cluster;
@@ -41,7 +41,7 @@ public sealed class BatchReplayer : BackgroundLoop
     private readonly ILogger _logger;
     private readonly TableIndex _tables;
 
-    /// <param name="writeTimeout">A batch that has been kept for twice as long was interrupted.</param>
+    /// <param name="writeTimeout">A batch that has been stored for twice this long counts as interrupted.</param>
     public BatchReplayer(ClusterContext cluster, HintKeeper hints, TimeSpan writeTimeout, ILogger<BatchReplayer> logger)
     {
         _cluster = cluster;
@@ -51,7 +51,7 @@ public sealed class BatchReplayer : BackgroundLoop
         _tables = new TableIndex(cluster.Metadata, alsoDropped: true);
     }
 
-    /// <summary>This node is no member any more. Completes when others keep its batches, or after some seconds in which nobody took them.</summary>
+    /// <summary>Hands all batches to other members after this node has left. Gives up after some seconds without progress.</summary>
     public async Task HandOverAsync()
     {
         var progressed = _cluster.Time.GetTimestamp();
@@ -96,7 +96,7 @@ public sealed class BatchReplayer : BackgroundLoop
         }
     }
 
-    /// <summary>Some of the batches that have been kept for so long; those that are damaged are dropped. Null: the store does not tell.</summary>
+    /// <summary>Reads a chunk of batches that are at least this old, and drops damaged ones. Null if the store read fails.</summary>
     private async Task<List<BatchRecord>?> ReadAsync(TimeSpan keptFor)
     {
         var age = new byte[4];
@@ -138,7 +138,7 @@ public sealed class BatchReplayer : BackgroundLoop
         }
     }
 
-    /// <summary>Has a member keep the batch in this node's place: one that does not have it yet, if there is one. False: this node keeps it still.</summary>
+    /// <summary>Moves the batch to another member, preferably one without a copy. Returns false if this node still holds it.</summary>
     private async Task<bool> TryGiveAsync(BatchRecord batch)
     {
         foreach (var heir in BatchHolders.Heirs(_cluster.Metadata.Current, _cluster.Self, _cluster.Liveness.IsAlive).OrderBy(batch.Holders.Contains))
@@ -146,7 +146,9 @@ public sealed class BatchReplayer : BackgroundLoop
             var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != _cluster.Self && holder != heir).Take(1), heir] };
             if ((await _cluster.Messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
             {
-                return (await _cluster.Messenger.AskAsync(_cluster.Self, Verb.BatchForget, batch.Id.ToByteArray(bigEndian: true), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok;
+                return (await _cluster.Messenger.AskAsync(
+                    _cluster.Self, Verb.BatchForget, batch.Id.ToByteArray(bigEndian: true), ReplyTimeout, CancellationToken.None))
+                    .Status == ReplyStatus.Ok;
             }
         }
 

@@ -7,19 +7,19 @@ using Coterie.Model.Time;
 namespace Coterie.Coordinator.Contention;
 
 /// <summary>
-/// Keeps the lines in which conditional writes wait for their turn (<see cref="RivalLines"/>), first come, first served. The answer to <see cref="Verb.LineJoin"/> is the turn.
-/// All is in memory, and a turn that nobody ends lapses.
+/// Serves the FIFO wait queues of contending conditional writes (<see cref="RivalLines"/>). The reply to <see cref="Verb.LineJoin"/> grants
+/// the permit to proceed. All state is in memory, and a permit that is never released expires.
 /// </summary>
 public sealed class LineKeeper(TimeProvider time) : IRequestHandler
 {
-    /// <summary>The answer of one who had somebody in front of it. The answer of one who had not is empty.</summary>
+    /// <summary>The reply body for a request that had to wait behind another. Otherwise the body is empty.</summary>
     internal const byte HasWaited = 1;
 
     private static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(1);
 
     private readonly TrackedLock _lock = new();
 
-    /// <summary>Of all lines, in the order of arrival. There are few: only requests that are under way and have rivals.</summary>
+    /// <summary>The entries of all queues, in arrival order. There are few: only running requests that met contention.</summary>
     private readonly List<Place> _places = [];
 
     public void Handle(in Request request)

@@ -4,9 +4,9 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Contention;
 
-/// <summary>Names one request's place in a line.</summary>
-/// <param name="Line">A hash of what the rivals compete for.</param>
-/// <param name="Number">Different for each request of its sender.</param>
+/// <summary>Identifies one request's entry in a wait queue.</summary>
+/// <param name="Line">The queue's id: a hash of the partition or rows that the writes contend for.</param>
+/// <param name="Number">A number that is unique among the sender's requests.</param>
 internal readonly record struct LineTicket(ulong Line, long Number) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
@@ -15,7 +15,7 @@ internal readonly record struct LineTicket(ulong Line, long Number) : IWritable
         destination.WriteInt64(Number);
     }
 
-    /// <exception cref="MalformedDataException">Not what <see cref="Write"/> wrote.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not an encoded ticket.</exception>
     public static LineTicket Read(ReadOnlySpan<byte> source)
     {
         var reader = new ByteReader(source);

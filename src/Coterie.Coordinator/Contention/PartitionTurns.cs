@@ -3,15 +3,15 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Contention;
 
-/// <summary>Conditional writes of one partition through this node take turns: rivals that could have waited for one another would only trip each other.</summary>
+/// <summary>Per-partition async locks. They serialize this node's conditional writes, which would otherwise preempt each other.</summary>
 internal sealed class PartitionTurns
 {
     private readonly TrackedLock _lock = new();
 
-    /// <summary>Those whose turn it is, with who waits for the next; null: nobody.</summary>
+    /// <summary>The locked partitions, each with its queue of waiters, or null if none has waited.</summary>
     private readonly Dictionary<(StorageId Table, Token Token), Queue<TaskCompletionSource>?> _turns = [];
 
-    /// <summary>Completes when it is the caller's turn, which ends when what is returned is disposed.</summary>
+    /// <summary>Acquires the partition's lock. Disposing the result releases it.</summary>
     public async ValueTask<Turn> EnterAsync(StorageId table, Token token)
     {
         TaskCompletionSource? next = null;

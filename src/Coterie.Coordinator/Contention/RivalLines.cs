@@ -9,28 +9,29 @@ using Coterie.Model.Wire;
 namespace Coterie.Coordinator.Contention;
 
 /// <summary>
-/// Lets conditional writes that have rivals go one after the other, whichever nodes they come through: they wait in a line at one replica (<see cref="LineKeeper"/>). Left to race, the winner
-/// starts first again and again, and the others run out of time. A turn promises nothing, so a request that cannot get one goes on without it. See docs/decisions/0027-rivals.md.
+/// Serializes contending conditional writes across nodes, using a wait queue at one replica (<see cref="LineKeeper"/>). In a free race, the
+/// winner keeps starting first and the others time out. Correctness does not depend on the queue, so a request that gets no permit
+/// continues without one. See docs/decisions/0027-rivals.md.
 /// </summary>
 public sealed class RivalLines(ClusterContext cluster, CoordinatorOptions options)
 {
-    /// <summary>For so long after a rival was met, later requests join the line before they try.</summary>
+    /// <summary>For this long after contention is seen, requests join the wait queue before they try to write.</summary>
     private static readonly TimeSpan RememberedFor = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>The lines that had rivals lately, by their hash. One may push another out, which then meets its rivals anew.</summary>
+    /// <summary>Recent contention, indexed by queue hash. After a collision, the evicted queue must detect it again.</summary>
     private readonly Rivalry?[] _rivalries = new Rivalry?[1024];
 
     private readonly PartitionTurns _local = new();
     private Rivalry? _latest;
     private long _tickets;
 
-    /// <summary>For one request. It costs no message unless there are rivals.</summary>
-    /// <param name="rows">Within the partition, the rows that rivals compete for. Empty: all of it.</param>
+    /// <summary>Creates one request's queue entry. No message is sent unless there is contention.</summary>
+    /// <param name="rows">The contended rows within the partition; empty for the whole partition.</param>
     internal Place PlaceFor(ReadCommand read, IReadOnlyList<RowSlice> rows) => new(this, read, rows, null);
 
-    /// <summary>A place for a whole partition. It first waits for this node's other requests for the partition, which needs no message.</summary>
+    /// <summary>Creates a queue entry for a whole partition, after taking this node's local lock on that partition.</summary>
     internal async ValueTask<Place> EnterPartitionAsync(ReadCommand read) => new(this, read, [], await _local.EnterAsync(read.Table, read.Token));
 
     private bool AreOpen => options.RivalsWaitInLine;
@@ -58,22 +59,22 @@ public sealed class RivalLines(ClusterContext cluster, CoordinatorOptions option
 
     private sealed record Rivalry(ulong Line, long MetAt);
 
-    /// <summary>One request's place in its line, if it comes to need one. It leaves the line when it is disposed.</summary>
+    /// <summary>One request's entry in a wait queue. It joins only if needed, and leaves the queue when disposed.</summary>
     internal sealed class Place(RivalLines lines, ReadCommand read, IReadOnlyList<RowSlice> rows, PartitionTurns.Turn? local) : IDisposable
     {
         private ulong? _line;
         private (NodeId Keeper, LineTicket Ticket)? _joined;
 
-        /// <summary>There are rivals, and the request has not waited for its turn yet.</summary>
+        /// <summary>Whether there was recent contention and this request has not joined the queue yet.</summary>
         public bool MustWait => _joined is null && lines.IsRecent(lines._latest) && lines.HadRivals(Line) && lines.AreOpen;
 
         private ulong Line => _line ??= HashOf(read, rows);
 
         public void MeetRival() => lines.Remember(Line);
 
-        /// <summary>Waits for the turn, for half of the time that is left at most: the keeper, or the request in front, may have died.</summary>
-        /// <param name="replicas">In the order in which all nodes have them.</param>
-        /// <returns>Whether others may have written meanwhile.</returns>
+        /// <summary>Waits for the permit for at most half the remaining time: the queue's host or an earlier request may be dead.</summary>
+        /// <param name="replicas">The replicas, in the same order on every node.</param>
+        /// <returns>Whether other requests may have written in the meantime.</returns>
         public async Task<bool> WaitAsync(IEnumerable<NodeId> replicas, TimeSpan left)
         {
             if (left <= TimeSpan.Zero || lines.KeeperAmong(replicas) is not { } keeper)

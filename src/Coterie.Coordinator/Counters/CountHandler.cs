@@ -14,8 +14,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>What a replica counts with.</summary>
-/// <param name="Identity">Under which it counts in a partition now.</param>
+/// <summary>The dependencies that a replica needs to apply counter increments.</summary>
+/// <param name="Identity">Returns this replica's current counting identity for a partition.</param>
 public sealed record CountingParts(
     ClusterContext Cluster,
     IWriteCoordinator Writes,
@@ -26,10 +26,10 @@ public sealed record CountingParts(
     ILogger<CountHandler> Logger);
 
 /// <summary>
-/// Counts for coordinators: takes what they add to counters of which this node is a replica, and has for each partition one change at a time under way. What comes in meanwhile becomes the next one, so
-/// that a counter that everybody adds to costs one write for many increments. See docs/decisions/0019-counters.md.
+/// The replica's side of counter updates. It runs one write per partition at a time. Increments that arrive meanwhile are combined into the
+/// next write, so a hot counter costs one write for many increments. See docs/decisions/0019-counters.md.
 /// </summary>
-/// <remarks>Answers <see cref="ReplyStatus.Overloaded"/> only where nothing was taken: then another replica may be asked.</remarks>
+/// <remarks>It replies <see cref="ReplyStatus.Overloaded"/> only if nothing was applied, so another replica may be tried.</remarks>
 public sealed class CountHandler : IRequestHandler
 {
     private readonly CountingParts _parts;
@@ -80,11 +80,11 @@ public sealed class CountHandler : IRequestHandler
             counter.Waiting.Add(count);
         }
 
-        // Ends when nothing waits any more; each request is answered, whatever happens.
+        // The task ends when the queue is empty. It replies to every request, even after an error.
         _ = idle?.RunAsync();
     }
 
-    /// <summary>Moves what becomes the next change out of the line. False: nothing waits, and the counter is not this partition's any more.</summary>
+    /// <summary>Dequeues the increments for the next write. Returns false, and unregisters the counter, if none are waiting.</summary>
     internal bool TryTake(PartitionCounter counter, List<PendingCount> taken)
     {
         taken.Clear();

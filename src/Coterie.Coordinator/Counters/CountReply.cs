@@ -3,7 +3,7 @@ using Coterie.Model;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>How a replica that has counted says what came of it: result 1, required 2, answered 2, failed 2.</summary>
+/// <summary>A replica's reply to a counter update: the result (1 byte), then required, answered and failed (2 bytes each).</summary>
 internal static class CountReply
 {
     public const int Bytes = 1 + (3 * sizeof(ushort));
@@ -16,7 +16,7 @@ internal static class CountReply
         BinaryPrimitives.WriteUInt16BigEndian(destination[5..], (ushort)outcome.Failed);
     }
 
-    /// <exception cref="MalformedDataException">Not such a reply.</exception>
+    /// <exception cref="MalformedDataException">The bytes are not a counter reply.</exception>
     public static RequestOutcome Read(ReadOnlySpan<byte> body) => body.Length == Bytes && body[0] <= (byte)RequestResult.Overloaded
         ? new RequestOutcome(
             (RequestResult)body[0],

@@ -12,19 +12,20 @@ using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>
-/// A counter increment goes to one replica, which counts (<see cref="CountHandler"/>): this node if it is one, else the fastest.
-/// </summary>
+/// <summary>Sends a counter increment to one replica (<see cref="CountHandler"/>): this node if it is one, else the fastest.</summary>
 /// <remarks>
-/// Another replica is only asked where the first has taken nothing: it was not reached, or says so. Once an increment may have been counted nobody asks again, or it might be counted twice; the client
-/// is told that it timed out. What nobody has taken because ranges have moved is sent again, to those who keep them now.
+/// Another replica is tried only if the first was unreachable or says that it applied nothing. An increment that may have been applied is
+/// never retried, since it could count twice; the client gets a timeout. One that was refused because its range moved is resent to the new
+/// replicas.
 /// </remarks>
 public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOptions options) : IWriteCoordinator
 {
     private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Time);
-    private readonly BoundedPool<Asking> _pool = new(Limits.ReplicaPooledMax, () => new Asking(new SingleReply(cluster.Messenger, options.RunContinuationsAsynchronously), new PooledBuffer()));
+    private readonly BoundedPool<Asking> _pool = new(
+        Limits.ReplicaPooledMax,
+        () => new Asking(new SingleReply(cluster.Messenger, options.RunContinuationsAsynchronously), new PooledBuffer()));
 
-    /// <returns><see cref="RequestResult.Moved"/> only if nobody has taken anything.</returns>
+    /// <returns>The outcome, which is <see cref="RequestResult.Moved"/> only if no replica applied anything.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<WriteOutcome> WriteAsync(WriteRequest request)
     {
@@ -67,9 +68,10 @@ public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOption
                 }
             }
 
-            // A replica also takes nothing if it keeps the row no more, or if ranges move as it reads its sum.
+            // A replica also refuses if it no longer holds the row, or if ranges move while it reads its sum.
             await cluster.CatchUpAsync();
-            return Outcome(cluster.Maps.Metadata.HasMovedSince(placed) ? RequestResult.Moved : ranked.Length == 0 ? RequestResult.Unavailable : RequestResult.Overloaded);
+            return Outcome(cluster.Maps.Metadata.HasMovedSince(placed) ? RequestResult.Moved
+                : ranked.Length == 0 ? RequestResult.Unavailable : RequestResult.Overloaded);
         }
         finally
         {
@@ -80,7 +82,7 @@ public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOption
             new(new RequestOutcome(result, request.Requirement.Count, 0, failed, DataPresent: false), null);
     }
 
-    /// <summary>Those alive, best first. A level of the own data centre is met there, so a replica elsewhere could not tell.</summary>
+    /// <summary>The live replicas, best first. A LOCAL level excludes remote ones, which could not tell whether it is met.</summary>
     private int[] Rank(ReplicaSet replicas, RequirementScope scope)
     {
         Span<bool> alive = stackalloc bool[replicas.Count];
@@ -93,7 +95,7 @@ public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOption
         return ranked[.._latencies.Rank(replicas, alive, ranked)];
     }
 
-    /// <summary>The replica that adds it to its sum one day does so when it counts there: so it is asked first.</summary>
+    /// <summary>Moves the id's owner to the front. That replica folds old ids, and does so only when it gets an increment.</summary>
     private static void PutOwnerFirst(Span<int> ranked, Guid id, int replicas)
     {
         var place = replicas == 0 ? -1 : ranked.IndexOf(IdFold.OwnerOf(CounterElement.KeyOf(id), replicas));

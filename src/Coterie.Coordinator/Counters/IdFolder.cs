@@ -14,7 +14,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>Runs each <see cref="IdFold"/> as a conditional write, in the background. A fold that fails is started again by a later increment.</summary>
+/// <summary>Runs each <see cref="IdFold"/> as a background conditional write. A later increment restarts a failed fold.</summary>
 internal sealed class IdFolder(CountingParts parts)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -23,12 +23,14 @@ internal sealed class IdFolder(CountingParts parts)
     private readonly Dictionary<(StorageId, Token), Task<bool>> _running = [];
     private readonly TrackedLock _lock = new();
 
-    /// <summary>Starts the folds that are due in these rows. False: one of them has no room for more ids, even after its fold.</summary>
-    /// <param name="known">The rows that are being counted in, from this node's store.</param>
+    /// <summary>Starts the folds that are due. Returns false if a row is full of increment ids and its fold did not succeed.</summary>
+    /// <param name="known">The rows being incremented, as read from this node's store.</param>
     public async ValueTask<bool> MakeRoomAsync(KeyspaceSchema keyspace, TableSchema table, ReplicaSet replicas, PartitionRows known)
     {
-        // By the wall clock: the hybrid clock stays ahead after the wall clock has been set back.
-        var fold = new IdFold(replicas.IndexOf(parts.Cluster.Self), replicas.Count, new WriteTimestamp((parts.Cluster.Time.GetUtcNow() - parts.Options.CounterIdsKept).Microseconds()));
+        // Use the wall clock: the hybrid clock stays ahead after the wall clock has been set back.
+        var fold = new IdFold(
+            replicas.IndexOf(parts.Cluster.Self), replicas.Count,
+            new WriteTimestamp((parts.Cluster.Time.GetUtcNow() - parts.Options.CounterIdsKept).Microseconds()));
         foreach (var row in RowsOf(known))
         {
             var folding = fold.IsDue(row.Row.Span) ? Start(RequestOf(keyspace, table, known, row.EntryKey.ToArray(), fold)) : NotFolded;
@@ -44,7 +46,7 @@ internal sealed class IdFolder(CountingParts parts)
     private static IEnumerable<RowEntry> RowsOf(PartitionRows partition) =>
         partition.Static.IsEmpty ? partition.Rows : partition.Rows.Prepend(new RowEntry(EntryKey.Static.ToArray(), partition.Static));
 
-    /// <summary>One fold of a partition runs at a time.</summary>
+    /// <summary>Starts a fold, or returns the one that is already running for the partition.</summary>
     private Task<bool> Start(ConditionalRequest request)
     {
         var partition = (request.Table.StorageId, request.Read.Token);
@@ -96,7 +98,12 @@ internal sealed class IdFolder(CountingParts parts)
             Limit = int.MaxValue,
         };
         var majority = new ReplicaRequirement(RequirementScope.Anywhere, ReplicaCounts.Majority(fold.Replicas)) { Share = ReplicaShare.Majority };
-        return new ConditionalRequest(keyspace, table, read, Decide, ExpectsNothing: false, Timeout) { Agreement = majority, Requirement = majority, KeepsTimestamps = true };
+        return new ConditionalRequest(keyspace, table, read, Decide, ExpectsNothing: false, Timeout)
+        {
+            Agreement = majority,
+            Requirement = majority,
+            KeepsTimestamps = true,
+        };
 
         ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> found)
         {

@@ -12,11 +12,13 @@ using Coterie.Model.Time;
 namespace Coterie.Coordinator.Counters;
 
 /// <summary>
-/// Counts in one partition, as long as something waits to be counted there: reads this node's own sums from its own store, raises them, and writes them to all replicas. Reused.
+/// Applies one partition's queued counter increments until none are left. It reads this node's own sums from the local store, adds to them,
+/// and writes them to all replicas. Pooled.
 /// </summary>
 /// <remarks>
-/// Invariant: no sum is acknowledged that the own store does not have, and none is read while another is being written. So each sum that is read has in it all that was acknowledged, and of a sum that
-/// came only to others nothing was: the next one is later, and takes its place. Who gives the range away meanwhile needs no own copy: it counts there again only as a new replica, under another identity.
+/// Invariant: a sum is acknowledged only once the local store has it, and no sum is read while another is being written. So every sum read
+/// includes all acknowledged increments. A sum that reached only other replicas was never acknowledged, and the next one overwrites it. A
+/// node that gives up the range meanwhile needs no local copy: it can count there again only under a new identity.
 /// </remarks>
 internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables, IdFolder folder)
 {
@@ -29,7 +31,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
 
     public Token Token { get; private set; }
 
-    /// <summary>Guarded by the lock of the handler.</summary>
+    /// <summary>The queued increments. Guarded by the handler's lock.</summary>
     public List<PendingCount> Waiting { get; } = [];
 
     public void Begin(StorageId table, Token token) => (Table, Token) = (table, token);
@@ -70,7 +72,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         }
     }
 
-    /// <returns>Ok, and what came of the write; or why nothing was written.</returns>
+    /// <returns>Ok with the write's outcome, or a status that says why nothing was written.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<(ReplyStatus Status, RequestOutcome Outcome)> CountAsync()
     {
@@ -83,7 +85,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
 
         var left = parts.Cluster.Time.GetElapsedTime(parts.Cluster.Time.GetTimestamp(), latest);
 
-        // The stamp first: a deletion that the read does not see yet is later, but for the difference of two clocks.
+        // Take the timestamp before reading: a deletion that the read misses is then later, apart from clock skew.
         if (left <= TimeSpan.Zero || !parts.Clock.TryNext(out var stamp))
         {
             return (ReplyStatus.Overloaded, default);
@@ -109,7 +111,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         var status = await _read.AskAsync(parts.Cluster.Self, Verb.Read, _buffer.Span, left);
         if (status != ReplyStatus.Ok)
         {
-            // Nothing was written, so that another replica may be asked.
+            // Nothing was written, so the coordinator may try another replica.
             return (status == ReplyStatus.Stale ? status : ReplyStatus.Overloaded, default);
         }
 
@@ -137,6 +139,9 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         return (ReplyStatus.Ok, written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise.Outcome : written.Outcome);
     }
 
-    /// <summary>A stamp above a deletion from a clock that is ahead is no stamp of this node's clock; another may have been taken before a restart, and was not this one.</summary>
+    /// <summary>
+    /// Returns the clock's timestamp, moved above the floor if necessary. The floor may be ahead of this node's clock, after a deletion
+    /// from a fast clock. The result then varies with the clock, so that it differs from one chosen before a restart.
+    /// </summary>
     private static WriteTimestamp Above(WriteTimestamp floor, WriteTimestamp stamp) => floor.CompareTo(stamp) < 0 ? stamp : stamp.MovedAbove(floor);
 }

@@ -1,6 +1,6 @@
 namespace Coterie.Coordinator.Hints;
 
-/// <summary>Completes when a hint is durable, or will not be.</summary>
+/// <summary>Lets a caller await the result of storing a hint.</summary>
 internal sealed class AwaitedHint : IHintSink
 {
     private readonly TaskCompletionSource<bool> _durable = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -11,7 +11,7 @@ internal sealed class AwaitedHint : IHintSink
 
     public void OnHint(bool durable) => _durable.TrySetResult(durable);
 
-    /// <summary>False: nothing is kept for the replica.</summary>
+    /// <summary>Stores a hint for the replica and waits until it is durable. Returns false if it could not be stored.</summary>
     public static Task<bool> KeepAsync(HintKeeper hints, Model.Ids.NodeId replica, ReadOnlyMemory<byte> mutation)
     {
         var awaited = new AwaitedHint();

@@ -2,35 +2,35 @@ using Coterie.Model;
 
 namespace Coterie.Coordinator.Hints;
 
-/// <summary>What became of hints and logged batches since the node started. Written from any thread, read by the metrics.</summary>
+/// <summary>Statistics of hints and logged batches since startup. Any thread may update them; the metrics read them.</summary>
 public sealed class HintCounters
 {
     private readonly long[] _dropped = new long[(int)HintDrop.Moved + 1];
 
-    /// <summary>Made durable.</summary>
+    /// <summary>Hints that were made durable.</summary>
     public Counter Stored { get; } = new();
 
-    /// <summary>Acknowledged by the replica that had missed them.</summary>
+    /// <summary>Hints that their target replica has acknowledged.</summary>
     public Counter Replayed { get; } = new();
 
     public Counter ReplayedBytes { get; } = new();
 
-    /// <summary>Replays that were not acknowledged, and are tried again.</summary>
+    /// <summary>Hint deliveries that were not acknowledged and will be retried.</summary>
     public Counter Unanswered { get; } = new();
 
     /// <summary>Logged batches over several partitions that were made durable before they were sent.</summary>
     public Counter BatchesStored { get; } = new();
 
-    /// <summary>Logged batches of which nothing was sent because they could not be made durable.</summary>
+    /// <summary>Logged batches that were rejected unsent because they could not be made durable.</summary>
     public Counter BatchesRefused { get; } = new();
 
-    /// <summary>Batches that were finished by someone who kept them.</summary>
+    /// <summary>Interrupted batches that this node finished from its batch log.</summary>
     public Counter BatchesReplayed { get; } = new();
 
-    /// <summary>Batches given up: damaged, or all their tables are gone.</summary>
+    /// <summary>Batches that were dropped because they were damaged, or old and refused by all replicas.</summary>
     public Counter BatchesDropped { get; } = new();
 
-    /// <summary>Batches found so late that for something in them no replica had a place any more. Not among the replayed.</summary>
+    /// <summary>Batches replayed so late that no replica accepted one of their mutations. Not counted as replayed.</summary>
     public Counter BatchesTooLate { get; } = new();
 
     public long Dropped(HintDrop reason) => Interlocked.Read(ref _dropped[(int)reason]);

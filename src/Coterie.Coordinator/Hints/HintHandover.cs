@@ -12,23 +12,24 @@ using Coterie.Model.Wire;
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>
-/// When this node leaves the cluster: gives another member what it keeps for replicas that are down, which at ANY may be all that there is of a write. The other has it as a logged batch, and so sends it to all
-/// replicas of the row, or keeps a hint. What is kept for replicas that are alive, <see cref="HintReplayer"/> brings them.
+/// When this node leaves the cluster, hands its hints for down replicas to another member: at ANY, a hint may be a write's only copy. The
+/// member stores them as a logged batch, so it sends them to all replicas or stores hints again. <see cref="HintReplayer"/> delivers the
+/// hints for live replicas.
 /// </summary>
 public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>A hint that has come since is given away before the node ends. Where many come all the time, there is always one.</summary>
+    /// <summary>Younger hints do not delay leaving, since under load there always are some. They are handed over at shutdown.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(10);
 
-    /// <summary>This node leaves, and keeps something that others must have first.</summary>
+    /// <summary>Whether this node is leaving and holds hints that must be delivered or handed over first.</summary>
     public bool IsAwaited => IsLeaving && hints.Waiting().Exists(waiting => waiting.AgeAt(cluster.Time.GetUtcNow()) > Recent);
 
     private bool IsLeaving => cluster.Metadata.Current is var current && (current.Ring.Leaving.Contains(cluster.Self) || !current.Nodes.ContainsKey(cluster.Self));
 
-    /// <summary>Completes when nothing is kept here any more, or soon after: clients are not served, so nothing comes.</summary>
+    /// <summary>Waits, for a few seconds at most, until no hints are left. Clients are no longer served, so no new ones arrive.</summary>
     public async Task EndAsync()
     {
         var began = cluster.Time.GetTimestamp();
@@ -53,7 +54,7 @@ public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : Bac
         }
     }
 
-    /// <summary>False: there is nothing more, or nobody takes it now.</summary>
+    /// <summary>Hands over one chunk of the target's hints. Returns false if none are left or the handover failed.</summary>
     private async Task<bool> TryGiveChunkAsync(NodeId target)
     {
         var (_, status, body) = await cluster.Messenger.AskAsync(cluster.Self, Verb.HintRead, new HintReadRequest(target, 0).ToBytes(), Patience, Stopping);
@@ -75,10 +76,11 @@ public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : Bac
             return false;
         }
 
-        (_, status, _) = await cluster.Messenger.AskAsync(cluster.Self, Verb.HintForget, new HintForgetRequest(target, chunk[^1].Sequence).ToBytes(), Patience, Stopping);
+        (_, status, _) = await cluster.Messenger.AskAsync(
+            cluster.Self, Verb.HintForget, new HintForgetRequest(target, chunk[^1].Sequence).ToBytes(), Patience, Stopping);
         if (status == ReplyStatus.Ok)
         {
-            // What is left came after these.
+            // The remaining hints are newer than these.
             long? oldestLeft = mutations.Count > 0 ? new MutationReader(mutations[^1].Span).Formed.Milliseconds : null;
             hints.Forgotten(target, chunk.Count, chunk.Sum(static hint => (long)HintKey.HintBytes + hint.Record.Length), oldestLeft);
         }
@@ -101,7 +103,7 @@ public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : Bac
         return false;
     }
 
-    /// <summary>Nobody would take it otherwise.</summary>
+    /// <summary>Whether the hint is undamaged and fits in a batch record. No member would accept it otherwise.</summary>
     private static bool IsWhole(StoredHint hint)
     {
         try

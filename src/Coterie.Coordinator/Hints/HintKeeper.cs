@@ -11,12 +11,12 @@ using Coterie.Model.Wire;
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>
-/// Keeps what replicas have missed: asks the ledger, and sends the hint to this node's own store. Never waits and never throws; what there is no
-/// room for is dropped and counted.
+/// Stores hints for replicas that missed a write: checks the limits in the ledger, then sends the hint to this node's own store. It never
+/// blocks or throws; hints over the limits are dropped and counted.
 /// </summary>
 /// <remarks>
-/// Hints must reach the store in the order of their places: the replay deletes up to a place that it has seen, and nothing may turn up below that later.
-/// So they are queued under the lock that gives out the places, and one thread at a time sends them, outside it.
+/// Hints must reach the store in sequence order, because replay deletes everything up to a sequence number that it has seen. So they are
+/// queued under the lock that assigns the numbers, and one thread at a time sends them, outside that lock.
 /// </remarks>
 public sealed class HintKeeper : IDisposable
 {
@@ -51,13 +51,13 @@ public sealed class HintKeeper : IDisposable
 
     public HintCounters Counters { get; }
 
-    /// <summary>Hints on their way to the disk.</summary>
+    /// <summary>The number of hints being written to disk.</summary>
     public long Storing => Interlocked.Read(ref _storing);
 
-    /// <summary>Raised when there may be something to replay: a replica is back, or one that is alive has missed something.</summary>
+    /// <summary>Raised when there may be hints to replay: a replica is back up, or a live one has missed a write.</summary>
     internal event Action? Work;
 
-    /// <summary>What waits for whom.</summary>
+    /// <summary>The backlog of hints for each target replica.</summary>
     public List<HintsWaiting> Waiting()
     {
         using (_lock.Enter())
@@ -66,8 +66,8 @@ public sealed class HintKeeper : IDisposable
         }
     }
 
-    /// <summary>Learns what the store has. Before that nobody may be served.</summary>
-    /// <exception cref="IOException">The store does not tell.</exception>
+    /// <summary>Loads the totals of the stored hints. Must complete before clients are served.</summary>
+    /// <exception cref="IOException">The store could not be read.</exception>
     public async Task LoadAsync(TimeSpan timeout)
     {
         var (_, status, body) = await _messenger.AskAsync(_self, Verb.HintRead, HintReadRequest.Summary.ToBytes(), timeout, CancellationToken.None);
@@ -88,8 +88,9 @@ public sealed class HintKeeper : IDisposable
     public void Dispose() => _liveness.Changed -= OnLiveness;
 
     /// <summary>
-    /// The replica has missed the mutation. True: a hint is on its way, and the sink, if there is one, will be told whether it became durable. False:
-    /// there will be none, and the sink is not told. It runs no callback, so the caller may hold a lock. <see cref="StoreQueued"/> must follow.
+    /// Queues a hint for a replica that missed the mutation. If it returns true, the sink (if any) is later notified whether the hint
+    /// became durable; if false, the hint was dropped and the sink is not called. It runs no callback, so the caller may hold a lock. A
+    /// call to <see cref="StoreQueued"/> must follow.
     /// </summary>
     /// <param name="mutation">Copied before this returns.</param>
     internal bool Queue(NodeId target, ReadOnlySpan<byte> mutation, IHintSink? sink)
@@ -131,7 +132,7 @@ public sealed class HintKeeper : IDisposable
         return false;
     }
 
-    /// <summary>Sends the queued hints to the store. One thread sends at a time, so that they arrive in the order of their sequence numbers.</summary>
+    /// <summary>Sends the queued hints to the store. One thread sends at a time, so they arrive in sequence order.</summary>
     internal void StoreQueued()
     {
         using (_lock.Enter())
@@ -150,7 +151,7 @@ public sealed class HintKeeper : IDisposable
         }
     }
 
-    /// <summary>The last place that was given out.</summary>
+    /// <summary>The last sequence number assigned.</summary>
     internal ulong LastPlace
     {
         get
@@ -176,7 +177,7 @@ public sealed class HintKeeper : IDisposable
         }
     }
 
-    /// <summary>The store has nothing of the target. Returns how many had been counted, unless some are on their way.</summary>
+    /// <summary>Resets the count of a target with no stored hints, unless some are being written. Returns the number cleared.</summary>
     internal long FoundNothing(NodeId target)
     {
         using (_lock.Enter())
@@ -205,7 +206,7 @@ public sealed class HintKeeper : IDisposable
         {
             Counters.HintDropped(status == ReplyStatus.Overloaded ? HintDrop.Overloaded : HintDrop.Failed);
 
-            // After a time-out it may be there all the same: then it stays counted until a replay has looked.
+            // After a timeout the hint may still have been stored, so it stays counted until a replay checks.
             if (status != ReplyStatus.Timeout)
             {
                 using (_lock.Enter())
@@ -251,7 +252,7 @@ public sealed class HintKeeper : IDisposable
     {
         if (Interlocked.Increment(ref _storing) <= Limits.HintsStoringMax)
         {
-            // One that is larger than all the room is let through alone: it is within its own limit.
+            // A hint larger than the whole budget is admitted alone; the mutation size limit still bounds it.
             var all = Interlocked.Add(ref _storingBytes, bytes);
             if (all <= Limits.HintsStoringBytesMax || all == bytes)
             {
@@ -271,7 +272,7 @@ public sealed class HintKeeper : IDisposable
         Interlocked.Decrement(ref _storing);
     }
 
-    /// <summary>One hint on its way to the disk.</summary>
+    /// <summary>One hint that is being written to disk.</summary>
     private sealed class PendingHint(HintKeeper owner) : IReplySink
     {
         private readonly PooledBuffer _request = new();

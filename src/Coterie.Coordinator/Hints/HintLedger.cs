@@ -3,19 +3,19 @@ using Coterie.Model.Messages;
 
 namespace Coterie.Coordinator.Hints;
 
-/// <summary>Why a mutation that was missed got no hint, or why a hint was given up.</summary>
+/// <summary>Why a hint was not stored, or was dropped later.</summary>
 public enum HintDrop : byte
 {
     /// <summary>Hints are switched off.</summary>
     Off = 0,
 
-    /// <summary>The replica has been down, or the hint has waited, for longer than the window.</summary>
+    /// <summary>The replica's downtime or the hint's age exceeds the hint window.</summary>
     Window,
 
-    /// <summary>As many bytes are kept as may be, for this replica or in all.</summary>
+    /// <summary>The byte limit for this replica, or for all hints, is reached.</summary>
     Full,
 
-    /// <summary>Too many hints are on their way to the disk, or the store refused.</summary>
+    /// <summary>Too many hints are being written to disk, or the store is overloaded.</summary>
     Overloaded,
 
     /// <summary>The store failed.</summary>
@@ -27,18 +27,18 @@ public enum HintDrop : byte
     /// <summary>The record on disk is damaged.</summary>
     Corrupt,
 
-    /// <summary>The replica refuses it, and takes others.</summary>
+    /// <summary>The replica keeps refusing this hint while it accepts others.</summary>
     Refused,
 
-    /// <summary>The replica keeps the row no more. Those that do have a hint in its place.</summary>
+    /// <summary>The replica no longer holds the row. The hint was copied for the current replicas.</summary>
     Moved,
 }
 
 /// <summary>
-/// Which mutations get a hint, and what is kept for whom. Pure, and not safe from several threads: its owner has a lock. Room is taken when a hint
-/// is sent to the store and given back if it does not arrive, so that the caps hold however many are on their way.
+/// Accounts for hints per target replica, and decides which mutations get one. Space is reserved when a hint is sent to the store and
+/// released if that fails, so the limits also cover hints in flight. Pure and not thread-safe: its owner holds a lock.
 /// </summary>
-/// <remarks>Invariant: what is counted for a target is what the store has for it and what is on its way there; the total is the sum of the targets.</remarks>
+/// <remarks>Invariant: a target's count is its stored hints plus those being written; the total is the sum over all targets.</remarks>
 internal sealed class HintLedger(HintOptions options)
 {
     private readonly SortedDictionary<NodeId, Target> _targets = [];
@@ -48,10 +48,10 @@ internal sealed class HintLedger(HintOptions options)
 
     public long Bytes { get; private set; }
 
-    /// <summary>The last place that was given out.</summary>
+    /// <summary>The last sequence number assigned.</summary>
     public ulong LastPlace => _sequence;
 
-    /// <summary>What the store had at the start.</summary>
+    /// <summary>Adds the totals found in the store at startup.</summary>
     public void Load(IReadOnlyList<HintsOfTarget> found)
     {
         foreach (var one in found)
@@ -63,12 +63,12 @@ internal sealed class HintLedger(HintOptions options)
             Count += one.Count;
             Bytes += one.Bytes;
 
-            // A place that is only a bound, because the disk could not be read to the end, must not use up all places.
+            // MaxValue is only an upper bound, reported when the disk could not be read to the end. Adopting it would exhaust the sequence.
             _sequence = one.Last == ulong.MaxValue ? _sequence : Math.Max(_sequence, one.Last);
         }
     }
 
-    /// <summary>The target is not answering, from now on if it was until now.</summary>
+    /// <summary>Records that the target is down, unless it already was.</summary>
     public void Down(NodeId node, long nowMilliseconds)
     {
         var target = Of(node);
@@ -83,7 +83,7 @@ internal sealed class HintLedger(HintOptions options)
         }
     }
 
-    /// <summary>Whether there may be a hint; if so, room is taken for it and it has its place. Times are in milliseconds since the Unix epoch.</summary>
+    /// <summary>Reserves space and a sequence number for a hint, or returns why it is dropped. Times are Unix milliseconds.</summary>
     public HintDrop? TryTake(NodeId node, int bytes, long formed, long now, out ulong sequence)
     {
         sequence = 0;
@@ -109,7 +109,7 @@ internal sealed class HintLedger(HintOptions options)
             return HintDrop.Full;
         }
 
-        // Microseconds, so that places rise over a restart even if everything before it has been forgotten.
+        // Based on the time in microseconds, so sequence numbers keep rising after a restart even if all hints were deleted.
         _sequence = Math.Max(_sequence + 1, (ulong)Math.Max(0, now) * 1_000);
         sequence = _sequence;
         Add(target, 1, bytes);
@@ -117,7 +117,7 @@ internal sealed class HintLedger(HintOptions options)
         return null;
     }
 
-    /// <summary>These are not in the store: they did not arrive, or have been forgotten.</summary>
+    /// <summary>Subtracts hints that failed to be stored or have been deleted.</summary>
     public void Remove(NodeId node, long count, long bytes)
     {
         if (_targets.TryGetValue(node, out var target))
@@ -127,7 +127,7 @@ internal sealed class HintLedger(HintOptions options)
         }
     }
 
-    /// <summary>The oldest hint that is left was formed then, as a replay has seen.</summary>
+    /// <summary>Records the creation time of the oldest remaining hint, as seen by a replay.</summary>
     public void OldestIs(NodeId node, long formed)
     {
         if (_targets.TryGetValue(node, out var target) && target.Count > 0)
@@ -136,7 +136,7 @@ internal sealed class HintLedger(HintOptions options)
         }
     }
 
-    /// <summary>Nothing is left of the target and nothing is on its way: what was counted and is not there had been lost count of.</summary>
+    /// <summary>Zeroes the totals of a target that has no hints stored or in flight. Returns the count, which was stale.</summary>
     public long Clear(NodeId node)
     {
         if (!_targets.TryGetValue(node, out var target))
@@ -152,11 +152,11 @@ internal sealed class HintLedger(HintOptions options)
 
     public long CountOf(NodeId node) => _targets.TryGetValue(node, out var target) ? target.Count : 0;
 
-    /// <summary>Who something is kept for, in the order of ids.</summary>
+    /// <summary>The targets that have hints, ordered by node id.</summary>
     public List<HintsWaiting> Waiting() =>
         [.. _targets.Where(static one => one.Value.Count > 0).Select(static one => new HintsWaiting(one.Key, one.Value.Count, one.Value.Bytes, one.Value.Oldest))];
 
-    /// <summary>Is the hint too old to be replayed?</summary>
+    /// <summary>Whether the hint is too old to be replayed.</summary>
     public bool IsTooOld(long formed, long now) => now - formed > (long)options.Window.TotalMilliseconds;
 
     private static void Settle(Target target) => target.Oldest = target.Count == 0 ? long.MaxValue : target.Oldest;
@@ -185,18 +185,18 @@ internal sealed class HintLedger(HintOptions options)
 
         public long Bytes { get; set; }
 
-        /// <summary>When the oldest was formed, or earlier.</summary>
+        /// <summary>A lower bound on the creation time of the oldest hint.</summary>
         public long Oldest { get; set; } = long.MaxValue;
 
         public long? DownSince { get; set; }
     }
 }
 
-/// <summary>What waits for one replica.</summary>
-/// <param name="OldestFormed">Milliseconds since the Unix epoch.</param>
+/// <summary>The backlog of hints for one replica.</summary>
+/// <param name="OldestFormed">The creation time of the oldest hint, in Unix milliseconds.</param>
 public readonly record struct HintsWaiting(NodeId Target, long Count, long Bytes, long OldestFormed)
 {
-    /// <summary>How long ago the oldest was formed; zero if that is not known, or a clock has gone back.</summary>
+    /// <summary>The age of the oldest hint; zero if it is unknown or the clock has gone back.</summary>
     public TimeSpan AgeAt(DateTimeOffset now) =>
         OldestFormed == long.MaxValue ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(0, now.ToUnixTimeMilliseconds() - OldestFormed));
 }

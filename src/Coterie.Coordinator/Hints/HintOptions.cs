@@ -1,19 +1,19 @@
 namespace Coterie.Coordinator.Hints;
 
-/// <summary>How much a node keeps for replicas that missed something, and how fast it gives it back.</summary>
+/// <summary>Limits on hint storage and on the replay rate.</summary>
 public sealed record HintOptions
 {
     public static HintOptions Default { get; } = new();
 
-    /// <summary>How long a replica may be down before no more is kept for it, and how old a hint may be when it is replayed. Zero: no hints.</summary>
+    /// <summary>How long a down replica still gets hints, and the maximum age of a replayed hint. Zero disables hints.</summary>
     public TimeSpan Window { get; init; } = TimeSpan.FromHours(3);
 
-    /// <summary>Bytes of all hints, with their keys.</summary>
+    /// <summary>The maximum total size of all hints, including their keys.</summary>
     public long BytesMax { get; init; } = 4L << 30;
 
-    /// <summary>Bytes of the hints for one replica.</summary>
+    /// <summary>The maximum size of the hints for one replica.</summary>
     public long BytesPerTargetMax { get; init; } = 1L << 30;
 
-    /// <summary>Bytes a second that are replayed, to all replicas together.</summary>
+    /// <summary>The replay rate limit, shared by all replicas.</summary>
     public long BytesPerSecond { get; init; } = 16L << 20;
 }

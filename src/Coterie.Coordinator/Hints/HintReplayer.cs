@@ -14,13 +14,10 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>
-/// Gives back what was kept for replicas that are alive again: reads a chunk, sends it, forgets what was taken; one replica after the other, one loop
-/// for all. Idle while there is nothing to give.
+/// Hinted handoff: replays hints to replicas that are up again. One loop serves them round-robin: it reads a chunk, sends it, and deletes
+/// the acknowledged hints. It sleeps while there are none.
 /// </summary>
-/// <remarks>
-/// A hint is forgotten only after the replica has said that it has it on disk. What happens between the two, here or there, makes at worst a
-/// mutation arrive twice, which changes nothing.
-/// </remarks>
+/// <remarks>A hint is deleted only once the replica has it on disk. A crash in between just delivers it twice, harmlessly.</remarks>
 public sealed class HintReplayer : BackgroundLoop
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
@@ -62,7 +59,7 @@ public sealed class HintReplayer : BackgroundLoop
 
     private void OnLiveness(NodeId node, bool alive) => Signal();
 
-    /// <summary>A dead member that the ring lets go stays dead, so liveness does not tell that its hints are due.</summary>
+    /// <summary>Wakes the loop when a member is removed. Its hints are then due, but a dead node raises no liveness event.</summary>
     private void OnMetadata(ClusterMetadata before, ClusterMetadata after)
     {
         if (!ReferenceEquals(before.Nodes, after.Nodes) && !before.Nodes.Keys.All(after.Nodes.ContainsKey))
@@ -89,13 +86,13 @@ public sealed class HintReplayer : BackgroundLoop
         }
     }
 
-    /// <summary>Who is alive and has something to be given, beginning behind the one that was last: the rate is for all of them together.</summary>
+    /// <summary>The targets ready for replay, in round-robin order after the last one served, since all share one rate limit.</summary>
     private List<NodeId> InTurn()
     {
         var targets = new List<NodeId>();
         foreach (var waiting in _keeper.Waiting())
         {
-            // What is kept for one that has left goes to those that keep its ranges now.
+            // Hints for a node that has left go to the current replicas of its ranges.
             if (_cluster.Liveness.IsAlive(waiting.Target) || !_cluster.Maps.Metadata.Nodes.ContainsKey(waiting.Target))
             {
                 targets.Add(waiting.Target);
@@ -106,7 +103,7 @@ public sealed class HintReplayer : BackgroundLoop
         return first <= 0 ? targets : [.. targets[first..], .. targets[..first]];
     }
 
-    /// <summary>After how long there may be something to do for this replica again.</summary>
+    /// <summary>Replays one chunk unless paused. Returns how long to wait before trying this replica again.</summary>
     private async Task<TimeSpan> TryOneChunkAsync(NodeId target)
     {
         var progress = ProgressOf(target);
@@ -125,7 +122,7 @@ public sealed class HintReplayer : BackgroundLoop
         }
         catch (Exception exception)
         {
-            // The edge of the loop. Nothing is lost by asking again: what is not known to have been taken is not forgotten.
+            // Keep the loop running. Retrying loses nothing, because unacknowledged hints are never deleted.
             CoordinatorLog.ReplayFailed(_logger, target, exception);
         }
 
@@ -134,10 +131,11 @@ public sealed class HintReplayer : BackgroundLoop
         return progress.PausedUntil > Now ? progress.PausedUntil - Now : TimeSpan.Zero;
     }
 
-    /// <returns>How it ended, and how many bytes were sent.</returns>
+    /// <returns>The chunk's outcome and the number of bytes sent.</returns>
     private async Task<(ChunkEnd End, long SentBytes)> ReplayChunkAsync(NodeId target, Progress progress)
     {
-        var (_, status, body) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.HintRead, new HintReadRequest(target, progress.From).ToBytes(), StoreTimeout, CancellationToken.None);
+        var (_, status, body) = await _cluster.Messenger.AskAsync(
+            _cluster.Self, Verb.HintRead, new HintReadRequest(target, progress.From).ToBytes(), StoreTimeout, CancellationToken.None);
         if (status != ReplyStatus.Ok)
         {
             return (ChunkEnd.Troubled, 0);
@@ -164,7 +162,7 @@ public sealed class HintReplayer : BackgroundLoop
         return (forgotten && !progress.Core.IsTroubled ? ChunkEnd.Through : ChunkEnd.Troubled, operation.SentBytes);
     }
 
-    /// <summary>At ANY the hint may be all that there is of a write: it is kept for those that have the row now, or will have it, before it is forgotten for the one that had it.</summary>
+    /// <summary>Copies hints for moved or moving rows to the new replicas before deletion: at ANY, a hint may be the only copy.</summary>
     private async Task<bool> TryPassOnAsync(NodeId target, ReplayHint[] hints, ReadOnlyMemory<byte>[] mutations)
     {
         for (var i = 0; i < hints.Length; i++)
@@ -186,16 +184,17 @@ public sealed class HintReplayer : BackgroundLoop
         return true;
     }
 
-    /// <summary>Who is to keep the row in the place of the target, and may have compared with it for the last time.</summary>
+    /// <summary>The replicas that will replace the target for this row. They may already have done their last exchange with it.</summary>
     private ImmutableArray<NodeId> HeirsOf(NodeId target, in MutationReader mutation) =>
-        _tables.KeyspaceOf(mutation.Table) is { } keyspace && _cluster.Maps.For(keyspace.Name) is { } map && map.IsMoving(mutation.Token) && map.GroupOf(mutation.Token) is { } group && group.Leaving.Contains(target)
+        _tables.KeyspaceOf(mutation.Table) is { } keyspace && _cluster.Maps.For(keyspace.Name) is { } map
+            && map.IsMoving(mutation.Token) && map.GroupOf(mutation.Token) is { } group && group.Leaving.Contains(target)
             ? group.Joining
             : [];
 
     private ReplicaSet ReplicasOf(in MutationReader mutation) =>
         _tables.KeyspaceOf(mutation.Table) is { } keyspace ? _cluster.Maps.For(keyspace.Name)?.LookupForWrite(mutation.Token) ?? ReplicaSet.Empty : ReplicaSet.Empty;
 
-    /// <summary>What is damaged, too old, or of a table that is gone is not sent, nor what the replica keeps no more.</summary>
+    /// <summary>Decodes a chunk. Marks hints to be dropped if they are damaged or too old, their table is gone, or the row moved.</summary>
     private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations) Examine(NodeId target, HintChunk chunk)
     {
         var hints = new ReplayHint[chunk.Hints.Count];
@@ -234,7 +233,8 @@ public sealed class HintReplayer : BackgroundLoop
             return true;
         }
 
-        var (_, status, _) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.HintForget, new HintForgetRequest(target, end.UpTo).ToBytes(), StoreTimeout, CancellationToken.None);
+        var (_, status, _) = await _cluster.Messenger.AskAsync(
+            _cluster.Self, Verb.HintForget, new HintForgetRequest(target, end.UpTo).ToBytes(), StoreTimeout, CancellationToken.None);
         if (status != ReplyStatus.Ok)
         {
             return false;
@@ -253,13 +253,14 @@ public sealed class HintReplayer : BackgroundLoop
         return true;
     }
 
-    /// <summary>Either nothing is there, whatever was counted, or what is there cannot be read: then it goes, or it would stand in the way of all that comes.</summary>
+    /// <summary>Handles a read that returned no hints. Unreadable hints are deleted, or they would block all later ones.</summary>
     private async Task<ChunkEnd> NothingReadAsync(NodeId target, Progress progress, bool isDamaged)
     {
         if (isDamaged)
         {
             var upTo = _keeper.LastPlace;
-            var (_, status, _) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.HintForget, new HintForgetRequest(target, upTo).ToBytes(), StoreTimeout, CancellationToken.None);
+            var (_, status, _) = await _cluster.Messenger.AskAsync(
+                _cluster.Self, Verb.HintForget, new HintForgetRequest(target, upTo).ToBytes(), StoreTimeout, CancellationToken.None);
             if (status == ReplyStatus.Ok)
             {
                 progress.From = upTo + 1;
@@ -274,7 +275,7 @@ public sealed class HintReplayer : BackgroundLoop
             _keeper.FoundNothing(target);
         }
 
-        // From the front again, once: what was counted may lie there, or be on its way.
+        // Rescan once from the start: counted hints may lie before this position, or still be in flight to the store.
         progress.From = 0;
         return ChunkEnd.Empty;
     }
@@ -291,22 +292,22 @@ public sealed class HintReplayer : BackgroundLoop
 
     private enum ChunkEnd
     {
-        /// <summary>The replica took it whole.</summary>
+        /// <summary>The chunk was replayed without a timeout or overload.</summary>
         Through,
 
-        /// <summary>It did not keep up or did not answer, or this node's store did not.</summary>
+        /// <summary>The replica or this node's store was overloaded or did not reply.</summary>
         Troubled,
 
         /// <summary>There was nothing to send yet.</summary>
         Empty,
     }
 
-    /// <summary>How far the replay to one replica has come.</summary>
+    /// <summary>The state of the replay to one replica.</summary>
     private sealed class Progress
     {
         public ReplayCore Core { get; } = new(Limits.HintsReplayingMax);
 
-        /// <summary>What lies before this place has been forgotten.</summary>
+        /// <summary>The next sequence number to read; earlier hints have been deleted.</summary>
         public ulong From { get; set; }
 
         public TimeSpan Pause { get; set; }

@@ -1,8 +1,8 @@
 namespace Coterie.Coordinator.Hints;
 
-/// <summary>Whoever must know whether a hint is durable: a write at ANY, a batch that is replayed. Short, and must not throw.</summary>
+/// <summary>A callback for when a hint is durable, used by writes at ANY and by batch replay. It must be quick and not throw.</summary>
 internal interface IHintSink
 {
-    /// <summary>Once for each hint that was asked for; it may come before the asking has returned, and on another thread.</summary>
+    /// <summary>Called once per queued hint, possibly on another thread and before the call that queued it returns.</summary>
     void OnHint(bool durable);
 }

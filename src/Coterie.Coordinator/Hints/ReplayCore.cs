@@ -3,17 +3,17 @@ using Coterie.Cluster.Transport;
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>
-/// Decides the replay of hints to one replica: which is sent next, how many at a time, and what may be forgotten. Pure, and not safe from several
-/// threads. One for each replica, used chunk by chunk.
+/// The state machine of hint replay to one replica: which hint is sent next, how many at a time, and which may be deleted. Reused for each
+/// chunk. Pure and not thread-safe.
 /// </summary>
 /// <remarks>
-/// Hints are sent in order and forgotten from the head on only, so that what is left is always what stands behind. How many are on their way follows
-/// the replica: twice as many after a chunk that it took whole, half as many, and a pause, when it says that it is full or says nothing.
-/// A hint that the replica refuses again and again while it takes others is given up, or it would hold up all that stand behind it.
+/// Hints are sent in order, and only a prefix is ever deleted. The send window doubles after a fully accepted chunk. It halves, with a
+/// pause, when the replica is overloaded or does not reply. A hint that is refused repeatedly while others are accepted is dropped, or it
+/// would block all later ones.
 /// </remarks>
 internal sealed class ReplayCore(int inFlightMax)
 {
-    /// <summary>How often a hint may be refused while others are taken.</summary>
+    /// <summary>A hint is dropped after this many refusals in chunks where other hints were accepted.</summary>
     private const int RefusalsMax = 3;
 
     private readonly SortedDictionary<ulong, int> _refusals = [];
@@ -23,12 +23,12 @@ internal sealed class ReplayCore(int inFlightMax)
     private int _next;
     private bool _anyTaken;
 
-    /// <summary>How many may be on their way at a time.</summary>
+    /// <summary>The maximum number of hints in flight.</summary>
     public int Window { get; private set; } = Math.Max(1, inFlightMax / 4);
 
     public int InFlight { get; private set; }
 
-    /// <summary>The replica did not keep up, or did not answer: nothing more of this chunk is sent, and the next has to wait.</summary>
+    /// <summary>Whether the replica was overloaded or did not reply. The rest of the chunk is not sent, and the next one waits.</summary>
     public bool IsTroubled { get; private set; }
 
     public bool IsEnded => InFlight == 0 && (IsTroubled || _next == _hints.Count);
@@ -44,7 +44,7 @@ internal sealed class ReplayCore(int inFlightMax)
         _anyTaken = false;
     }
 
-    /// <summary>The next hint to send. What is to be dropped counts as done without being sent.</summary>
+    /// <summary>Gets the next hint to send. Hints marked to be dropped count as done without being sent.</summary>
     public bool TryNext(out int index)
     {
         while (!IsTroubled && _next < _hints.Count && _hints[_next].Drop is not null)
@@ -79,8 +79,8 @@ internal sealed class ReplayCore(int inFlightMax)
         }
     }
 
-    /// <summary>After the chunk has ended: what may be forgotten.</summary>
-    /// <param name="dropped">Hints that are given up because they were refused too often.</param>
+    /// <summary>Ends the chunk, adjusts the send window, and returns the prefix of hints that may be deleted.</summary>
+    /// <param name="dropped">The number of hints dropped because they were refused too often.</param>
     public ReplayEnd End(out int dropped)
     {
         dropped = 0;
@@ -130,13 +130,13 @@ internal sealed class ReplayCore(int inFlightMax)
 }
 
 /// <summary>A hint about to be replayed.</summary>
-/// <param name="StoredBytes">With its key.</param>
-/// <param name="Formed">Milliseconds since the Unix epoch.</param>
-/// <param name="Drop">Why it is not to be sent.</param>
+/// <param name="StoredBytes">Its size in the store, including the key.</param>
+/// <param name="Formed">The mutation's creation time, in Unix milliseconds.</param>
+/// <param name="Drop">Why the hint is dropped instead of sent; null to send it.</param>
 internal readonly record struct ReplayHint(ulong Sequence, int StoredBytes, long Formed, HintDrop? Drop);
 
-/// <summary>What a chunk came to.</summary>
-/// <param name="Count">How many from the head on are done with.</param>
-/// <param name="UpTo">The place of the last of them.</param>
-/// <param name="OldestLeft">When the first that is left was formed; null: none of this chunk is left.</param>
+/// <summary>The result of replaying a chunk of hints.</summary>
+/// <param name="Count">The length of the chunk's prefix that is done and may be deleted.</param>
+/// <param name="UpTo">The sequence number of that prefix's last hint.</param>
+/// <param name="OldestLeft">The creation time of the first remaining hint; null if the whole chunk is done.</param>
 internal readonly record struct ReplayEnd(int Count, long Bytes, ulong UpTo, long? OldestLeft);

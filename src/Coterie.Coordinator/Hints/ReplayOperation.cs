@@ -4,7 +4,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Hints;
 
-/// <summary>One chunk of hints on its way to one replica: sends what the core says, and ends when all that was sent has been answered.</summary>
+/// <summary>Sends one chunk of hints to one replica as <see cref="ReplayCore"/> directs, and completes after the last reply.</summary>
 internal sealed class ReplayOperation(
     IMessenger messenger, NodeId target, ReplayCore core, IReadOnlyList<ReadOnlyMemory<byte>> mutations, HintCounters counters, TimeSpan timeout) : IReplySink
 {
@@ -13,7 +13,6 @@ internal sealed class ReplayOperation(
     private bool _sending;
     private long _sentBytes;
 
-    /// <summary>Bytes of what was sent.</summary>
     public long SentBytes => Volatile.Read(ref _sentBytes);
 
     public Task RunAsync()
@@ -50,8 +49,8 @@ internal sealed class ReplayOperation(
     }
 
     /// <summary>
-    /// Sends as many as the core allows. Only one call sends at a time: an answer that arrives during a send returns at once, and the loop that is sending goes
-    /// on. If each answer sent the next mutation itself, the stack would grow with every answer.
+    /// Sends as many hints as the window allows. Only one call sends at a time: a reply that arrives during a send returns at once, and the
+    /// running loop continues. If each reply sent the next hint itself, the stack would grow with every reply.
     /// </summary>
     private void SendAll()
     {

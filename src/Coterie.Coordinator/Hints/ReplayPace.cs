@@ -1,23 +1,23 @@
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>
-/// When the next hints may be sent: so many bytes a second over all replicas, and after trouble a pause for that replica, twice as long each time. Pure:
-/// times are handed in, as spans since any one moment.
+/// Paces hint replay: one byte rate for all replicas, and exponential backoff for a replica after a failure. Pure: the caller passes times,
+/// measured from any fixed origin.
 /// </summary>
 internal sealed class ReplayPace(long bytesPerSecond)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Until when nothing more may be sent to anybody.</summary>
+    /// <summary>The earliest time at which more hints may be sent to any replica.</summary>
     public TimeSpan Free { get; private set; }
 
-    /// <summary>So many bytes have just been sent.</summary>
+    /// <summary>Charges bytes that were just sent against the rate limit.</summary>
     public void Spend(long bytes, TimeSpan now) =>
-        // What was not used is not saved up: a burst is what the rate is there to prevent.
+        // Unused capacity does not accumulate, because the limit exists to prevent bursts.
         Free = (Free > now ? Free : now) + TimeSpan.FromSeconds((double)bytes / bytesPerSecond);
 
-    /// <summary>The pause after a chunk that met trouble, given the pause before it; zero: there was none.</summary>
+    /// <summary>The backoff after a failed chunk, given the previous backoff (zero if there was none).</summary>
     public static TimeSpan PauseAfter(TimeSpan before) =>
         before == TimeSpan.Zero ? PauseMin : before * 2 < PauseMax ? before * 2 : PauseMax;
 }

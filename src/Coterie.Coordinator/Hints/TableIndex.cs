@@ -6,10 +6,10 @@ using Coterie.Model.Schema;
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>
-/// Which keyspace and table a storage id belongs to now; none: it was dropped or truncated, since a mutation with it has been formed under metadata
-/// that this node has. Made once for each epoch, when it is first asked for.
+/// Maps storage ids to their keyspace and table; built lazily, once per epoch. An unknown id means that the table was dropped or truncated,
+/// because this node already has the metadata under which the mutation was created.
 /// </summary>
-/// <param name="alsoDropped">Also of what was dropped or truncated and can come back: for what was written before.</param>
+/// <param name="alsoDropped">Whether to include dropped or truncated tables that can still be restored, for earlier writes.</param>
 internal sealed class TableIndex(IMetadataView metadata, bool alsoDropped = false)
 {
     private volatile Snapshot? _snapshot;

@@ -11,11 +11,12 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Coordinator.Paxos;
 
 /// <summary>
-/// Before a node keeps a range alone with the others to come: brings to its end whatever the present replicas have accepted there, and sees to it that a majority of those to come remember what is decided. Afterwards nobody
-/// needs to ask the replicas that leave. See docs/decisions/0022-moving-ranges.md.
+/// Transfers Paxos state to the new replicas of a moving range. It finishes every proposal that the current replicas have accepted, and
+/// ensures that a majority of the new replicas know the latest commit. The outgoing replicas are then no longer needed. See
+/// docs/decisions/0022-moving-ranges.md.
 /// </summary>
-/// <param name="areRowsHere">Whether this node has all rows of the ranges that it is to keep, and has compared them since the last step.</param>
-/// <param name="done">Told of the epoch of the ring for which it is done.</param>
+/// <param name="areRowsHere">Whether this node has all rows of its incoming ranges, and has compared them since the last ring step.</param>
+/// <param name="done">Called with the ring epoch for which the handover is complete.</param>
 public sealed class AgreementHandover(
     ClusterContext cluster, LeaderlessAgreement agreement, Func<bool> areRowsHere, Action<Epoch> done, ILogger<AgreementHandover> logger)
     : BackgroundLoop
@@ -31,7 +32,7 @@ public sealed class AgreementHandover(
             await Task.Delay(cluster.Time.UntilNext(Interval), cluster.Time, Stopping);
             var ring = cluster.Metadata.Current.Ring;
 
-            // What a replica took before the last step is in its store when it has compared its rows since.
+            // Wait for the row comparison: after it, everything that a replica accepted before the last ring step is in its store.
             if (ring is { Change.Step: RingStep.Joint } && ring.Epoch > last && areRowsHere() && await TryFinishAsync(ring))
             {
                 last = ring.Epoch;

@@ -9,14 +9,14 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Paxos;
 
-/// <summary>Brings agreements to their end that whoever began them has left in doubt.</summary>
+/// <summary>A background loop that finishes pending Paxos proposals which their proposers have abandoned.</summary>
 public sealed class AgreementKeeper : BackgroundLoop
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DoubtAge = TimeSpan.FromSeconds(2);
 
-    /// <summary>Partitions.</summary>
+    /// <summary>The number of partitions that are finished concurrently.</summary>
     private const int AtOnce = 32;
 
     private readonly ClusterContext _cluster;
@@ -60,16 +60,19 @@ public sealed class AgreementKeeper : BackgroundLoop
 
     private async Task FinishAsync(PartitionDoubt doubt)
     {
-        // One replica after the other, beginning with the first that lives, so that they do not trip each other; unless somebody waits.
+        // Live replicas start at staggered times, in replica order, so that their ballots do not collide. A blocked request skips the
+        // delay.
         if (!Stopping.IsCancellationRequested && ReplicasOf(doubt.Key.Span) is { } replicas && doubt.Age > DoubtAge * (1 + PlaceAmongAlive(replicas)))
         {
             await _agreements.TryFinishAsync(doubt.Key, doubt.IsLocal, ReplyTimeout);
         }
     }
 
-    /// <summary>Null: this node keeps it no more.</summary>
+    /// <summary>The partition's replicas; null if this node is no longer one of them.</summary>
     private ReplicaSet? ReplicasOf(ReadOnlySpan<byte> key) =>
-        _tables.KeyspaceOf(DataKey.TableOf(key)) is { } keyspace && _cluster.Maps.For(keyspace.Name)?.Lookup(DataKey.TokenOf(key)) is { } replicas && replicas.Contains(_cluster.Self) ? replicas : null;
+        _tables.KeyspaceOf(DataKey.TableOf(key)) is { } keyspace
+            && _cluster.Maps.For(keyspace.Name)?.Lookup(DataKey.TokenOf(key)) is { } replicas
+            && replicas.Contains(_cluster.Self) ? replicas : null;
 
     private int PlaceAmongAlive(ReplicaSet replicas)
     {

@@ -12,9 +12,11 @@ using Coterie.Model.Reads;
 namespace Coterie.Coordinator.Paxos;
 
 /// <summary>
-/// Reads at SERIAL and LOCAL_SERIAL of leaderless keyspaces: first brings to its end what is in doubt, and sees to it that a majority has all that is decided; then reads as at QUORUM, which finds that.
+/// Coordinates SERIAL and LOCAL_SERIAL reads in leaderless keyspaces. It first finishes any pending Paxos proposal and ensures that a
+/// majority has the latest commit. A quorum read then sees every decided write.
 /// </summary>
-internal sealed class AgreementReadCoordinator(PartitionProposer proposer, IReadCoordinator reads, ReplicaMaps maps, TableIndex tables, TimeProvider time) : IReadCoordinator
+internal sealed class AgreementReadCoordinator(
+    PartitionProposer proposer, IReadCoordinator reads, ReplicaMaps maps, TableIndex tables, TimeProvider time) : IReadCoordinator
 {
     public async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
     {
@@ -26,37 +28,42 @@ internal sealed class AgreementReadCoordinator(PartitionProposer proposer, IRead
             return Failed(replicas, RequestResult.Unavailable);
         }
 
-        return await TryFinishAsync(() => Voters.Find(maps, request.Keyspace.Name, request.Command.Token, isLocal).Voters, Voters.Encode(request.Command), request.Timeout)
+        return await TryFinishAsync(
+            () => Voters.Find(maps, request.Keyspace.Name, request.Command.Token, isLocal).Voters, Voters.Encode(request.Command), request.Timeout)
             ? await reads.ReadAsync(request with { IsSerial = false, Timeout = request.Timeout - time.GetElapsedTime(began) })
             : Failed(replicas, RequestResult.Timeout);
     }
 
-    /// <summary>True: when this was called, nothing was in doubt that is not decided now, and a majority has it; or the table is gone.</summary>
-    /// <param name="partition">As keys of its data begin.</param>
-    /// <param name="isLocal">Only those of this data centre agree on it.</param>
+    /// <summary>
+    /// Finishes the partition's pending Paxos proposals. Returns true if all that were pending at the call are resolved and a majority has
+    /// the result, or if the table is gone.
+    /// </summary>
+    /// <param name="partition">The partition's key prefix in the store.</param>
+    /// <param name="isLocal">Whether only this data centre's replicas take part in Paxos.</param>
     public async Task<bool> TryFinishAsync(ReadOnlyMemory<byte> partition, bool isLocal, TimeSpan timeout)
     {
         var key = new ArrayBufferWriter<byte>();
         DataKey.Read(partition.Span, out var table, out var token, key);
         var read = new ReadCommand { Table = table, NowSeconds = 0, PartitionKey = key.WrittenMemory, Token = token, Slices = [], Limit = 1 };
-        return tables.KeyspaceOf(table) is not { } keyspace || await TryFinishAsync(() => Voters.Find(maps, keyspace.Name, token, isLocal).Voters, Voters.Encode(read), timeout);
+        return tables.KeyspaceOf(table) is not { } keyspace
+            || await TryFinishAsync(() => Voters.Find(maps, keyspace.Name, token, isLocal).Voters, Voters.Encode(read), timeout);
     }
 
-    /// <param name="find">Who agrees now: the range may move meanwhile.</param>
-    /// <param name="read">Names the partition.</param>
+    /// <param name="find">Returns the current Paxos participants, which change if the range moves.</param>
+    /// <param name="read">An encoded read command that identifies the partition.</param>
     private async Task<bool> TryFinishAsync(Func<Voters> find, ReadOnlyMemory<byte> read, TimeSpan timeout)
     {
         var began = time.GetTimestamp();
         for (var attempt = 0; timeout - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero; attempt++)
         {
             var voters = find();
-            // At first only a question: what is in doubt is, most often, on its way to its end.
+            // The first attempt only queries, without a ballot: a pending proposal is usually about to be committed by its proposer.
             var ballot = attempt == 0 ? Ballot.None : proposer.NextBallot();
             var (outcome, tally) = await proposer.PrepareAsync(voters, ballot, read, withRows: false, left);
             switch (outcome)
             {
                 case PromiseOutcome.Clear when tally.Leftover is { } leftover:
-                    // Who has accepted it answers no read before it is told that it came to nothing.
+                    // Acceptors block reads until they learn that the proposal was abandoned.
                     if (ballot != Ballot.None)
                     {
                         await proposer.EndAsync(voters, ballot, leftover, left);

@@ -20,8 +20,9 @@ using Coterie.Model.Wire;
 namespace Coterie.Coordinator.Paxos;
 
 /// <summary>
-/// Conditional writes of leaderless keyspaces: has a majority of the partition's replicas promise and say what is there, decides, has them accept, and then writes it like any other write, at the level
-/// that the client wants. What others have left in doubt is brought to its end first.
+/// Coordinates conditional writes in leaderless keyspaces with Paxos. Prepare: a majority promises and returns the rows, on which the
+/// condition is evaluated. Accept: a majority accepts the proposal. Commit: it is sent as an ordinary write, at the client's consistency
+/// level. Other proposers' pending proposals are finished first. Without contention, a fast path skips the prepare phase.
 /// </summary>
 public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
 {
@@ -68,7 +69,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
         return new ConditionalOutcome(replicas.OutcomeOf(result), IsApplied: false, []);
     }
 
-    /// <summary>One request, until it is done, refused, or out of time.</summary>
+    /// <summary>Runs the Paxos rounds of one request until it is applied, its condition fails, or it times out.</summary>
     private sealed class Attempts
     {
         private readonly AgreementWriteCoordinator _owner;
@@ -79,7 +80,10 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
         private ReplicaSet _replicas;
         private Voters _voters;
 
-        /// <summary>This request's decrees, all after the same one, with the rows that each rests on. Any of them may have been decided, or may still be.</summary>
+        /// <summary>
+        /// This request's proposals, each with the rows it was based on. All follow the same committed proposal, and any of them may have
+        /// been decided or may still be.
+        /// </summary>
         private readonly List<(Decree Decree, IReadOnlyList<PartitionRows> Rows)> _tried = [];
 
         public Attempts(AgreementWriteCoordinator owner, in ConditionalRequest request, RivalLines.Place place, long began)
@@ -91,9 +95,12 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
 
         private TimeSpan Left => _request.Timeout - _owner._cluster.Time.GetElapsedTime(_began);
 
-        /// <summary>Nobody leaves out the promises while the partition is on its way to others: who is new cannot tell what was accepted without them.</summary>
+        /// <summary>
+        /// Whether the prepare phase may be skipped. Never while the range moves: a new replica cannot tell what was accepted without it.
+        /// </summary>
         private bool MayGoAtOnce =>
-            _tried.Count == 0 && _owner._cluster.Maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true && _owner._proposer.CountAlive(_voters) == _voters.Count;
+            _tried.Count == 0 && _owner._cluster.Maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true
+                && _owner._proposer.CountAlive(_voters) == _voters.Count;
 
         public async Task<ConditionalOutcome> RunAsync()
         {
@@ -156,7 +163,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             return _owner.Ended(_replicas, RequestResult.Timeout);
         }
 
-        /// <summary>Where nobody competes: one replica tells what is there, and then all accept if they have the same. Null: that did not come to an end.</summary>
+        /// <summary>The Paxos fast path: reads one replica, then asks all to accept if their rows match. Null if undecided.</summary>
         private async Task<ConditionalOutcome?> TryAtOnceAsync()
         {
             var proposer = _owner._proposer;
@@ -174,7 +181,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             }
             catch (Exception)
             {
-                // What is asked for cannot be done to these rows, and one replica alone may lack what others have: a majority must say so.
+                // The update is invalid for these rows, but one replica may be stale. Let the slow path check against a majority.
                 return null;
             }
 
@@ -200,7 +207,7 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
                 : null;
         }
 
-        /// <summary>One replica says that there is nothing to write: a majority must say so. Null: it does not.</summary>
+        /// <summary>Confirms with a majority that there is nothing to write, as one replica suggested. Null if not confirmed.</summary>
         private async Task<ConditionalOutcome?> TryRefuseAsync()
         {
             var (outcome, tally) = await _owner._proposer.PrepareAsync(_voters, Ballot.None, _read, withRows: true, Left);
@@ -213,22 +220,27 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             return mutation is { IsEmpty: false } ? null : _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = mutation is not null, Rows = rows };
         }
 
-        /// <summary>Null: a rival was faster, or replicas did not answer.</summary>
+        /// <summary>
+        /// After a majority has promised: evaluates the condition, then runs the accept and commit phases. Null if the round must be
+        /// retried, because a contending write won or replicas did not reply.
+        /// </summary>
         private async Task<ConditionalOutcome?> DecideAsync(Ballot ballot, PromiseTally tally)
         {
             var after = tally.Newest?.Stamp ?? 0;
             if (_tried.Count > 0 && _tried[0].Decree.After != after)
             {
-                var fates = _tried.ConvertAll(tried => tally.Granted.Select(one => one.Reply.State.HasDecided(tried.Decree.Id, tried.Decree.After)).FirstOrDefault(static known => known is not null));
+                var fates = _tried.ConvertAll(tried => tally.Granted
+                    .Select(one => one.Reply.State.HasDecided(tried.Decree.Id, tried.Decree.After))
+                    .FirstOrDefault(static known => known is not null));
                 if (fates.IndexOf(true) is >= 0 and var decided)
                 {
-                    // Somebody else has brought it to its end.
+                    // Another proposer has already committed this request's proposal.
                     return await CommitEarlierAsync(_tried[decided].Decree);
                 }
 
                 if (fates.Contains(null))
                 {
-                    // So much has been decided since that nobody can tell.
+                    // So many proposals were committed since that the replicas no longer remember this one's outcome.
                     return _owner.Ended(_replicas, RequestResult.Timeout);
                 }
 
@@ -238,15 +250,16 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             var (rows, _, newest) = RowsOf(tally);
             if (rows is null && tally.Leftover is { } leftover)
             {
-                // Who has accepted it answers no read before it is told that it came to nothing.
+                // Acceptors block reads until they learn that the proposal was abandoned.
                 await _owner._proposer.EndAsync(_voters, ballot, leftover, Left);
                 return null;
             }
 
             if (rows is null)
             {
-                // The decision sees when rows were deleted, as it does in the promises.
-                var read = await _owner._reads.ReadAsync(new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.Agreement, Left, WantVote: false) { WithDeletions = true });
+                // The digests differ, so do a quorum read. It includes deletion times, as the rows in promises do.
+                var read = await _owner._reads.ReadAsync(
+                    new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.Agreement, Left, WantVote: false) { WithDeletions = true });
                 if (!read.Outcome.IsSuccess)
                 {
                     return null;
@@ -258,8 +271,10 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
 
             if (_request.Decide(rows) is not { } mutation)
             {
-                // What was tried after the same decree could still be decided, by whoever finds it.
-                return _tried.Count == 0 || await _owner._proposer.EndAsync(_voters, ballot, _tried[0].Decree, Left) ? _owner.Ended(_replicas, RequestResult.Success) with { Rows = rows } : null;
+                // Another proposer could still commit this request's earlier proposal. Replace it with a no-op before reporting failure.
+                return _tried.Count == 0 || await _owner._proposer.EndAsync(_voters, ballot, _tried[0].Decree, Left)
+                    ? _owner.Ended(_replicas, RequestResult.Success) with { Rows = rows }
+                    : null;
             }
 
             if (mutation.IsEmpty)
@@ -285,7 +300,8 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
         }
 
         /// <summary>
-        /// All replicas have accepted it, and whoever reads there waits until they have heard that it is decided: so the client need not. Null: others must have it, too.
+        /// The fast path's commit, sent without waiting: all replicas have accepted, and they block reads until the commit arrives. Null if
+        /// some replicas are not Paxos participants, and so need the full write.
         /// </summary>
         private ConditionalOutcome? TryCommitAccepted(Decree decree)
         {
@@ -300,25 +316,29 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
         }
 
-        /// <summary>The caller goes by its last decision, which may have been on other rows, even on those that this decree has written. So it decides once more on the decree's own.</summary>
+        /// <summary>
+        /// Commits an earlier proposal of this request. The caller relies on the last evaluation of its condition, which may have seen
+        /// other rows, even this proposal's own write. So the condition is evaluated again on the proposal's original rows.
+        /// </summary>
         private Task<ConditionalOutcome> CommitEarlierAsync(Decree decree)
         {
             _request.Decide(_tried.First(one => one.Decree.Id == decree.Id).Rows);
             return CommitAsync(decree);
         }
 
-        /// <summary>It is decided: what is left is a write as any other.</summary>
+        /// <summary>The Paxos commit phase: sends the decided proposal as an ordinary write.</summary>
         private async Task<ConditionalOutcome> CommitAsync(Decree decree)
         {
             var written = await _owner._writes.WriteAsync(new WriteRequest(
-                _request.Keyspace, _request.Table, _request.Read.Token, decree.Mutation, _request.Requirement, Left > TimeSpan.Zero ? Left : TimeSpan.FromMilliseconds(1), WantVote: false)
+                _request.Keyspace, _request.Table, _request.Read.Token, decree.Mutation, _request.Requirement,
+                Left > TimeSpan.Zero ? Left : TimeSpan.FromMilliseconds(1), WantVote: false)
             {
                 Decree = decree.ToBytes(),
             });
             return new ConditionalOutcome(written.WithoutPromise.Outcome, IsApplied: written.Outcome.IsSuccess, []);
         }
 
-        /// <summary>The rows, if all who were asked have the same, with their hash, and the newest timestamp in them.</summary>
+        /// <summary>Returns the rows from the promises (null if the digests differ), their hash, and their newest timestamp.</summary>
         private static (IReadOnlyList<PartitionRows>? Rows, UInt128 Hash, WriteTimestamp Newest) RowsOf(PromiseTally tally)
         {
             ReadResponse? rows = null;
@@ -345,9 +365,12 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             return rows is { StoppedAfter: not null } ? throw new TooMuchToCompareException() : (areEqual ? rows?.Partitions : null, hash ?? 0, newest);
         }
 
-        /// <summary>Gives the mutation a timestamp above everything that it overwrites, deletions too. Otherwise an earlier write from a fast clock would hide it.</summary>
+        /// <summary>
+        /// Gives the mutation a timestamp above everything that it overwrites, including deletions. Otherwise an earlier write from a fast
+        /// clock would hide it.
+        /// </summary>
         /// <param name="newest">The newest timestamp in the rows that were read.</param>
-        /// <returns>Null if those rows cannot be read.</returns>
+        /// <returns>Null if the overwritten rows cannot be read.</returns>
         private async ValueTask<ReadOnlyMemory<byte>?> StampAsync(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
         {
             if (_request.KeepsTimestamps)
@@ -364,7 +387,9 @@ public sealed class AgreementWriteCoordinator : IConditionalWriteCoordinator
             }
 
             var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
-            MutationShift.Write(mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._cluster.Time.Microseconds()), overwritten.Next()), _request.Table.Lists, stamped);
+            MutationShift.Write(
+                mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._cluster.Time.Microseconds()), overwritten.Next()),
+                _request.Table.Lists, stamped);
             return stamped.WrittenMemory;
         }
     }

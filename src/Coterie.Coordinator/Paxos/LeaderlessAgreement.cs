@@ -6,10 +6,10 @@ using Coterie.Coordinator.Writes;
 
 namespace Coterie.Coordinator.Paxos;
 
-/// <summary>What coordinates conditional writes, and reads at SERIAL, of leaderless keyspaces; all with one proposer.</summary>
+/// <summary>Builds the Paxos coordinators for leaderless conditional writes and SERIAL reads, which share one proposer.</summary>
 public sealed class LeaderlessAgreement
 {
-    /// <param name="random">For pauses between attempts.</param>
+    /// <param name="random">The source of jitter for the backoff between attempts.</param>
     public LeaderlessAgreement(
         ClusterContext cluster, Random random, CoordinatorCounters counters, IReadCoordinator reads, IWriteCoordinator writes, RivalLines lines)
     {

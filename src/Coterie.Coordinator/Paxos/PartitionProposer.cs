@@ -12,23 +12,26 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Paxos;
 
-/// <summary>Sends the phases of an agreement to the replicas of a partition, and waits for as many as decide it. What follows is <see cref="PromiseTally"/>'s to say.</summary>
+/// <summary>
+/// The Paxos proposer: sends prepare, accept and commit messages to a partition's replicas and waits for a quorum.
+/// <see cref="PromiseTally"/> decides the step after a prepare.
+/// </summary>
 internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 {
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>For replicas that must all answer: without them there is a longer way.</summary>
+    /// <summary>The short timeout for rounds that need every contacted replica to reply. The slow path is the fallback.</summary>
     private static readonly TimeSpan FastPatience = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Of this proposer since its start, so that no ballot is ever used for a second time.</summary>
+    /// <summary>This proposer's id. It is new at each start, so that no ballot is ever reused.</summary>
     private readonly NodeId _name = new(cluster.Ids.NextGuid());
 
     private readonly TrackedLock _randomLock = new();
     private long _highestRound;
 
-    /// <summary>A number above all that were told of, for a ballot or a decree.</summary>
+    /// <summary>Returns a number above all seen so far, for a ballot round or a proposal's sequence number.</summary>
     public long Next()
     {
         while (true)
@@ -42,7 +45,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         }
     }
 
-    /// <summary>A decree after the other, with an id that nobody else gives: of this proposer since its start, and the decree's number.</summary>
+    /// <summary>Creates a proposal that follows the given one. Its unique id combines the proposer's id and the sequence number.</summary>
     public Decree Form(long after, ReadOnlyMemory<byte> mutation, bool isLocal)
     {
         var stamp = Next();
@@ -51,7 +54,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 
     public Ballot NextBallot() => NextBallot(isFast: false);
 
-    /// <summary>For a decree that is proposed without promises (<see cref="FastBallots"/>).</summary>
+    /// <summary>Returns a ballot for an accept that skips the prepare phase (<see cref="FastBallots"/>).</summary>
     public Ballot NextFastBallot() => NextBallot(isFast: true);
 
     private Guid IdOf(long stamp)
@@ -85,12 +88,13 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return alive;
     }
 
-    /// <summary>Asks one replica what is there: this node's, if it has one.</summary>
+    /// <summary>Reads the rows and Paxos state from one replica, preferably the local one, without asking for a promise.</summary>
     public Task<(PromiseOutcome Outcome, PromiseTally Tally)> LookAsync(Voters voters, ReadOnlyMemory<byte> read, TimeSpan timeout) =>
         PrepareAsync(new Voters([voters.Nodes[FirstToAsk(voters)]], 1, 1, voters.Placed), Ballot.None, read, withRows: true, timeout);
 
-    /// <param name="ballot">None: the replicas only tell, and a majority of them is asked.</param>
-    /// <param name="withRows">Whether the rows are read, too: by one replica, and digests by the others.</param>
+    /// <summary>The Paxos prepare phase: collects promises and accepted proposals from a majority.</summary>
+    /// <param name="ballot">If None, only a majority is contacted, and they report their state without promising.</param>
+    /// <param name="withRows">Whether to read the rows too: data from one replica and digests from the others.</param>
     public async Task<(PromiseOutcome Outcome, PromiseTally Tally)> PrepareAsync(
         Voters voters, Ballot ballot, ReadOnlyMemory<byte> read, bool withRows, TimeSpan timeout)
     {
@@ -109,7 +113,9 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
             }
 
             left--;
-            ReadRequestHead? rows = !withRows ? null : slot == first ? ReadRequestHead.Data : ReadRequestHead.Digest | ReadRequestHead.ByMeaning | ReadRequestHead.WithNewest;
+            ReadRequestHead? rows = !withRows ? null
+                : slot == first ? ReadRequestHead.Data
+                : ReadRequestHead.Digest | ReadRequestHead.ByMeaning | ReadRequestHead.WithNewest;
             cluster.Messenger.Send(voters.Nodes[slot], Verb.PartitionPrepare, new PartitionPrepare(ballot, rows, read).ToBytes(), patience, round, slot, voters.Placed);
         }
 
@@ -118,9 +124,9 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return (outcome, round.Tally);
     }
 
-    /// <summary>True: the decree is decided. False: it may be, or may become so.</summary>
-    /// <param name="expected">Null: the ballot has promises.</param>
-    /// <param name="refused">Called if a replica says no, which is not the same as saying nothing.</param>
+    /// <summary>The Paxos accept phase. Returns true if the proposal is decided; after false, it may still be or become so.</summary>
+    /// <param name="expected">The rows that acceptors must have on the fast path; null if the ballot was prepared.</param>
+    /// <param name="refused">Called when a replica rejects the proposal, but not when it fails to reply.</param>
     public Task<bool> AcceptAsync(Voters voters, Ballot ballot, ExpectedRows? expected, Decree decree, TimeSpan timeout, Action? refused = null)
     {
         var isFast = FastBallots.IsFast(ballot);
@@ -139,14 +145,17 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         var body = new PartitionAccept(ballot, expected, decree).ToBytes();
         foreach (var voter in voters.Nodes)
         {
-            // The own replica has told of its rows a moment ago.
-            cluster.Messenger.Send(voter, Verb.PartitionAccept, expected is null || voter != cluster.Self ? body : new PartitionAccept(ballot, null, decree).ToBytes(), patience, round, slot: 0, voters.Placed);
+            // The local replica has just supplied the rows, so it need not check them again.
+            cluster.Messenger.Send(
+                voter, Verb.PartitionAccept,
+                expected is null || voter != cluster.Self ? body : new PartitionAccept(ballot, null, decree).ToBytes(),
+                patience, round, slot: 0, voters.Placed);
         }
 
         return round.Ended;
     }
 
-    /// <summary>Brings to its end what somebody else has left in doubt. True: it is decided.</summary>
+    /// <summary>Runs the accept and commit phases for another proposer's pending proposal. Returns true if it is decided.</summary>
     public async Task<bool> FinishAsync(Voters voters, Ballot ballot, Decree decree, TimeSpan timeout)
     {
         if (!await AcceptAsync(voters, ballot, null, decree, timeout))
@@ -158,14 +167,14 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return true;
     }
 
-    /// <summary>Sees to it that what only some have accepted is never decided. True: it never will be.</summary>
+    /// <summary>Proposes a no-op in place of a partly accepted proposal. Returns true if that one can never be decided.</summary>
     public Task<bool> EndAsync(Voters voters, Ballot ballot, Decree leftover, TimeSpan timeout)
     {
         var stamp = Next();
         return FinishAsync(voters, ballot, Decree.Nothing(stamp, IdOf(stamp), leftover), timeout);
     }
 
-    /// <summary>Gives the replicas a decree that is decided. Ends when a majority has applied it, or cannot.</summary>
+    /// <summary>The Paxos commit phase: sends a decided proposal, and waits until a majority has applied it or cannot.</summary>
     public Task<bool> SettleAsync(Voters voters, Decree decree, TimeSpan timeout)
     {
         var round = new VoteRound(voters.Count, voters.Majority, static (status, _) => status == ReplyStatus.Ok);
@@ -178,7 +187,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return round.Ended;
     }
 
-    /// <summary>Tells replicas that have all accepted a decree that it is decided. Who does not hear of it finds it out.</summary>
+    /// <summary>Commits by id a proposal that all replicas have accepted. A replica that misses this finds out by itself.</summary>
     public void SettleAccepted(Voters voters, AcceptedDecree decree)
     {
         var body = decree.ToBytes();
@@ -188,7 +197,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         }
     }
 
-    /// <summary>After a rival has won, or replicas did not answer: longer each time, and at random, so that the same do not meet again.</summary>
+    /// <summary>Randomized exponential backoff after a lost or unanswered round, so that proposers do not collide again.</summary>
     public Task PauseAsync(int attempt)
     {
         double share;
@@ -201,7 +210,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return Task.Delay(TimeSpan.FromMilliseconds(longest * share), cluster.Time);
     }
 
-    /// <summary>Who is asked for the rows themselves.</summary>
+    /// <summary>The index of the replica that is asked for full rows: this node if it is one, else the first live one.</summary>
     private int FirstToAsk(Voters voters) =>
         Array.IndexOf(voters.Nodes, cluster.Self) is >= 0 and var own ? own : Math.Max(0, Array.FindIndex(voters.Nodes, cluster.Liveness.IsAlive));
 }

@@ -5,15 +5,15 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Paxos;
 
-/// <summary>One round of prepares. Ends when <see cref="Tally"/> says what follows; what comes later is not looked at.</summary>
+/// <summary>Collects the replies to one Paxos prepare until <see cref="Tally"/> has an outcome. Later replies are ignored.</summary>
 internal sealed class PrepareRound(PromiseTally tally) : IReplySink
 {
-    // Who waits goes on where the answer came in, as other requests do.
+    // The waiter continues on the thread that delivered the reply, as with other requests.
     private readonly TaskCompletionSource<PromiseOutcome> _ended = new();
     private readonly TrackedLock _lock = new();
     private bool _hasEnded;
 
-    /// <summary>To be read when the round has ended.</summary>
+    /// <summary>The promises received. Read this only after the round has ended.</summary>
     public PromiseTally Tally => tally;
 
     public Task<PromiseOutcome> Ended => _ended.Task;
@@ -39,7 +39,7 @@ internal sealed class PrepareRound(PromiseTally tally) : IReplySink
         }
     }
 
-    /// <summary>Null: the replica has not done what it was asked for, or what it says makes no sense.</summary>
+    /// <summary>Decodes a reply. Null if the request failed or the reply is malformed.</summary>
     public static PartitionReply? Read(ReplyStatus status, byte[] body)
     {
         try

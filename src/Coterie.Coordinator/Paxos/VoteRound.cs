@@ -3,17 +3,17 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Paxos;
 
-/// <summary>One round of requests to replicas that each do what they are asked for, or do not. Ends when so many have as are needed, or when so many cannot be had any more.</summary>
-/// <param name="isGranted">Whether an answer says that it was done. Called under a lock.</param>
+/// <summary>Counts the replies to a Paxos accept or commit, until a quorum has succeeded or no longer can.</summary>
+/// <param name="isGranted">Whether a reply counts as a success. Called under a lock.</param>
 internal sealed class VoteRound(int asked, int needed, Func<ReplyStatus, byte[], bool> isGranted) : IReplySink
 {
-    // Who waits goes on where the answer came in, as other requests do.
+    // The waiter continues on the thread that delivered the reply, as with other requests.
     private readonly TaskCompletionSource<bool> _ended = new();
     private readonly TrackedLock _lock = new();
     private int _granted;
     private int _refused;
 
-    /// <summary>True: so many have done it.</summary>
+    /// <summary>Completes with true if the quorum was reached.</summary>
     public Task<bool> Ended => _ended.Task;
 
     public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body)

@@ -5,16 +5,16 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Coordinator.Paxos;
 
-/// <summary>Which replicas of a partition agree.</summary>
-/// <param name="Majority">So many that any two such sets meet; more than half while the range moves.</param>
-/// <param name="Present">So many of them, from the first on, keep the partition now; the others are to come.</param>
-/// <param name="Placed">The epoch by which they were chosen.</param>
+/// <summary>The replicas that take part in a partition's Paxos rounds.</summary>
+/// <param name="Majority">The quorum size. Any two quorums must overlap, so it is larger while the range moves.</param>
+/// <param name="Present">How many of the nodes, from the first, currently hold the partition. The rest are its future replicas.</param>
+/// <param name="Placed">The epoch of the metadata from which the nodes were chosen.</param>
 internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch Placed)
 {
     public int Count => Nodes.Length;
 
-    /// <summary>Who agrees on the partition now, and all of its replicas.</summary>
-    /// <param name="isLocal">At LOCAL_SERIAL: those of this data centre alone.</param>
+    /// <summary>Returns all of the partition's replicas, and its current Paxos participants.</summary>
+    /// <param name="isLocal">Whether only this data centre's replicas take part (LOCAL_SERIAL).</param>
     public static (ReplicaSet Replicas, Voters Voters) Find(ReplicaMaps maps, string keyspace, Token token, bool isLocal)
     {
         var placed = maps.Metadata.Epoch;
@@ -24,7 +24,7 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
             : new([.. replicas.Nodes], replicas.Majority, replicas.Present, placed));
     }
 
-    /// <summary>The partition of the command, as replicas are asked about it.</summary>
+    /// <summary>Encodes the read command that identifies the partition and rows in Paxos messages.</summary>
     public static byte[] Encode(ReadCommand read)
     {
         var destination = new ArrayBufferWriter<byte>();

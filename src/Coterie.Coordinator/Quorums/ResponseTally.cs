@@ -6,13 +6,11 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.Quorums;
 
-/// <summary>
-/// Counts answers against a requirement. Pure; reused from request to request. Replicas are known by their slot, the index in the replica set.
-/// </summary>
+/// <summary>Counts replies against a consistency level. A slot is a replica's index in the replica set. Pure and reusable.</summary>
 /// <remarks>
-/// A requirement is one group of replicas of which so many must answer, or for EACH_QUORUM one group for each data centre. LOCAL levels have
-/// one group that leaves out everyone elsewhere. Under SimpleStrategy, which knows no data centres, EACH_QUORUM is QUORUM, as in Cassandra.
-/// Where a range moves, more must answer (<see cref="ReplicaSet"/>).
+/// A requirement has one group of replicas with a required count; EACH_QUORUM has one group per data centre. LOCAL levels exclude remote
+/// replicas. Under SimpleStrategy, which ignores data centres, EACH_QUORUM is QUORUM, as in Cassandra. A moving range needs more replies
+/// (<see cref="ReplicaSet"/>).
 /// Invariant, for each group: acknowledged ≤ possible ≤ alive, and alive − failed ≥ possible.
 /// </remarks>
 internal sealed class ResponseTally
@@ -24,19 +22,19 @@ internal sealed class ResponseTally
     private readonly List<NodeId> _failed = [];
     private ReplicaSet _replicas = ReplicaSet.Empty;
 
-    /// <summary>How many must answer in all.</summary>
+    /// <summary>The total number of acknowledgements required.</summary>
     public int Required { get; private set; }
 
-    /// <summary>Failures among those that count, and how many of these were refusals for lack of room.</summary>
+    /// <summary>The number of failures among the replicas that count, including refusals for overload.</summary>
     public int Failed { get; private set; }
 
     public int Overloaded { get; private set; }
 
-    /// <summary>The request has ended so: with who failed, where that is why.</summary>
+    /// <summary>Builds the request's outcome. For a Failure, it lists the replicas that failed.</summary>
     public RequestOutcome Outcome(RequestResult result, bool dataPresent) =>
         new(result, Required, Answered, Failed, dataPresent) { FailedReplicas = result == RequestResult.Failure ? _failed.ToArray() : null };
 
-    /// <summary>How many have answered that were needed: never more than required, also not when one data centre has answered twice over.</summary>
+    /// <summary>The number of acknowledgements, capped at each group's requirement: a data centre's surplus does not count.</summary>
     public int Answered
     {
         get
@@ -67,7 +65,7 @@ internal sealed class ResponseTally
         }
     }
 
-    /// <summary>False when too few are left that may still answer.</summary>
+    /// <summary>Whether enough replicas may still acknowledge.</summary>
     public bool CanBeMet
     {
         get
@@ -84,7 +82,7 @@ internal sealed class ResponseTally
         }
     }
 
-    /// <summary>True when the failures alone leave too few, whatever the others do.</summary>
+    /// <summary>Whether explicit failures alone make the requirement impossible to meet.</summary>
     public bool FailuresForbid
     {
         get
@@ -101,7 +99,7 @@ internal sealed class ResponseTally
         }
     }
 
-    /// <param name="alive">By slot: who is worth asking.</param>
+    /// <param name="alive">Whether each replica is alive, by slot.</param>
     public void Begin(ReplicaSet replicas, ReplicaRequirement requirement, ReadOnlySpan<bool> alive)
     {
         _groups.Clear();
@@ -137,7 +135,7 @@ internal sealed class ResponseTally
 
     public bool Counts(int slot) => _groupOf[slot] != Nowhere;
 
-    /// <summary>True if not even everyone alive would do: what was required, and how many are alive, where it falls short.</summary>
+    /// <summary>Whether too few replicas are alive. If so, outputs the required and live counts of the group that falls short.</summary>
     public bool IsUnavailable(out int required, out int alive)
     {
         foreach (var group in _groups)
@@ -154,7 +152,7 @@ internal sealed class ResponseTally
         return false;
     }
 
-    /// <summary>Whether the answer of this replica is still wanted, if <paramref name="chosen"/> (by group) have been asked. For picking whom to ask.</summary>
+    /// <summary>Selects the replica for a request if its group needs more; <paramref name="chosen"/> counts selections per group.</summary>
     public bool Wants(int slot, Span<int> chosen)
     {
         var group = _groupOf[slot];
@@ -167,10 +165,10 @@ internal sealed class ResponseTally
         return true;
     }
 
-    /// <summary>Whether another answer of this replica's group would be of use.</summary>
+    /// <summary>Whether this replica's group still needs an acknowledgement.</summary>
     public bool Needs(int slot) => Counts(slot) && GroupOf(slot).Acknowledged < GroupOf(slot).Required;
 
-    /// <summary>Whether the one's answer can stand for the other's.</summary>
+    /// <summary>Whether the two replicas count toward the same group, so that one can replace the other.</summary>
     public bool SameGroup(int slot, int other) => _groupOf[slot] == _groupOf[other];
 
     public int GroupCount => _groups.Count;
@@ -183,7 +181,7 @@ internal sealed class ResponseTally
         }
     }
 
-    /// <summary>It said that it could not.</summary>
+    /// <summary>Records that the replica replied with a failure.</summary>
     public void Fail(int slot, bool overloaded)
     {
         if (Counts(slot))
@@ -197,7 +195,7 @@ internal sealed class ResponseTally
         }
     }
 
-    /// <summary>It said nothing, and will not any more.</summary>
+    /// <summary>Records that the replica will never reply.</summary>
     public void Lose(int slot)
     {
         if (Counts(slot))

@@ -13,8 +13,9 @@ using Coterie.Model.Rows;
 namespace Coterie.Coordinator.RaftGroups;
 
 /// <summary>
-/// Decides on the rows that the leader has, and asks it to write if they are still those; if they are not, it decides again on what they are. So the
-/// condition is CQL's and the leader's part is a comparison of hashes. Where nothing is expected to be there, as by IF NOT EXISTS, that is the first guess, without a read.
+/// Coordinates conditional writes in leader-based keyspaces by compare-and-set. It evaluates the condition on the leader's rows, then asks
+/// the Raft leader to write if their hash is unchanged; otherwise it evaluates again on the new rows. If no rows are expected, as with IF
+/// NOT EXISTS, the first attempt assumes so and skips the read.
 /// </summary>
 public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
 {
@@ -77,7 +78,8 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 continue;
             }
 
-            // A request whose condition a rival has spoilt has ended above. Only those that want to write again and again need a line.
+            // If a contending write falsified the condition, the request returned above. Only those that still want to write join the
+            // queue.
             if (wasOvertaken)
             {
                 place.MeetRival();
@@ -106,7 +108,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
         }
     }
 
-    /// <summary>What the leader has, as a linearizable read finds it.</summary>
+    /// <summary>Does a linearizable read of the rows at the Raft leader.</summary>
     private async Task<(RequestResult Result, Seen? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, TimeSpan timeout)
     {
         var began = _cluster.Time.GetTimestamp();
@@ -126,7 +128,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 case ReplyStatus.Moved:
                     return (RequestResult.Moved, null);
                 case ReplyStatus.Failed or ReplyStatus.Stale:
-                    // Stale: the table has been truncated, or is gone.
+                    // Stale means that the table was truncated or dropped.
                     return (RequestResult.Failure, null);
             }
 
@@ -147,13 +149,13 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
         return new ConditionalOutcome(members.OutcomeOf(result), IsApplied: false, []);
     }
 
-    /// <summary>Rows, and what stands for them in a comparison.</summary>
+    /// <summary>The rows that a condition is evaluated on, with their hash for the compare-and-set.</summary>
     private sealed record Seen(IReadOnlyList<PartitionRows> Rows, UInt128 Hash, bool IsGuessed)
     {
         public static Seen Nothing { get; } = new([], CompareAndSet.HashOfNothing(DigestForm.Meaning), IsGuessed: true);
 
-        /// <exception cref="MalformedDataException">Not a response.</exception>
-        /// <exception cref="TooMuchToCompareException">It has only a part of what was to be read.</exception>
+        /// <exception cref="MalformedDataException">The bytes are not a read response.</exception>
+        /// <exception cref="TooMuchToCompareException">The response has only part of the requested rows.</exception>
         public static Seen In(ReadOnlyMemory<byte> response)
         {
             var rows = ReadResponse.Decode(response);

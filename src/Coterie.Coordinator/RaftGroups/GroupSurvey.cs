@@ -7,15 +7,15 @@ using Coterie.Model.Messages;
 namespace Coterie.Coordinator.RaftGroups;
 
 /// <summary>
-/// Asks the members of a group how far they are, before a read of any of them and after it: what a member had applied before, against what the leader had
-/// committed after, is the most by which the read may have been behind. That is for requests that want to know.
+/// Queries the progress of a Raft group's members before and after a read from any replica, for the replica report. The leader's commit
+/// index afterwards, minus a member's applied index before, bounds how stale the read was.
 /// </summary>
 internal sealed class GroupSurvey(IMessenger messenger)
 {
-    /// <summary>Who does not answer at once is not known.</summary>
+    /// <summary>A member that does not reply within this time is left out.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Null: it does not say.</summary>
+    /// <summary>Queries one member's progress. Null if it gives no valid reply.</summary>
     public async Task<GroupProgress?> AskAsync(NodeId member, ReplicaSet members, TimeSpan patience) =>
         Read(await messenger.AskAsync(member, Verb.GroupProgress, LeaderRequests.Body(members, []), patience, CancellationToken.None));
 
@@ -34,7 +34,7 @@ internal sealed class GroupSurvey(IMessenger messenger)
         return known;
     }
 
-    /// <summary>The same vote with who leads, and how far behind who answered may have been.</summary>
+    /// <summary>Adds the Raft leader, and each queried replica's maximum lag, to a replica report.</summary>
     public static Vote Told(Vote vote, IReadOnlyDictionary<NodeId, GroupProgress> before, IReadOnlyDictionary<NodeId, GroupProgress> after)
     {
         (NodeId Node, GroupProgress Progress)? leader = null;
@@ -59,7 +59,7 @@ internal sealed class GroupSurvey(IMessenger messenger)
         };
     }
 
-    /// <summary>The vote of a read that leaders answered, which were behind by nothing.</summary>
+    /// <summary>Marks every replica in the report as a Raft leader with no lag, for a read that leaders served.</summary>
     public static Vote ToldByLeaders(Vote vote) => new()
     {
         Required = vote.Required,

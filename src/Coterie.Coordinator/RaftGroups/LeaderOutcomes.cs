@@ -4,7 +4,7 @@ namespace Coterie.Coordinator.RaftGroups;
 
 internal static class LeaderOutcomes
 {
-    /// <summary>What a client is told, in the words of quorums: a majority had to agree.</summary>
+    /// <summary>Expresses a Raft or Paxos result in the quorum terms that clients expect, with a majority as the required count.</summary>
     public static RequestOutcome OutcomeOf(this ReplicaSet members, RequestResult result) => new(
         result,
         Required: members.Majority,

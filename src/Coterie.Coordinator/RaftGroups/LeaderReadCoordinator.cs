@@ -7,8 +7,9 @@ using Coterie.Model.Ids;
 namespace Coterie.Coordinator.RaftGroups;
 
 /// <summary>
-/// Coordinates reads of leader-based tables. At ONE and LOCAL_ONE any replica answers, perhaps with what is not the latest, but with all that was written through this node. At any other
-/// level the read is linearizable: the leader makes sure that it still leads and has applied everything committed before, and then the read is done there.
+/// Coordinates reads of leader-based tables. At ONE and LOCAL_ONE any replica serves the read; it may be stale, but includes the writes
+/// made through this node. Other levels are linearizable: the Raft leader confirms its leadership, applies all earlier commits, and then
+/// serves the read.
 /// </summary>
 public sealed class LeaderReadCoordinator : IReadCoordinator
 {
@@ -65,7 +66,7 @@ public sealed class LeaderReadCoordinator : IReadCoordinator
     private ValueTask<ReadOutcome> ReadAnywhereAsync(ReadRequest request) =>
         request.WantVote ? new ValueTask<ReadOutcome>(ReadAndTellAsync(request)) : _reads.ReadAsync(request);
 
-    /// <summary>A read of any replica, whose vote says how far behind it was. Not told of reads that touch several groups.</summary>
+    /// <summary>Reads from any replica and adds its lag to the replica report, unless the read spans several Raft groups.</summary>
     private async Task<ReadOutcome> ReadAndTellAsync(ReadRequest request)
     {
         if (MembersOf(request).Take(2).ToList() is not [var members])
@@ -96,9 +97,10 @@ public sealed class LeaderReadCoordinator : IReadCoordinator
                 leaders[members.Group] = _alone.GetOrAdd(answer.Leader, static node => new ReplicaSet([node], [""], ""));
             }
 
-            var outcome = await _reads.ReadFromAsync(request with { Requirement = One, Timeout = left }, members => leaders.GetValueOrDefault(members.Group, ReplicaSet.Empty));
+            var outcome = await _reads.ReadFromAsync(
+                request with { Requirement = One, Timeout = left }, members => leaders.GetValueOrDefault(members.Group, ReplicaSet.Empty));
 
-            // The leader died in between, or another group keeps the rows by now: the next one is asked, from the beginning.
+            // Unavailable here means that the leader just died or the rows moved to another Raft group, so start over.
             if (outcome.Outcome.Result != RequestResult.Unavailable || _time.GetElapsedTime(began) >= request.Timeout)
             {
                 return outcome.Vote is { } vote ? outcome with { Vote = GroupSurvey.ToldByLeaders(vote) } : outcome;
@@ -106,7 +108,7 @@ public sealed class LeaderReadCoordinator : IReadCoordinator
         }
     }
 
-    /// <summary>One set of replicas for each group that the read may touch.</summary>
+    /// <summary>The members of each Raft group that the read may touch.</summary>
     private IEnumerable<ReplicaSet> MembersOf(ReadRequest request)
     {
         var map = _maps.For(request.Keyspace.Name);

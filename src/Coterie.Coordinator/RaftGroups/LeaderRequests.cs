@@ -14,20 +14,22 @@ using Coterie.Model.Wire;
 namespace Coterie.Coordinator.RaftGroups;
 
 /// <summary>
-/// Finds the leader of a group and asks it. While there is none, it waits: a member that does not lead has done nothing, so asking the next is safe. A write whose answer is lost is
-/// asked of the next leader too: by its id that one finds out whether it has been done (<see cref="AskedWrite"/>).
+/// Finds a Raft group's leader and sends it requests, waiting while there is none. A member that is not the leader does nothing, so trying
+/// the next is safe. A write whose reply is lost is resent to the next leader, which detects a duplicate by its id
+/// (<see cref="AskedWrite"/>).
 /// </summary>
 /// <remarks>
-/// A node that is a member itself goes by what it has heard: it learns of an election when it happens, and asks nobody meanwhile, since who led before may
-/// take a write and never answer. Other nodes, and a member that leaves the group, ask around, beginning with who led the last time. Meanwhile other nodes may come into the group, and this one or all that were in it go.
+/// A node that is a member uses its own Raft state. It sends nothing during an election, because the old leader might accept a write and
+/// never reply. Other nodes, and a member that is leaving the group, try the members in turn, starting with the last known leader.
+/// Meanwhile any or all members, including this node, may be replaced.
 /// </remarks>
-/// <param name="membersOf">Of a group as it is now; null: it keeps nothing any more.</param>
+/// <param name="membersOf">Returns a Raft group's current members; null if the group no longer holds any range.</param>
 internal sealed class LeaderRequests(
     ClusterContext cluster, ILeaderView leaders, Func<GroupId, ReplicaSet?> membersOf, LeaderOptions options)
 {
     private readonly ConcurrentDictionary<GroupId, NodeId> _leaders = [];
 
-    /// <summary>A request as a leader takes it: which group, and what.</summary>
+    /// <summary>Encodes a request to a Raft leader: the group id, then the payload.</summary>
     public static byte[] Body(ReplicaSet members, ReadOnlySpan<byte> rest)
     {
         var body = new byte[sizeof(ulong) + rest.Length];
@@ -36,8 +38,8 @@ internal sealed class LeaderRequests(
         return body;
     }
 
-    /// <summary>A read as a replica answers it, without its horizon, of the one that has answered a barrier.</summary>
-    /// <param name="placed">The epoch by which it was looked up which group keeps the partition.</param>
+    /// <summary>Reads from the leader that confirmed a read barrier. Returns its response without the horizon prefix.</summary>
+    /// <param name="placed">The epoch of the metadata in which the partition's Raft group was looked up.</param>
     public async Task<(ReplyStatus Status, ReadOnlyMemory<byte> Response)> ReadAsync(NodeId leader, ReadCommand read, TimeSpan timeout, Epoch placed)
     {
         var body = new ArrayBufferWriter<byte>();
@@ -49,26 +51,26 @@ internal sealed class LeaderRequests(
             : (ReplyStatus.Failed, default);
     }
 
-    /// <summary>Before something that came to nothing is tried again.</summary>
+    /// <summary>Waits before a failed attempt is retried.</summary>
     public Task PauseAsync() => Task.Delay(options.ElectionPause, cluster.Time);
 
-    /// <summary>The members of the same group as it is now: others may have taken the places of all that were looked up.</summary>
+    /// <summary>The Raft group's current members, which may all differ from those looked up earlier.</summary>
     public ReplicaSet Now(ReplicaSet members) => membersOf(members.Group) ?? members;
 
-    /// <summary>Who leads, as far as this node knows.</summary>
+    /// <summary>The Raft group's leader as far as this node knows; null if unknown.</summary>
     public NodeId? LeaderOf(ReplicaSet members) =>
         HearsOfElections(members) ? leaders.LeaderOf(members.Group)
         : members.Contains(cluster.Self) && leaders.LeaderOf(members.Group) is { } heard ? heard
         : _leaders.TryGetValue(members.Group, out var known) ? known
         : null;
 
-    /// <summary>Asks the leader to make sure that it still leads and has applied everything committed before.</summary>
+    /// <summary>A read barrier: the leader confirms its leadership and applies all entries that were committed before.</summary>
     public Task<LeaderAnswer> BarrierAsync(ReplicaSet members, TimeSpan timeout) => AskAroundAsync(members, Verb.LeaderBarrier, Body(members, []), timeout);
 
-    /// <summary>Asks the leader for a write, and the next one if that does not answer.</summary>
-    /// <param name="members">Of the group.</param>
-    /// <param name="isConditional">A compare-and-set, and no mutation.</param>
-    /// <param name="rest">Of the request, after its group.</param>
+    /// <summary>Sends a write to the Raft leader, and resends it to the next leader if there is no reply.</summary>
+    /// <param name="members">The Raft group's members.</param>
+    /// <param name="isConditional">Whether the payload is a compare-and-set instead of a plain mutation.</param>
+    /// <param name="rest">The payload, which follows the request's header.</param>
     public Task<LeaderAnswer> WriteAsync(ReplicaSet members, bool isConditional, ReadOnlySpan<byte> rest, TimeSpan timeout)
     {
         var once = new byte[AskedWrite.Bytes + rest.Length];
@@ -110,7 +112,7 @@ internal sealed class LeaderRequests(
             hint = null;
             if (isWrite)
             {
-                // Members that have refused it have not done it: a leader need not remember the log of that time.
+                // Refused attempts were not applied, so the leader's duplicate check need not reach back to them.
                 firstAsked = mayBeDone ? firstAsked : cluster.Time.GetTimestamp();
                 SetAsked(body, cluster.Time.GetElapsedTime(firstAsked) + left, mayBeDone);
             }
@@ -171,7 +173,9 @@ internal sealed class LeaderRequests(
         (AskedWrite.Read(ref reader) with { Span = span, IsAskedAgain = isAskedAgain }).Write(head);
     }
 
-    /// <summary>False: another member leads by now, or an election is on, or this node cannot know and has waited for long.</summary>
+    /// <summary>
+    /// Waits for the reply. Returns false if the target stops being the leader or, when this node cannot see elections, after a timeout.
+    /// </summary>
     private async Task<bool> IsAnsweredAsync(Task<ReplyQueue.Reply> asked, ReplicaSet members, NodeId target)
     {
         for (var waited = TimeSpan.Zero; ; waited += options.LeaderPatience)
@@ -216,7 +220,10 @@ internal sealed class LeaderRequests(
         return alive;
     }
 
-    /// <summary>Who was named, if it lives; then, unless this node hears of elections itself, the others in turn. Null: nobody is left to ask.</summary>
+    /// <summary>
+    /// The next member to try: the hinted leader if it is alive, else the others in turn, unless this node sees elections itself. Null if
+    /// none is left.
+    /// </summary>
     private NodeId? Next(ReplicaSet members, NodeId? hint, int tried)
     {
         if (tried > members.Count)
@@ -224,7 +231,7 @@ internal sealed class LeaderRequests(
             return null;
         }
 
-        // It may have come into the group since its members were looked up.
+        // The hinted leader may have joined the Raft group after its members were looked up.
         if (hint is { } named && cluster.Liveness.IsAlive(named))
         {
             return named;
@@ -248,24 +255,28 @@ internal sealed class LeaderRequests(
     }
 }
 
-/// <param name="Result">Unavailable: no leader was found, and nothing was done. Moved: another group keeps the partition, and nothing was done. Timeout: it is not known whether it was.</param>
-/// <param name="Leader">Who answered.</param>
-/// <param name="Reply">What it said, if it is a success.</param>
+/// <param name="Result">
+/// Unavailable if no leader was found, or Moved if another Raft group holds the partition; nothing was applied in either case. After a
+/// Timeout, the outcome is unknown.
+/// </param>
+/// <param name="Leader">The node that replied.</param>
+/// <param name="Reply">The leader's reply, on success.</param>
 internal readonly record struct LeaderAnswer(RequestResult Result, NodeId Leader, LeaderReply Reply = default);
 
 public sealed record LeaderOptions
 {
     /// <summary>
-    /// A request that finds no leader waits for one, up to its timeout. False: it is refused as soon as every member has said that it does not lead.
+    /// Whether a request waits for a Raft leader until its timeout. If false, it fails as soon as every member has replied that it is not
+    /// the leader.
     /// </summary>
     public bool WaitsForElection { get; init; } = true;
 
-    /// <summary>Before the members are asked again who leads.</summary>
+    /// <summary>The pause between attempts to find the Raft leader.</summary>
     public TimeSpan ElectionPause { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Before it is looked whether the member that was asked for a write still leads.</summary>
+    /// <summary>How often a waiting write checks that its target is still the Raft leader.</summary>
     public TimeSpan LeaderPatience { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>What may be asked twice is asked again after this: who led may be paused, and another lead by now.</summary>
+    /// <summary>When an idempotent request is resent: the old Raft leader may be paused and already replaced.</summary>
     public TimeSpan QuestionPatience { get; init; } = TimeSpan.FromSeconds(1);
 }

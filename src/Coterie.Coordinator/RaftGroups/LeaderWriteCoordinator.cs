@@ -6,8 +6,8 @@ using Coterie.Model.Consistency;
 namespace Coterie.Coordinator.RaftGroups;
 
 /// <summary>
-/// Coordinates writes to leader-based tables: each goes to the leader of its group, and is answered when a majority has it on disk. It is applied a moment later: reads above ONE wait for
-/// that, and so does a write at ALL, for every member that is up.
+/// Coordinates writes to leader-based tables. A write goes to its Raft group's leader and succeeds once a majority has it on disk. Members
+/// apply it a moment later. Reads above ONE wait for that, and a write at ALL waits for it on every live member.
 /// </summary>
 public sealed class LeaderWriteCoordinator : IWriteCoordinator
 {
@@ -46,7 +46,7 @@ public sealed class LeaderWriteCoordinator : IWriteCoordinator
         return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantVote ? Cast(members, answer, _cluster.Time.GetElapsedTime(began)) : null);
     }
 
-    /// <summary>The coordinator sees the leader alone: who else has the write is between the members.</summary>
+    /// <summary>Builds the replica report. Only the leader's reply is known: Raft replication is invisible to the coordinator.</summary>
     private static Vote Cast(ReplicaSet members, LeaderAnswer answer, TimeSpan after)
     {
         var entries = new List<VoteEntry>();

@@ -4,7 +4,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.RaftGroups;
 
-/// <summary>Waits until members have in their tables what is committed when it is asked: a write is answered when it is committed, and applied a moment later.</summary>
+/// <summary>Waits until Raft members have applied the committed entries. Writes are acknowledged at commit and applied later.</summary>
 public sealed class MemberCatchUp
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
@@ -22,8 +22,11 @@ public sealed class MemberCatchUp
         _time = time;
     }
 
-    /// <param name="alone">If it is a member, only this one is waited for; null: all are. Who is down, or goes meanwhile, is not waited for; who comes is.</param>
-    /// <returns>False: it took longer, or there is no leader who knows what is committed.</returns>
+    /// <param name="alone">
+    /// The only node to wait for, if it is a member; otherwise all members are awaited. Members that are down or leave meanwhile are
+    /// skipped, and those that join are included.
+    /// </param>
+    /// <returns>False on timeout, including when no leader can report the commit index.</returns>
     public async Task<bool> WaitAsync(ReplicaSet members, NodeId? alone, TimeSpan patience)
     {
         var began = _time.GetTimestamp();
@@ -40,7 +43,10 @@ public sealed class MemberCatchUp
             var isFurther = false;
             if (committed is null)
             {
-                committed = _requests.LeaderOf(members) is { } leader && await _survey.AskAsync(leader, members, left) is { Leads: true } progress ? progress.Committed : null;
+                committed = _requests.LeaderOf(members) is { } leader
+                    && await _survey.AskAsync(leader, members, left) is { Leads: true } progress
+                    ? progress.Committed
+                    : null;
                 isFurther = committed is not null;
             }
             else if (!_liveness.IsAlive(next) || await _survey.AskAsync(next, members, left) is { } there && there.Applied >= committed)
@@ -59,8 +65,8 @@ public sealed class MemberCatchUp
     }
 
     /// <summary>
-    /// The same of one member, and of all that any leader has told a client is written: who leads makes sure of it first. One that has been deposed, and does not know it yet, may not know what is committed
-    /// since.
+    /// Waits until one member has applied every write that any leader has acknowledged. It starts with a read barrier, because a deposed
+    /// leader that has not noticed yet may be unaware of later commits.
     /// </summary>
     public async Task<bool> ConfirmAsync(ReplicaSet members, NodeId node, TimeSpan patience)
     {

@@ -6,12 +6,12 @@ using Coterie.Model.Ids;
 namespace Coterie.Coordinator.RaftGroups;
 
 /// <summary>
-/// Remembers which rows this node has acknowledged writes of since the replicas that it reads were last known to have all: a client that writes and reads through one node meets its own
-/// writes, also at ONE. Without a leader, ONE goes on with what is there.
+/// Provides read-your-writes at ONE for a client that uses a single node. It tracks the partitions written through this node since the
+/// replicas that it reads last caught up. Without a Raft leader, a read at ONE proceeds with the existing data.
 /// </summary>
 /// <remarks>
-/// Rows are told apart by some bits of their tokens: who shares them with a row that was written waits without need, for one question to the leader. What that question has shown holds for all
-/// writes before it, so under load few reads ask.
+/// Partitions are tracked by some bits of their token, so a collision costs a needless query to the leader. One query covers all earlier
+/// writes, so under load few reads need one.
 /// </remarks>
 internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId self)
 {
@@ -28,12 +28,12 @@ internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId
         Atomic.Raise(ref _groups.GetOrAdd(members.Group, static _ => new Times()).Acknowledged, now);
     }
 
-    /// <param name="token">Of the partition; null: more than one is read.</param>
+    /// <param name="token">The partition's token; null if the read spans several partitions.</param>
     public bool MayBeMissed(ReplicaSet members, Token? token) =>
         _groups.TryGetValue(members.Group, out var times)
         && Volatile.Read(ref token is { } one ? ref _acknowledged[SlotOf(one)] : ref times.Acknowledged) >= Volatile.Read(ref times.AppliedBefore);
 
-    /// <summary>Returns when the replica that this node asks first has everything that was acknowledged before, or after a short time.</summary>
+    /// <summary>Waits briefly until this node's preferred replica has applied all writes acknowledged so far.</summary>
     public async Task CatchUpAsync(ReplicaSet members)
     {
         var asked = time.GetTimestamp();
@@ -47,10 +47,10 @@ internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId
 
     private sealed class Times
     {
-        /// <summary>When the latest write was.</summary>
+        /// <summary>When the latest write was acknowledged.</summary>
         public long Acknowledged;
 
-        /// <summary>What was acknowledged earlier is there.</summary>
+        /// <summary>All writes acknowledged before this time have been applied.</summary>
         public long AppliedBefore;
     }
 }

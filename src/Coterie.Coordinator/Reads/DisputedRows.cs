@@ -5,14 +5,14 @@ using Coterie.Model.Reads;
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
-/// Reads rows again, whole, that replicas have chosen by what each of them has (<see cref="ReadCommand.Tests"/>) and do not agree on. A replica that missed a write chooses a row for what it had, and one that
-/// chose nothing may have the newer version: merging what was chosen would bring the old one back.
+/// Reads rows again without the filter when replicas disagree on a filtered read (<see cref="ReadCommand.Tests"/>). A stale replica may
+/// match a row by its old value while a current one omits it, so merging the filtered results would return the old value.
 /// </summary>
 internal sealed class DisputedRows(RangeReader reader, ReadCommand command, ReplicaSet replicas, ReadContext context)
 {
     private const int PartitionsAtOnce = 16;
 
-    /// <param name="chosen">What any of the replicas has sent: only its keys count.</param>
+    /// <param name="chosen">The rows that any replica returned. Only their keys are used.</param>
     public async Task<RangeResult> ReadAsync(RequestOutcome outcome, IReadOnlyList<PartitionRows> chosen, ResumePoint? stoppedAfter)
     {
         var partitions = new List<PartitionRows>();

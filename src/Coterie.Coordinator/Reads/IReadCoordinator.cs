@@ -5,8 +5,9 @@ using Coterie.Model.Schema;
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
-/// Coordinates reads: data from the fastest replica, digests from R − 1 others, one more when one is slow; when digests differ, full rows
-/// from the R, merged, repaired by the table's <see cref="ReadRepair"/>, answered. Token ranges go range by range, bounded in parallel.
+/// Coordinates reads: data from the fastest replica, digests from R − 1 others, and a speculative retry if one is slow. If digests differ,
+/// it merges full rows from the R replicas and repairs them as the table's <see cref="ReadRepair"/> says. Scans read range by range, with
+/// bounded parallelism.
 /// </summary>
 public interface IReadCoordinator
 {
@@ -23,28 +24,30 @@ public readonly record struct ReadRequest(
     : IRequest<ReadRequest>
 {
     /// <summary>
-    /// In a leader-based keyspace: the answer of any replica will do, as at ONE; else the read is linearizable. The requirement does not tell: a QUORUM of one replica is one, too.
+    /// In a leader-based keyspace, whether any replica may serve the read, as at ONE; otherwise it is linearizable. The requirement cannot
+    /// tell, because QUORUM of a single replica also requires one.
     /// </summary>
     public bool AnyReplica { get; init; }
 
-    /// <summary>In a leaderless keyspace: at SERIAL or LOCAL_SERIAL, of one partition. It finds every conditional write that was decided before.</summary>
+    /// <summary>Whether this is a leaderless, single-partition read at (LOCAL_)SERIAL. It sees all decided conditional writes.</summary>
     public bool IsSerial { get; init; }
 
-    /// <summary>The rows are to show when something was deleted, too. Otherwise replicas may answer briefly, with only what lives.</summary>
+    /// <summary>Whether the result must include deletions and their timestamps. Otherwise replicas may send only live data.</summary>
     public bool WithDeletions { get; init; }
 
     public ReadRequest In(TableSchema table) => this with { Table = table, Command = Command.In(table.StorageId) };
 }
 
-/// <param name="Partitions">Reconciled: merged, shadowed, in token order (then key order), up to the command's limit of live rows; empty unless successful.</param>
-/// <param name="Exhausted">True if there is nothing after what was returned; false if the limit ended it.</param>
+/// <param name="Partitions">The merged live rows, in token and then key order, up to the command's limit. Empty on failure.</param>
+/// <param name="Exhausted">True if no more rows follow; false if a limit ended the read.</param>
 public readonly record struct ReadOutcome(RequestOutcome Outcome, IReadOnlyList<PartitionRows> Partitions, bool Exhausted, Vote? Vote) : IOutcome
 {
-    /// <summary>Boxed, because it is large and rare, and every state machine of a read has room for an outcome.</summary>
+    /// <summary>Boxed because it is large and rarely set, and every async state machine of a read embeds an outcome.</summary>
     private readonly object? _stoppedAfter;
 
     /// <summary>
-    /// Where the read goes on, if replicas have looked at all that they look at for one answer and found less than the limit: the client may hear something first. Only with <see cref="ReadCommand.Tests"/>.
+    /// Where to resume a filtered read (<see cref="ReadCommand.Tests"/>) whose replicas used up their scan budget before finding enough
+    /// rows. The client can be sent a partial page first.
     /// </summary>
     public ResumePoint? StoppedAfter { get => (ResumePoint?)_stoppedAfter; init => _stoppedAfter = value; }
 }

@@ -3,10 +3,10 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>Counts what a client would see.</summary>
+/// <summary>Counts the live rows, which are those that a client would see.</summary>
 internal static class LiveRows
 {
-    /// <summary>A partition of which only the static row is live counts as one.</summary>
+    /// <summary>Counts the live rows. A partition in which only the static row is live counts as one.</summary>
     public static int Of(IReadOnlyList<PartitionRows> partitions, ReadCommand command)
     {
         var live = 0;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>Reads one partition on from where replicas stopped, until there is enough or nothing more: short-read protection.</summary>
+/// <summary>Short-read protection: continues a partition read from where replicas stopped, until the limit or the end.</summary>
 internal sealed class PartitionScan(RangeReader reader, CoordinatorCounters counters, ILogger logger, ReadCommand command, ReadContext context)
 {
     public async Task<ReadOutcome> GoOnAsync(ReplicaSet replicas, RangeResult result)

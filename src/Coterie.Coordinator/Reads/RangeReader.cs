@@ -12,19 +12,19 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
-/// Reads what one set of replicas keeps, a partition or a range of tokens, once: asks, and when the digests differ compares rows, merges and repairs
-/// as the table's <see cref="ReadRepair"/> says. The replicas may have stopped early: the caller reads on.
+/// Reads one partition or token range from one replica set. On a digest mismatch it fetches full rows, merges them, and repairs as the
+/// table's <see cref="ReadRepair"/> says. If the replicas stop early, the caller continues the read.
 /// </summary>
 internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs background, ILogger logger)
 {
     public async Task<RangeResult> ReadAsync(ReadCommand command, ReplicaSet replicas, ReadContext context) =>
         await FinishAsync(await AskAsync(command, replicas, context), command, replicas, context);
 
-    /// <summary>The first half: the data of one replica, held against the digests of others.</summary>
+    /// <summary>The first round of a read: data from one replica, compared with digests from others.</summary>
     public ValueTask<ReadRoundResult> AskAsync(ReadCommand command, ReplicaSet replicas, in ReadContext context) =>
         rounds.AskAsync(command, replicas, context, context.Table.Options.ReadRepair == ReadRepair.Async ? ReadMode.DigestsOfAll : ReadMode.Digests);
 
-    /// <summary>The second half, whatever came of the first.</summary>
+    /// <summary>Completes a read after its first round: decodes the data, or resolves a digest mismatch.</summary>
     public async Task<RangeResult> FinishAsync(ReadRoundResult round, ReadCommand command, ReplicaSet replicas, ReadContext context) => round.Verdict switch
     {
         ReadVerdict.Complete => Decode(round, context),
@@ -32,7 +32,7 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         _ => RangeResult.Failed(round.Outcome),
     };
 
-    /// <summary>Compares all live replicas and repairs those that lack something. No client waits for it.</summary>
+    /// <summary>Background read repair: compares all live replicas and repairs the stale ones.</summary>
     public async Task RepairAsync(ReadCommand command, ReplicaSet replicas, ReadContext context)
     {
         var fresh = context with { Deadline = rounds.DeadlineAfter(context.Timeout), Vote = null };
@@ -43,7 +43,7 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         }
     }
 
-    /// <summary>The answer on which replicas agree.</summary>
+    /// <summary>Decodes the data of a round whose digests matched.</summary>
     public RangeResult Decode(in ReadRoundResult round, in ReadContext context)
     {
         try
@@ -57,7 +57,10 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         }
     }
 
-    /// <param name="again">A repair was refused because a replica has swept since the rows were read. Once is enough: sweeps are minutes apart.</param>
+    /// <param name="again">
+    /// Whether this is the retry after a replica refused a repair because it had swept since the read. One retry is enough: sweeps are
+    /// minutes apart.
+    /// </param>
     private async Task<RangeResult> CompareAsync(ReadCommand command, ReplicaSet replicas, ReadContext context, IReadOnlyList<Participant>? digested, bool again)
     {
         if (!again)
@@ -114,8 +117,8 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
     }
 
     /// <summary>
-    /// Sends the latest horizon that any participant has to all of them, before they are read again. Rows that a replica reads under an older horizon would be
-    /// refused again, until its next exchange. Requests on one connection are taken in order, so the horizon arrives before the read.
+    /// Sends the participants' latest horizon to all of them before they are read again. Otherwise rows read under an older horizon would
+    /// be refused until that replica's next exchange. A connection preserves order, so the horizon arrives before the read.
     /// </summary>
     private void PushHorizon(ReadCommand command, IReadOnlyList<Participant> participants, ReplicaSet replicas, in ReadContext context, ReconciledRows rows)
     {

@@ -4,8 +4,8 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>What all rounds of one client's read have in common.</summary>
-/// <param name="Deadline">A timestamp of the time provider, after which the client is told that it timed out.</param>
+/// <summary>The state shared by all rounds of one client read.</summary>
+/// <param name="Deadline">When the read times out, as a timestamp of the time provider.</param>
 internal readonly record struct ReadContext(
     KeyspaceSchema Keyspace,
     TableSchema Table,
@@ -14,10 +14,10 @@ internal readonly record struct ReadContext(
     long Deadline,
     VoteBuilder? Vote)
 {
-    /// <summary>The epoch by which the replicas were chosen.</summary>
+    /// <summary>The epoch of the metadata from which the replicas were chosen.</summary>
     public Epoch Placed { get; init; }
 
-    /// <summary>Whoever has begun it makes it again, if the range has moved.</summary>
+    /// <summary>Whether this read is a retry, in which case the caller handles any further range move.</summary>
     public bool IsRepeated { get; init; }
 
     /// <summary>See <see cref="ReadRequest.WithDeletions"/>.</summary>

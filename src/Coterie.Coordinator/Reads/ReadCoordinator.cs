@@ -8,10 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>
-/// Answers reads: one partition by one range reader call while all goes well, and by as many as it takes where replicas stop short or a read
-/// spans the ring.
-/// </summary>
+/// <summary>Coordinates leaderless reads. A partition normally takes one step; short reads and ring scans take several.</summary>
 public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 {
     private readonly ClusterContext _cluster;
@@ -31,13 +28,15 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         _options = options;
         _logger = logger;
         _rounds = new ReadRoundSender(cluster, counters, options);
-        _background = new BackgroundRepairs(options.BackgroundRepairsMax, counters.RepairsDropped, (command, replicas, context) => _reader!.RepairAsync(command, replicas, context));
+        _background = new BackgroundRepairs(
+            options.BackgroundRepairsMax, counters.RepairsDropped,
+            (command, replicas, context) => _reader!.RepairAsync(command, replicas, context));
         _reader = new RangeReader(_rounds, _background, logger);
         _rounds.DifferenceFound = _background.Start;
         cluster.Metadata.Changed += ForgetDropped;
     }
 
-    /// <summary>Reads whose client waits for an answer.</summary>
+    /// <summary>The number of reads whose client is waiting.</summary>
     public int Unanswered => Volatile.Read(ref _unanswered);
 
     public async ValueTask DisposeAsync()
@@ -50,7 +49,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     public ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => ReadFromAsync(request, null);
 
     /// <summary>Reads from some of the replicas only.</summary>
-    /// <param name="choose">Of the replicas of a range, those to ask; null: all.</param>
+    /// <param name="choose">Selects which of a range's replicas to query; null for all.</param>
     internal ValueTask<ReadOutcome> ReadFromAsync(ReadRequest request, Func<ReplicaSet, ReplicaSet>? choose) => ReadAsync(request, choose, isRepeated: false);
 
     private ValueTask<ReadOutcome> ReadAsync(in ReadRequest request, Func<ReplicaSet, ReplicaSet>? choose, bool isRepeated)
@@ -79,7 +78,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         return ReadPartitionAsync(request.Command, choose is null ? replicas : choose(replicas), context, choose);
     }
 
-    /// <summary>By itself: a method that has a lambda makes room for what that captures whenever it is called.</summary>
+    /// <summary>A separate method, because a method that contains a lambda allocates its closure on every call.</summary>
     private static IReadOnlyList<TokenRange> Chosen(IReadOnlyList<TokenRange> ranges, Func<ReplicaSet, ReplicaSet>? choose) =>
         choose is null ? ranges : [.. ranges.Select(range => range with { Replicas = choose(range.Replicas) })];
 
@@ -88,7 +87,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     private static ReadOutcome Answer(in RangeResult result, in ReadContext context) =>
         new(result.Outcome, result.Partitions, Exhausted: result.StoppedAfter is null, context.Vote?.Cast(result.Outcome.Required));
 
-    /// <summary>Hot path: while replicas agree, this one pooled state machine is all that a read needs here. What is rare goes on in tasks.</summary>
+    /// <summary>Hot path: when digests match, a read needs only this pooled state machine. Rare cases continue in tasks.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadOutcome> ReadPartitionAsync(ReadCommand command, ReplicaSet replicas, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose)
     {
@@ -113,15 +112,20 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         }
     }
 
-    /// <summary>A read takes several rounds with the replicas that it chose at first, and some of these may have left by the last.</summary>
+    /// <summary>Whether the read may have failed because its range moved: replicas chosen at the start can leave between rounds.</summary>
     private bool HasMoved(RequestResult result, in ReadContext context) =>
-        result == RequestResult.Moved || (result is RequestResult.Unavailable or RequestResult.Timeout or RequestResult.Failure && _cluster.Metadata.Current.HasMovedSince(context.Placed));
+        result == RequestResult.Moved
+        || (result is RequestResult.Unavailable or RequestResult.Timeout or RequestResult.Failure
+            && _cluster.Metadata.Current.HasMovedSince(context.Placed));
 
     private static ReadOutcome AsMoved(in ReadOutcome outcome) => outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Moved } };
 
     private Task<ReadOutcome> AgainAsync(ReadCommand command, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose, ReadOutcome first)
     {
-        var request = new ReadRequest(context.Keyspace, context.Table, command, context.Requirement, context.Timeout, context.Vote is not null) { WithDeletions = context.WithDeletions };
+        var request = new ReadRequest(context.Keyspace, context.Table, command, context.Requirement, context.Timeout, context.Vote is not null)
+        {
+            WithDeletions = context.WithDeletions,
+        };
         var left = _cluster.Time.GetElapsedTime(_cluster.Time.GetTimestamp(), context.Deadline);
         return _cluster.RetryMovedAsync(request with { Timeout = left }, first, again => ReadAsync(again, choose, isRepeated: true));
     }
@@ -163,7 +167,8 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     }
 
     /// <summary>
-    /// Nothing is left to do: what one replica returned is within the limit, while what several returned together may not be. Where columns were dropped it may have counted rows that are not there.
+    /// Whether the result can be returned as it is. One replica's rows respect the limit, but merged rows may not. After columns were
+    /// dropped, a replica may have counted rows that no longer exist.
     /// </summary>
     private static bool IsWhole(in RangeResult result, ReadCommand command) =>
         result.Outcome.IsSuccess && !result.Reconciled && command.ResumeAfter is null

@@ -7,12 +7,13 @@ using Coterie.Model.Consistency;
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
-/// Decides a read of one range: whom to ask for data and whom for a digest, whom else when one fails or is slow, and when enough have answered
-/// alike. Pure; reused from read to read. Order of calls: Begin, AddKnownResponse*, Start, then events; after each, take the asks and look at the verdict.
+/// The state machine of one read round: which replicas are asked for data or a digest, which replace a failed or slow one, and when enough
+/// replies match. Pure and reusable. Call Begin, any AddKnownResponse, Start, and then the event methods; after each, take the requests to
+/// send and check the verdict.
 /// </summary>
 /// <remarks>
-/// Invariants: at most one outstanding request for data while none has come, unless the read is slow; a replica counts once, whatever it is asked;
-/// Complete means that every digest that had come by then was the data's.
+/// Invariants: until data arrives, at most one data request is outstanding, unless the read is slow. A replica counts once, however often
+/// it is asked. Complete means that every digest received so far matched the data.
 /// </remarks>
 internal sealed class ReadCore
 {
@@ -27,20 +28,20 @@ internal sealed class ReadCore
 
     public ReadVerdict Verdict { get; private set; }
 
-    /// <summary>Valid when decided.</summary>
+    /// <summary>The outcome, valid once the verdict is no longer Pending.</summary>
     public RequestOutcome Outcome { get; private set; }
 
-    /// <summary>The first replica whose data came; -1: none yet.</summary>
+    /// <summary>The slot of the first replica that returned data; -1 if none has.</summary>
     public int DataSlot { get; private set; }
 
-    /// <summary>Whether answers are compared at all; if not, nothing need be hashed.</summary>
+    /// <summary>Whether replies are compared. If not, the data need not be hashed.</summary>
     public bool ComparesAnswers => _mode == ReadMode.DigestsOfAll || (_mode == ReadMode.Digests && _tally.Required > 1);
 
-    /// <summary>Whether any two answers that have come differ, also after the verdict.</summary>
+    /// <summary>Whether any two replies differ, including those that arrived after the verdict.</summary>
     public bool AnyDifference { get; private set; }
 
-    /// <summary>False: unavailable, and nothing must be sent.</summary>
-    /// <param name="ranked">The slots of those alive, best first.</param>
+    /// <summary>Resets the state for a new round. Returns false if too few replicas are alive; nothing may be sent then.</summary>
+    /// <param name="ranked">The slots of the live replicas, best first.</param>
     public bool Begin(
         ReplicaSet replicas,
         ReplicaRequirement requirement,
@@ -64,7 +65,7 @@ internal sealed class ReadCore
         return !unavailable;
     }
 
-    /// <summary>This replica's rows are known from an earlier round. Between Begin and Start.</summary>
+    /// <summary>Counts a replica whose rows are known from an earlier round. Call it between Begin and Start.</summary>
     public void AddKnownResponse(int slot)
     {
         ref var state = ref Slot(slot);
@@ -73,7 +74,7 @@ internal sealed class ReadCore
         _tally.Acknowledge(slot);
     }
 
-    /// <param name="oneMore">Ask one more than needed from the start (speculative_retry = ALWAYS).</param>
+    /// <param name="oneMore">Whether to query one extra replica from the start (speculative_retry = ALWAYS).</param>
     public void Start(bool oneMore)
     {
         Span<int> chosen = stackalloc int[_tally.GroupCount];
@@ -123,7 +124,7 @@ internal sealed class ReadCore
         }
         else
         {
-            // It was asked twice, and what it knew has changed in between.
+            // The replica was queried twice, and its data may have changed in between.
             AnyDifference |= state.Hash != hash;
             state.Hash = hash;
         }
@@ -132,7 +133,7 @@ internal sealed class ReadCore
         Decide();
     }
 
-    /// <summary>It will not answer. Someone else is asked in its place, if there is someone.</summary>
+    /// <summary>Handles a failed request to a replica, and queries another one if possible.</summary>
     public void OnLost(int slot, bool wasForData, ReplyStatus status)
     {
         ref var state = ref Slot(slot);
@@ -159,7 +160,7 @@ internal sealed class ReadCore
         Decide();
     }
 
-    /// <summary>It takes long: one more replica is asked, once. True if there was one.</summary>
+    /// <summary>Speculative retry: queries one more replica, at most once per round. Returns false if it did not.</summary>
     public bool OnSlow()
     {
         if (_slow || Verdict != ReadVerdict.Pending)
@@ -177,7 +178,7 @@ internal sealed class ReadCore
 
     private void AskNow(int slot)
     {
-        // Only of one whose answer counts: a replica far away, asked for its digest alone, must not be what a LOCAL read waits for.
+        // Request data only from a replica that counts toward the level: a LOCAL read must not wait for a remote replica.
         var forData = _mode is ReadMode.Rows or ReadMode.RowsOfAll || (DataSlot < 0 && _tally.Counts(slot) && (_dataOutstanding == 0 || _slow));
         _dataOutstanding += forData ? 1 : 0;
         ref var state = ref Slot(slot);
@@ -186,7 +187,7 @@ internal sealed class ReadCore
         _asks.Add(new Ask(slot, forData));
     }
 
-    /// <summary>Asks the best who has not been asked, in the place of <paramref name="instead"/> (-1: of anyone whose answer is still needed).</summary>
+    /// <summary>Queries the best unused replica in place of <paramref name="instead"/>, or for any unmet group if that is -1.</summary>
     private bool AskNext(int instead)
     {
         foreach (var slot in _ranked)
@@ -201,7 +202,7 @@ internal sealed class ReadCore
         return false;
     }
 
-    /// <summary>Enough have answered, or will, but no data is there: of someone not asked yet, or else again of one who sent a digest.</summary>
+    /// <summary>Requests data when only digests have arrived: from an unused replica, or else from one that sent a digest.</summary>
     private bool AskForDataAnywhere()
     {
         var found = -1;

@@ -13,12 +13,10 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>
-/// One round of a read under way: sends what the core asks for, receives the replies, and is what the caller awaits. Pooled.
-/// </summary>
+/// <summary>One running read round: sends the requests that the core chooses and receives the replies. Awaitable and pooled.</summary>
 /// <remarks>
-/// A slot is a replica's place in the set. A reply is known by its tag: twice the slot, plus one if the replica was asked for data. As with writes it outlives its answer: one hold
-/// for every message sent, one for the caller, one for the sending itself.
+/// A slot is a replica's index in the set. A reply's tag is twice the slot, plus one for a data request. Late replies arrive after
+/// completion, so the operation is reference-counted: one for each message sent, one for the caller, and one while sending.
 /// </remarks>
 internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResult>
 {
@@ -47,7 +45,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         _completion.RunContinuationsAsynchronously = runContinuationsAsynchronously;
     }
 
-    /// <param name="known">For a comparison of rows: who takes part before others, with the rows that some have sent already.</param>
+    /// <param name="known">For a row comparison: the previous round's replicas, to be preferred, with any rows they sent.</param>
     public ValueTask<ReadRoundResult> Start(ReadCommand command, ReplicaSet replicas, in ReadContext context, ReadMode mode, IReadOnlyList<Participant>? known)
     {
         _replicas = replicas;
@@ -96,7 +94,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         ReleaseReference();
     }
 
-    /// <summary>Called by the ticker, for any operation at any time: it knows itself whether it is a read that is slow.</summary>
+    /// <summary>Starts a speculative retry if this read is slow. The ticker may call it at any time, even on an idle operation.</summary>
     public void OnTick(long now)
     {
         var slowAt = Volatile.Read(ref _slowAt);
@@ -107,7 +105,8 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
 
         using (_lock.Enter())
         {
-            // Between the look and the lock it may have ended, and begun again as another read. While it is pending, the caller's hold keeps it.
+            // Check again under the lock: the operation may have ended and been reused. While it is pending, the caller's reference keeps
+            // it alive.
             if (_slowAt == 0 || now < _slowAt || _answered)
             {
                 return;
@@ -151,7 +150,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         }
     }
 
-    /// <summary>The slots of those alive, best first; but before them those who are known to take part.</summary>
+    /// <summary>Returns the live replicas' slots: the known participants first, then the others, best first.</summary>
     private ReadOnlySpan<int> SnapshotLiveness(IReadOnlyList<Participant>? known)
     {
         _context.Vote?.Begin(_replicas);
@@ -177,7 +176,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         return _ranked.AsSpan(0, count);
     }
 
-    /// <summary>What is held against digests may be brief; what is to be merged may not, nor what a vote shows of each replica.</summary>
+    /// <summary>Encodes both requests. Replies may be brief (live data only) unless they are merged or feed a replica report.</summary>
     private void Encode(ReadCommand command)
     {
         var withNewest = _context.Vote is not null ? ReadRequestHead.WithNewest : 0;
@@ -226,7 +225,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         }
     }
 
-    /// <summary>Sends what the core asks for now, and answers the caller when it has decided.</summary>
+    /// <summary>Sends the requests that the core has queued, and completes the caller's task once there is a verdict.</summary>
     private void Advance()
     {
         while (true)
@@ -316,7 +315,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         return participants;
     }
 
-    /// <summary>Null: it has sent none, or not all that it has to say of them. It is asked again.</summary>
+    /// <summary>The replica's full rows. Null if it sent a digest or a brief reply, in which case it is queried again.</summary>
     private byte[]? MergeableRowsOf(int slot) => _rows[slot] is { } rows && !ReadReply.IsBrief(rows) ? rows : null;
 
     private void ReleaseReference()
@@ -328,7 +327,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
             return;
         }
 
-        // ASYNC: the answer was given at R; a replica that differs may have been heard of only now.
+        // With ASYNC read repair the client was answered after R replies, and a later reply may have differed.
         if (_mode == ReadMode.DigestsOfAll && _core.Verdict == ReadVerdict.Complete && _core.AnyDifference && _command is { } command)
         {
             _owner.RepairInBackground(command, _replicas, _context);

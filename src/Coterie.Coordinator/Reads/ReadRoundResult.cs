@@ -1,9 +1,9 @@
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>How asking replicas once ended.</summary>
-/// <param name="Data">The rows of the replica that sent them first; null unless the verdict is Complete.</param>
-/// <param name="Participants">Who answered, with rows where they sent them; null unless there is something to compare.</param>
+/// <summary>The result of one round of requests to replicas.</summary>
+/// <param name="Data">The first data reply; null unless the verdict is Complete.</param>
+/// <param name="Participants">The replicas that replied, with any rows they sent; null unless rows must be compared.</param>
 internal readonly record struct ReadRoundResult(ReadVerdict Verdict, RequestOutcome Outcome, byte[]? Data, IReadOnlyList<Participant>? Participants);
 
-/// <summary>A replica that answered, by its slot; its encoded rows, or null if it sent a digest.</summary>
+/// <summary>A replica that replied: its slot, and its encoded rows or null if it sent a digest.</summary>
 internal readonly record struct Participant(int Slot, byte[]? Rows);

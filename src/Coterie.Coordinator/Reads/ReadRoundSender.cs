@@ -9,7 +9,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>Asks the replicas of one range once, and keeps what all such rounds share: the pool, the ticker, what is known of latencies.</summary>
+/// <summary>Starts read rounds, and owns their shared state: the operation pool, the ticker and the latency statistics.</summary>
 internal sealed class ReadRoundSender : IDisposable
 {
     private readonly ClusterContext _cluster;
@@ -43,7 +43,7 @@ internal sealed class ReadRoundSender : IDisposable
 
     public SpeculationPolicy Speculation { get; } = new();
 
-    /// <summary>Called when replicas of a read_repair = ASYNC read differ, after the last of them has answered.</summary>
+    /// <summary>Called after the last reply to a read with read_repair = ASYNC, if the replicas differed.</summary>
     public Action<ReadCommand, ReplicaSet, ReadContext>? DifferenceFound { get; set; }
 
     public ValueTask<ReadRoundResult> AskAsync(
@@ -60,10 +60,10 @@ internal sealed class ReadRoundSender : IDisposable
         return _pool.Rent().Start(command, replicas, context, mode, known);
     }
 
-    /// <summary>The timestamp at which so much time will have passed.</summary>
+    /// <summary>Converts a timeout to a deadline, as a timestamp of the time provider.</summary>
     public long DeadlineAfter(TimeSpan timeout) => Time.GetTimestamp() + Time.UnitsOf(timeout);
 
-    /// <summary>When the read began, in whole seconds and by this node's clock: the client may have a time of its own.</summary>
+    /// <summary>When the read began, in whole seconds. It uses this node's clock, because the client may supply its own time.</summary>
     public FormationTime BeganAt(in ReadContext context)
     {
         var since = Time.GetElapsedTime(context.Deadline) + context.Timeout;

@@ -3,8 +3,8 @@ using Coterie.Model.Threading;
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
-/// Looks at all reads under way now and then, for those that are slow. One timer, armed only while there are reads; a read pays one
-/// increment for it. Operations are pooled, so the list of all of them is as long as there ever were at once.
+/// Periodically checks all running reads for speculative retry. Its single timer is armed only while there are reads, and costs a read one
+/// increment. Operations are pooled, so the list is as long as the peak number of concurrent reads.
 /// </summary>
 internal sealed class ReadTicker : IDisposable
 {
@@ -54,7 +54,7 @@ internal sealed class ReadTicker : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
-    /// <summary>Either the tick that disarms sees the new read, or the new read sees that the timer is disarmed: both cross a full fence in between.</summary>
+    /// <summary>Arms the timer. Full fences ensure that a disarming tick sees the new read, or the read sees it disarmed.</summary>
     private void ArmIfNeeded()
     {
         if (Volatile.Read(ref _armed) == 0 && Interlocked.Exchange(ref _armed, 1) == 0)

@@ -1,35 +1,35 @@
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>What is known after a reply to a read.</summary>
+/// <summary>The state of a read round after a reply.</summary>
 internal enum ReadVerdict : byte
 {
     Pending = 0,
 
-    /// <summary>Enough have answered, and alike: the data is the answer. When rows were asked of all: enough have sent theirs.</summary>
+    /// <summary>Enough replies match, so the data is the result. In a round that requests full rows, enough have arrived.</summary>
     Complete,
 
-    /// <summary>Enough have answered, and not alike: their rows must be compared.</summary>
+    /// <summary>Enough replicas replied but their digests differ, so full rows must be compared.</summary>
     DigestMismatch,
 
-    /// <summary>Enough will not answer; the outcome says why.</summary>
+    /// <summary>Too few replicas can reply; the outcome says why.</summary>
     Failed,
 }
 
-/// <summary>What is asked of whom at first.</summary>
+/// <summary>Which replicas a read round queries at first, and for what.</summary>
 internal enum ReadMode : byte
 {
-    /// <summary>Data of the best, digests of as many more as must answer.</summary>
+    /// <summary>Data from the best replica, and digests from as many more as the consistency level needs.</summary>
     Digests = 0,
 
-    /// <summary>Data of the best, digests of everyone else who is alive (read_repair = ASYNC).</summary>
+    /// <summary>Data from the best replica, and digests from all other live ones (read_repair = ASYNC).</summary>
     DigestsOfAll,
 
-    /// <summary>Rows of as many as must answer: to compare them.</summary>
+    /// <summary>Full rows from as many replicas as the consistency level needs, for comparison.</summary>
     Rows,
 
-    /// <summary>Rows of everyone who is alive.</summary>
+    /// <summary>Full rows from all live replicas.</summary>
     RowsOfAll,
 }
 
-/// <summary>A replica to ask now.</summary>
+/// <summary>A data or digest request to send to a replica.</summary>
 internal readonly record struct Ask(int Slot, bool ForData);

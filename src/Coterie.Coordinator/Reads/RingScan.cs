@@ -7,12 +7,12 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
-/// Reads a range of tokens: range by range of the ring in order of tokens, several at a time once it is seen how little each brings, until there is
-/// enough. Neighbouring ranges that the same nodes keep are one read: in a cluster of three with three copies, the whole ring is.
+/// Scans a token range in ring order until the limit is reached, reading several ranges in parallel once they prove sparse. Adjacent ranges
+/// with the same replicas are read together: with three nodes and three replicas, the whole ring is one read.
 /// </summary>
 /// <remarks>
-/// Once ranges have moved, those of the same nodes have different horizons. Read together they go by the least, and a replica that has swept one of them further refuses its repair, however
-/// often it is read. Then they are read one by one.
+/// After ranges have moved, those with the same replicas can have different horizons. A joined read uses the lowest, so a replica that has
+/// swept one range further always refuses its repair. The ranges are then read separately.
 /// </remarks>
 internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters, ILogger logger, ReadCommand command, ReadContext context)
 {
@@ -25,7 +25,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
         Split(ring);
         if (_ranges.Count == 0)
         {
-            // Nobody keeps anything yet, or nothing is asked for after the end of the last partition of the range.
+            // Either the ring is still empty, or the read resumes after the end of the requested range.
             return ring.Count == 0 ? Failed(new RequestOutcome(RequestResult.Unavailable, context.Requirement.Count, 0, 0, false)) : Done(Empty());
         }
 
@@ -67,7 +67,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
 
     private RequestOutcome Empty() => new(RequestResult.Success, context.Requirement.Count, context.Requirement.Count, 0, DataPresent: true);
 
-    /// <summary>What of the ring is asked for: cut to the command's tokens and to where it resumes, ranges of the same nodes joined.</summary>
+    /// <summary>Clips the ring to the command's tokens and resume point, and joins adjacent ranges with the same replicas.</summary>
     private void Split(IReadOnlyList<TokenRange> ring)
     {
         foreach (var range in Within(ring, command.Token, command.EndToken, command.ResumeAfter))
@@ -83,7 +83,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
         }
     }
 
-    /// <summary>Puts the ranges of the ring in the place of one that was joined from them. False: it is a single one.</summary>
+    /// <summary>Splits a joined range back into the ring's ranges. Returns false if it is a single range.</summary>
     private bool TryTakeApart(IReadOnlyList<TokenRange> ring, int index, ResumePoint? resume)
     {
         var joined = _ranges[index];
@@ -130,7 +130,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
         return true;
     }
 
-    /// <summary>As many ranges as should bring what is still wanted, by what the ones before have brought.</summary>
+    /// <summary>Estimates how many ranges will supply the remaining rows, from the yield of the ranges read so far.</summary>
     private int Parallel()
     {
         if (_rangesRead == 0)
@@ -158,8 +158,8 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
     }
 
     /// <summary>
-    /// Takes the results in order. When a range has stopped short, what lies behind it must not be returned yet: it is read again later. All
-    /// are waited for all the same, since nothing that was begun is left alone.
+    /// Consumes the results in order. Those after a range that stopped short are discarded and read again later. All tasks are still
+    /// awaited, so that none is left running.
     /// </summary>
     private async Task<Step> TakeAsync(List<Task<RangeResult>> batch, int next, ResumePoint? resume)
     {

@@ -3,16 +3,16 @@ using Coterie.Model.Reads;
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
-/// Puts an answer together from several steps: parts of one partition become one, dead rows are dropped (they have done their work), and the
-/// command's limits cut what is too much. Pure.
+/// Assembles a read's result from several steps: joins the parts of a partition, drops dead rows (which only the merge needed), and applies
+/// the command's limits. Pure.
 /// </summary>
-/// <param name="command">The client's read, whose own point of resumption says which partition the page before has begun.</param>
+/// <param name="command">The client's read. Its resume point identifies the partition that the previous page began.</param>
 internal sealed class RowAccumulator(ReadCommand command)
 {
     private readonly List<PartitionRows> _partitions = [];
     private PartitionRows? _open;
 
-    /// <summary>Of the open partition: those of one step as they are, or <see cref="_gathered"/>.</summary>
+    /// <summary>The current partition's rows: either one step's list, uncopied, or <see cref="_gathered"/>.</summary>
     private IReadOnlyList<RowEntry> _rows = [];
     private List<RowEntry>? _gathered;
     private int _live;
@@ -20,7 +20,7 @@ internal sealed class RowAccumulator(ReadCommand command)
     /// <summary>True if a row was left out because of <see cref="ReadCommand.Limit"/>.</summary>
     public bool WasCut { get; private set; }
 
-    /// <summary>Live rows so far; a partition's static row counts only when the partition has ended without a row.</summary>
+    /// <summary>The live rows so far. A static row counts only once its partition has ended without other rows.</summary>
     public int Live => _live;
 
     public bool IsFull => _live >= command.Limit;
@@ -33,7 +33,7 @@ internal sealed class RowAccumulator(ReadCommand command)
         }
     }
 
-    /// <summary>The answer. Nothing may be added after.</summary>
+    /// <summary>Returns the result. Nothing may be added afterwards.</summary>
     public IReadOnlyList<PartitionRows> Finish()
     {
         Close();
@@ -47,7 +47,7 @@ internal sealed class RowAccumulator(ReadCommand command)
             Close();
         }
 
-        // What a later step says of the partition includes what an earlier one said of its static row and deletions.
+        // A later step repeats the partition's static row and deletions, so it can replace the earlier one.
         _open = partition;
         var live = LiveRows.OfRows(partition, command);
         if (_rows.Count == 0 && live == partition.Rows.Count && live <= command.PartitionLimit && live <= command.Limit - _live)
@@ -115,7 +115,7 @@ internal sealed class RowAccumulator(ReadCommand command)
 
     private void Keep(PartitionRows partition)
     {
-        // Whatever stopped the last step: there are no more rows to be had of it, but for those that were cut off here.
+        // If the last step hit the per-partition limit, no more rows are due, unless the overall limit cut some off here.
         var isLimited = (partition.Limited && !WasCut) || _rows.Count >= command.PartitionLimit;
         _partitions.Add(ReferenceEquals(_rows, partition.Rows) && isLimited == partition.Limited ? partition : new PartitionRows
         {

@@ -4,12 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>
-/// How far a read has come that takes more than one step: what it has, and with which limit to ask next. Pure.
-/// </summary>
+/// <summary>Tracks a read that takes several steps: the rows so far, and the limit for the next request. Pure.</summary>
 /// <remarks>
-/// The limit grows from step to step while steps bring too little: where one replica has a thousand rows that another knows to be deleted,
-/// asking for one live row at a time would take a thousand steps.
+/// The limit grows while steps return too few rows. Otherwise, if one replica has a thousand rows that another has deleted, requesting one
+/// live row at a time would take a thousand steps.
 /// </remarks>
 internal sealed class ScanProgress(ReadCommand command, CoordinatorCounters counters, ILogger logger)
 {
@@ -25,13 +23,13 @@ internal sealed class ScanProgress(ReadCommand command, CoordinatorCounters coun
 
     public bool WasCut => _rows.WasCut;
 
-    /// <summary>It has looked at too many entries that are dead to go on.</summary>
+    /// <summary>Whether the read must give up, because too many consecutive steps found only dead rows.</summary>
     public bool IsHopeless { get; private set; }
 
     /// <summary>How many live rows to ask for next.</summary>
     public int NextLimit => (int)Math.Min(Math.Max((long)command.Limit - _rows.Live, _extra), Math.Max(command.Limit, Limits.PageRowsMax));
 
-    /// <param name="goesOn">The same range will be read on: it stopped short.</param>
+    /// <param name="goesOn">Whether the range stopped short and will be read further.</param>
     public void Add(in RangeResult result, bool goesOn)
     {
         var before = _rows.Live;

@@ -6,14 +6,14 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>Collects the vote of one read over all its rounds and ranges. Only for requests that ask for it.</summary>
+/// <summary>Collects the replica report of one read across all its rounds and ranges, if the client asked for one.</summary>
 internal sealed class VoteBuilder
 {
     private readonly SortedDictionary<NodeId, VoteEntry> _entries = [];
     private readonly TrackedLock _lock = new();
     private int _parts;
 
-    /// <summary>A read of replicas begins.</summary>
+    /// <summary>Records the start of a round with these replicas.</summary>
     public void Begin(ReplicaSet replicas)
     {
         using (_lock.Enter())
@@ -35,8 +35,8 @@ internal sealed class VoteBuilder
         }
     }
 
-    /// <summary>What it sent is decodable, or this throws.</summary>
-    /// <exception cref="Model.MalformedDataException">It is not.</exception>
+    /// <summary>Records a replica's reply, with its latency and newest timestamp.</summary>
+    /// <exception cref="Model.MalformedDataException">The reply cannot be decoded.</exception>
     public void Answered(NodeId node, TimeSpan after, bool isData, ReadOnlyMemory<byte> body)
     {
         var newest = isData ? ReadReply.Decode(body).Newest() : ReadDigest.Decode(body.Span).Newest;

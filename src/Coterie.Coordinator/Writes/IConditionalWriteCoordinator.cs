@@ -5,30 +5,37 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Coordinator.Writes;
 
-/// <summary>Coordinates writes that depend on what is there: in leader-based keyspaces their leaders put them in order, in others the replicas of the partition agree on each.</summary>
+/// <summary>Coordinates conditional writes: through the Raft leader in leader-based keyspaces, and with Paxos in leaderless ones.</summary>
 public interface IConditionalWriteCoordinator
 {
     ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request);
 }
 
-/// <summary>Decides on rows as they are: null if nothing is to be written; else the encoded mutation, which may be empty. Called again when they have changed.</summary>
+/// <summary>
+/// Evaluates a condition on the current rows. Returns the encoded mutation, which may be empty, or null if the condition fails. It is
+/// called again if the rows change.
+/// </summary>
 public delegate ReadOnlyMemory<byte>? ConditionalDecision(IReadOnlyList<PartitionRows> rows);
 
-/// <param name="Read">The rows that the decision is about: of one partition, in which it also writes.</param>
-/// <param name="ExpectsNothing">It is to be written where nothing is, most likely. The decision must be possible on no rows.</param>
-public readonly record struct ConditionalRequest(KeyspaceSchema Keyspace, TableSchema Table, ReadCommand Read, ConditionalDecision Decide, bool ExpectsNothing, TimeSpan Timeout)
+/// <param name="Read">The read of the rows that the condition checks. The write goes to the same partition.</param>
+/// <param name="ExpectsNothing">Whether the rows probably do not exist (IF NOT EXISTS). Decide must then accept an empty list.</param>
+public readonly record struct ConditionalRequest(
+    KeyspaceSchema Keyspace, TableSchema Table, ReadCommand Read, ConditionalDecision Decide, bool ExpectsNothing, TimeSpan Timeout)
     : IRequest<ConditionalRequest>
 {
-    /// <summary>In a leaderless keyspace: who has to agree, a majority of all replicas or of those in this data centre (SERIAL, LOCAL_SERIAL).</summary>
+    /// <summary>The Paxos quorum in a leaderless keyspace: a majority of all replicas (SERIAL) or of local ones (LOCAL_SERIAL).</summary>
     public ReplicaRequirement Agreement { get; init; }
 
-    /// <summary>The same: who must have the write before the client is told.</summary>
+    /// <summary>In a leaderless keyspace, the replicas that must acknowledge the commit before the client is answered.</summary>
     public ReplicaRequirement Requirement { get; init; }
 
-    /// <summary>In a leaderless keyspace: the decision chooses the mutation's timestamps itself, and they are not shifted.</summary>
+    /// <summary>In a leaderless keyspace, whether the mutation keeps its own timestamps instead of having them shifted.</summary>
     public bool KeepsTimestamps { get; init; }
 
-    /// <summary>Awaited after each decision to write, before anybody is asked to. If it throws, the request ends with that, and an earlier attempt may still be applied.</summary>
+    /// <summary>
+    /// Awaited after each decision to write, before the write is sent. An exception ends the request, although an earlier attempt may still
+    /// be applied.
+    /// </summary>
     public Func<Task>? BeforeWrite { get; init; }
 
     public ConditionalRequest In(TableSchema table)
@@ -45,10 +52,10 @@ public readonly record struct ConditionalRequest(KeyspaceSchema Keyspace, TableS
     }
 }
 
-/// <param name="IsApplied">If successful: whether the condition held, and everything has been written.</param>
-/// <param name="Rows">If it did not hold: the rows as they were.</param>
+/// <param name="IsApplied">On success, whether the condition held and the write was applied.</param>
+/// <param name="Rows">The rows that were found, if the condition failed.</param>
 public readonly record struct ConditionalOutcome(RequestOutcome Outcome, bool IsApplied, IReadOnlyList<PartitionRows> Rows) : IOutcome
 {
-    /// <summary>It has failed because its rows are more than a replica reads at once, and would fail again.</summary>
+    /// <summary>Whether it failed because the condition covers more rows than a replica reads at once. A retry would fail too.</summary>
     public bool IsTooLarge { get; init; }
 }

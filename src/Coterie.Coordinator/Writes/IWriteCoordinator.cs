@@ -6,16 +6,16 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Writes;
 
-/// <summary>Coordinates writes: asks all replicas at once, answers at W. The decisions are those of the write core; this shell sends and waits.</summary>
+/// <summary>Coordinates writes: sends a mutation to all replicas at once, and completes when W of them have acknowledged it.</summary>
 public interface IWriteCoordinator
 {
     /// <summary>Writes one encoded mutation (<see cref="MutationWriter"/>), which must stay unchanged until this completes.</summary>
     ValueTask<WriteOutcome> WriteAsync(WriteRequest request);
 }
 
-/// <param name="Mutation">Copied to every replica; free to be reused when the call has completed.</param>
-/// <param name="Timeout">After which the client is told that it timed out.</param>
-/// <param name="WantVote">Whether to keep who answered when.</param>
+/// <param name="Mutation">The encoded mutation. Its buffer may be reused once the call has completed.</param>
+/// <param name="Timeout">How long to wait before reporting a timeout to the client.</param>
+/// <param name="WantVote">Whether to collect a replica report.</param>
 public readonly record struct WriteRequest(
     KeyspaceSchema Keyspace,
     TableSchema Table,
@@ -26,19 +26,19 @@ public readonly record struct WriteRequest(
     bool WantVote)
     : IRequest<WriteRequest>
 {
-    /// <summary>Whether a node's clock has stamped all of it. Then replicas say whether they have had a greater stamp of that kind.</summary>
+    /// <summary>Whether a node's clock assigned all its timestamps. Replicas then report any greater node-assigned timestamp.</summary>
     public bool IsStampedByClock { get; init; }
 
-    /// <summary>The encoded decree that the mutation is from, if the partition's replicas have agreed on it: they remember that it is decided. Else empty.</summary>
+    /// <summary>For a Paxos commit, the encoded proposal, which replicas record as decided. Empty for other writes.</summary>
     public ReadOnlyMemory<byte> Decree { get; init; }
 
-    /// <summary>Whether it is added to counters (<see cref="Model.Counters.CounterIncrements"/>): a replica makes the mutation that is written.</summary>
+    /// <summary>Whether the mutation holds <see cref="Model.Counters.CounterIncrements"/>, which one replica turns into a write.</summary>
     public bool IsIncrement { get; init; }
 
-    /// <summary>The client's id of an increment, which it may ask for again with it; null: none.</summary>
+    /// <summary>The client's idempotency id for a counter increment, which makes retries safe; null if there is none.</summary>
     public Guid? IncrementId { get; init; }
 
-    /// <summary>Whether this node's own replica must have it, whoever else has it; unless this node has given the range away.</summary>
+    /// <summary>Whether the local replica must acknowledge, whatever the others do. Ignored if this node has given up the range.</summary>
     public bool NeedsOwn { get; init; }
 
     public WriteRequest In(TableSchema table) => this with { Table = table, Mutation = MutationWriter.In(table.StorageId, Mutation.Span) };
@@ -46,12 +46,15 @@ public readonly record struct WriteRequest(
 
 public readonly record struct WriteOutcome(RequestOutcome Outcome, Vote? Vote) : IOutcome
 {
-    /// <summary>Of a write that a node's clock has stamped, and that has succeeded: the greatest such stamp that a replica had before, if it is not less than the write's own. Null: none.</summary>
+    /// <summary>
+    /// After a successful write with a node-assigned timestamp: the greatest such timestamp that a replica already had. Null if all were
+    /// less than the write's own.
+    /// </summary>
     public WriteTimestamp? NewerStamp { get; init; }
 
     /// <summary>
-    /// What is to be told where something has been applied all the same, for another partition or at an earlier attempt: "unavailable" and "overloaded" promise that nothing was, and a
-    /// timeout promises nothing.
+    /// This outcome with Unavailable and Overloaded turned into Timeout. Those two promise that nothing was applied, which may be false
+    /// after an earlier attempt or a write to another partition.
     /// </summary>
     public WriteOutcome WithoutPromise => Outcome.Result is RequestResult.Unavailable or RequestResult.Overloaded
         ? this with { Outcome = Outcome with { Result = RequestResult.Timeout, Answered = 0 } }

@@ -2,10 +2,10 @@ using Coterie.Model;
 
 namespace Coterie.Coordinator.Writes;
 
-/// <summary>Several writes at once, each to its own partition.</summary>
+/// <summary>Runs several writes concurrently, each to its own partition.</summary>
 public static class JointWrites
 {
-    /// <summary>Completes when each has been done or has failed.</summary>
+    /// <summary>Sends the writes, and completes when each has succeeded or failed.</summary>
     public static async Task<WriteOutcome[]> WriteAllAsync(this IWriteCoordinator writes, IReadOnlyList<WriteRequest> requests)
     {
         var under = new Task<WriteOutcome>[requests.Count];
@@ -20,7 +20,7 @@ public static class JointWrites
             under[i] = WriteOneAsync(writes, requests[i]);
         }
 
-        // One after the other and not by WhenAll: none is left alone, and what comes after goes on where the caller is.
+        // Await each task instead of using WhenAll, so that all are observed and the continuation stays on the caller's scheduler.
         var outcomes = new WriteOutcome[under.Length];
         for (var i = 0; i < under.Length; i++)
         {
@@ -30,6 +30,6 @@ public static class JointWrites
         return outcomes;
     }
 
-    /// <summary>Not <c>AsTask</c>: a pooled source that continues asynchronously would complete that task on the thread pool.</summary>
+    /// <summary>Avoids <c>AsTask</c>, which would complete on the thread pool if the pooled source continues asynchronously.</summary>
     private static async Task<WriteOutcome> WriteOneAsync(IWriteCoordinator writes, WriteRequest request) => await writes.WriteAsync(request);
 }

@@ -5,15 +5,18 @@ using Coterie.Model.Threading;
 namespace Coterie.Coordinator.Writes;
 
 /// <summary>
-/// How long writes wait for this node's own replica when enough others have answered. It comes first when this node reads at ONE, so a client that writes and reads through one node
-/// meets its own writes. But no write is held up for long: who is late once is not waited for again until it has answered.
+/// Makes a write wait briefly for this node's own replica after enough others have acknowledged. Reads at ONE prefer that replica, so a
+/// client that uses one node reads its own writes. Once the replica is late, writes stop waiting for it until it replies again.
 /// </summary>
-/// <remarks>All waits are equally long, so who began first ends first. What has ended by itself meanwhile stays in the line until its time comes, and is passed over.</remarks>
+/// <remarks>
+/// All waits are equally long, so a FIFO queue orders the deadlines. A write that completes early stays queued until its deadline, and is
+/// then skipped.
+/// </remarks>
 internal sealed class OwnReplica : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Coarse: a wait may take that much longer.</summary>
+    /// <summary>The timer's granularity: a wait may last this much longer.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(25);
 
     private readonly NodeId _self;
@@ -31,10 +34,10 @@ internal sealed class OwnReplica : IDisposable
         _timer = time.CreateTimer(static state => ((OwnReplica)state!).Tick(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Its slot, if this node keeps the row and should be waited for; else -1.</summary>
+    /// <summary>The local replica's slot, or -1 if there is none or writes should not wait for it.</summary>
     public int SlotIn(ReplicaSet replicas) => _isLate || IndexIn(replicas) is var slot && slot >= replicas.Answering ? -1 : slot;
 
-    /// <summary>Its slot, late or not; -1: this node does not keep the row.</summary>
+    /// <summary>The local replica's slot even if it is late; -1 if this node is not a replica.</summary>
     public int IndexIn(ReplicaSet replicas) => replicas.IndexOf(_self);
 
     public void Answered(NodeId node)
@@ -45,11 +48,11 @@ internal sealed class OwnReplica : IDisposable
         }
     }
 
-    /// <summary>From now on the write waits for nothing else.</summary>
-    /// <returns>Since when: the write is told so when it has waited long enough.</returns>
+    /// <summary>Starts the timeout for a write that is waiting only for the local replica.</summary>
+    /// <returns>The start time, which is passed back to the write on expiry to identify this wait.</returns>
     public long Await(WriteOperation write)
     {
-        // Nothing is no time that a write waits since.
+        // Never zero, which means that a write is not waiting.
         var since = _time.GetTimestamp() | 1;
         using (_lock.Enter())
         {

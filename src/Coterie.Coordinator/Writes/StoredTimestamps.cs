@@ -9,16 +9,17 @@ using Coterie.Model.Time;
 namespace Coterie.Coordinator.Writes;
 
 /// <summary>
-/// Finds the timestamp that a write must exceed. Replicas report only an upper bound, which many rows share. A bound that is far ahead of the clock must not spread to rows that
-/// never had it, so it is checked by reading the rows that the write overwrites. See docs/decisions/0014-stamps-of-nodes.md.
+/// Finds the timestamp that a write must exceed. Replicas report only an upper bound, which many rows share. A bound far ahead of the clock
+/// must not spread to other rows, so it is checked by reading the rows that the write overwrites. See
+/// docs/decisions/0014-stamps-of-nodes.md.
 /// </summary>
 public sealed class StoredTimestamps(IReadCoordinator reads, TimeProvider time)
 {
-    /// <summary>Where nodes assign the timestamps, one that is up to this far ahead does no harm: the next write moves above it.</summary>
+    /// <summary>With node-assigned timestamps, a lead up to this size is harmless: the next write moves above it.</summary>
     private static readonly long HarmlessLead = (long)TimeSpan.FromMinutes(1).TotalMicroseconds;
 
-    /// <summary>Whether a timestamp must stay in the rows that have it.</summary>
-    /// <param name="areByServer">Whether nodes assign the timestamps of later writes. Otherwise any lead would hide a client's write.</param>
+    /// <summary>Whether a timestamp is so far ahead of the clock that it must not spread to other rows.</summary>
+    /// <param name="areByServer">Whether nodes assign later writes' timestamps. If not, any lead would hide a client's write.</param>
     public bool IsFarAhead(WriteTimestamp timestamp, bool areByServer = true) => timestamp.Microseconds > time.Microseconds() + (areByServer ? HarmlessLead : 0);
 
     /// <summary>The newest timestamp in the rows that a write overwrites, up to the bound. Null if they cannot be read.</summary>

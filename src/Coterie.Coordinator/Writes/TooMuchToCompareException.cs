@@ -1,4 +1,4 @@
 namespace Coterie.Coordinator.Writes;
 
-/// <summary>A condition is on more rows than one answer of a replica holds. Becomes <see cref="ConditionalOutcome.IsTooLarge"/>.</summary>
+/// <summary>A condition covers more rows than fit in one reply. Reported as <see cref="ConditionalOutcome.IsTooLarge"/>.</summary>
 internal sealed class TooMuchToCompareException() : Exception("conditions on more rows than one answer holds");

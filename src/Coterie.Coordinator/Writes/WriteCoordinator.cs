@@ -11,8 +11,8 @@ using Coterie.Model.Pooling;
 namespace Coterie.Coordinator.Writes;
 
 /// <summary>
-/// Sends a mutation to all replicas that are alive and answers at W (hot path: no allocation once its pool is warm). Holds no more writes
-/// than its options say; the next is refused before anything is sent.
+/// Coordinates leaderless writes: sends the mutation to all live replicas and completes after W acknowledgements. Writes over the
+/// configured limits are refused before anything is sent. Hot path: it allocates nothing once its pool is warm.
 /// </summary>
 public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
 {
@@ -48,12 +48,12 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
 
     internal OwnReplica Own { get; }
 
-    /// <summary>Writes whose client waits for an answer.</summary>
+    /// <summary>The number of writes whose client is waiting.</summary>
     public int Unanswered => Volatile.Read(ref _unanswered);
 
     /// <summary>
-    /// Writes that still expect replies, whether their client has been answered or not. There are many while a replica is stalled and not yet known to be.
-    /// They have a limit of their own, so that a stalled replica does not fail writes that the others answer.
+    /// The number of writes that still expect replies, even if their client has been answered. They pile up while a replica is stalled but
+    /// not yet marked down. They have a separate limit, so that this does not fail writes that the other replicas acknowledge.
     /// </summary>
     public int Held => Volatile.Read(ref _held);
 
@@ -62,7 +62,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
     {
         var outcome = await StartAsync(request);
 
-        // The first attempt may have been applied all the same.
+        // The first attempt may have been applied, so the retry must not report that nothing was.
         return outcome.Outcome.Result == RequestResult.Moved ? (await _cluster.RetryMovedAsync(request, outcome, StartAsync)).WithoutPromise : outcome;
     }
 
@@ -81,7 +81,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
         return _pool.Rent().Start(replicas, placed, request);
     }
 
-    /// <summary>The client is answered. Replies may still come.</summary>
+    /// <summary>Records that the client has been answered. Replies from replicas may still arrive.</summary>
     internal void Answered(RequestResult result)
     {
         Interlocked.Decrement(ref _unanswered);
@@ -98,10 +98,10 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
 
     internal void Missed() => _counters.MutationsMissed.Increment();
 
-    /// <summary>A replica has missed a mutation, and no hint can be made of it: its bytes were not kept.</summary>
+    /// <summary>Counts a hint that could not be stored because no copy of the mutation was kept.</summary>
     internal void CountDroppedHint() => Hints.Counters.HintDropped(Hints.Options.Window <= TimeSpan.Zero ? HintDrop.Off : HintDrop.Overloaded);
 
-    /// <summary>Reserves memory for a copy of a mutation, from which hints can still be made. False: there is no room, or hints are switched off.</summary>
+    /// <summary>Reserves memory to copy a mutation for later hints. Returns false if there is no room or hints are off.</summary>
     internal bool TryReserveBytes(int bytes)
     {
         if (Hints.Options.Window <= TimeSpan.Zero)

@@ -6,16 +6,16 @@ using Coterie.Model.Consistency;
 namespace Coterie.Coordinator.Writes;
 
 /// <summary>
-/// Decides a write: whether to begin it, and after which reply the client is answered with what. Pure; reused from write to write. The
-/// mutation goes to every replica that is alive, also to those whose answer does not count for the level.
+/// The state machine of a quorum write: decides whether it can start, which reply completes it, and with what outcome. The mutation goes to
+/// every live replica, even those that do not count toward the consistency level. Pure and reusable.
 /// </summary>
 /// <remarks>
-/// Decided once: by the acknowledgement that meets the requirement; by the failure after which failures alone forbid it; or, when nobody is
-/// left who could still answer, as a timeout, because whether it was applied where no answer came from is unknown.
-/// The acknowledgement that meets the requirement decides only when the coordinator's own replica has answered, too, or is late (<see cref="OwnReplica"/>). Where that one is needed, it is
-/// waited for as long as it takes, and nothing makes up for its failure.
-/// At ANY a durable hint is as good as an acknowledgement, and every replica that fails may leave one: so it is only decided against when nothing is
-/// on its way any more, neither a reply nor a hint, and the sending has ended.
+/// A write is decided once. It succeeds when enough replicas have acknowledged, and fails when failures alone make that impossible. It
+/// times out when too few can still reply, since a silent replica may have applied it.
+/// Success also waits until the local replica has replied or is late (<see cref="OwnReplica"/>). If that replica is required, the wait is
+/// not cut short, and its failure fails the write.
+/// At ANY, a durable hint counts as an acknowledgement, and each failed replica may produce one. So the write fails only after the sending
+/// has ended and no reply or hint is outstanding.
 /// </remarks>
 internal sealed class WriteCore
 {
@@ -28,22 +28,22 @@ internal sealed class WriteCore
     private bool _needsOwn;
     private bool _hasMoved;
 
-    /// <summary>What the client is told. Valid once decided.</summary>
+    /// <summary>The outcome for the client, valid once the write is decided.</summary>
     public RequestOutcome Outcome { get; private set; }
 
     public bool IsDecided { get; private set; }
 
-    /// <summary>Whether a durable hint is enough, and is still of use.</summary>
+    /// <summary>Whether a durable hint would still make this write succeed (at ANY).</summary>
     public bool WantsHints => HintSuffices && !IsDecided;
 
-    /// <summary>Enough have answered, and what is left to wait for is the coordinator's own replica.</summary>
+    /// <summary>Whether enough replicas have acknowledged, and the write is waiting only for the local one.</summary>
     public bool WaitsForOwn => !IsDecided && _ownIsOut && !_needsOwn && _tally.IsMet;
 
     private bool HintSuffices { get; set; }
 
-    /// <param name="own">The slot of the coordinator's own replica; -1: it has none, or does not wait for it.</param>
-    /// <param name="needsOwn">Whether that one must acknowledge.</param>
-    /// <returns>False: unavailable, and nothing must be sent.</returns>
+    /// <param name="own">The local replica's slot; -1 if there is none or the write does not wait for it.</param>
+    /// <param name="needsOwn">Whether the local replica must acknowledge.</param>
+    /// <returns>False if too few replicas are alive, in which case nothing may be sent.</returns>
     public bool Begin(ReplicaSet replicas, ReplicaRequirement requirement, ReadOnlySpan<bool> alive, int own = -1, bool needsOwn = false)
     {
         _own = own;
@@ -65,7 +65,7 @@ internal sealed class WriteCore
         return !IsDecided;
     }
 
-    /// <summary>True if this reply decides: the client is answered with <see cref="Outcome"/> now.</summary>
+    /// <summary>Handles a replica's reply. Returns true if it decides the write, so that <see cref="Outcome"/> can be sent.</summary>
     public bool OnReply(int slot, ReplyStatus status)
     {
         switch (status)
@@ -89,28 +89,28 @@ internal sealed class WriteCore
             : Decide();
     }
 
-    /// <summary>It is not waited for any longer. As for <see cref="OnReply"/>.</summary>
+    /// <summary>Stops waiting for the local replica. Returns true if that decides the write.</summary>
     public bool OwnIsLate()
     {
         _ownIsOut = false;
         return Decide();
     }
 
-    /// <summary>All has been sent that is sent at the start. As for <see cref="OnReply"/>.</summary>
+    /// <summary>Records that all initial messages have been sent. Returns true if that decides the write.</summary>
     public bool EndSending()
     {
         _onTheWay--;
         return HintSuffices && Decide();
     }
 
-    /// <summary>A hint is on its way whose end will be told.</summary>
+    /// <summary>Records a hint being stored, whose result will arrive in <see cref="OnHint"/>.</summary>
     public void HintSent()
     {
         _hintsSent++;
         _onTheWay++;
     }
 
-    /// <summary>As for <see cref="OnReply"/>.</summary>
+    /// <summary>Handles the result of storing a hint. Returns true if it decides the write.</summary>
     public bool OnHint(bool durable)
     {
         _onTheWay--;
@@ -145,7 +145,7 @@ internal sealed class WriteCore
         IsDecided = true;
         if (result != RequestResult.Unavailable)
         {
-            // Whatever else happened: who is asked for it now is not who was.
+            // If the range moved, report that instead of the failure.
             Outcome = _tally.Outcome(_hasMoved && result != RequestResult.Success ? RequestResult.Moved : result, dataPresent: false);
         }
 

@@ -12,18 +12,16 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Writes;
 
-/// <summary>
-/// One write under way: receives the replies, and is what the caller awaits. Pooled, so that a write costs no task.
-/// </summary>
+/// <summary>One running write, which receives the replicas' replies. Awaitable and pooled, so a write allocates no task.</summary>
 /// <remarks>
-/// It outlives its answer, because late replies still come to it. It goes back to the pool when the last holder lets go: one hold for every
-/// message sent, one for each hint that is waited for, one for the caller, one for the sending itself, during which replies may already come.
-/// The mutation is the caller's until the caller is answered; it is copied then, if some replica may still fail and need a hint. Invariant: under the
-/// lock, as long as a reply is outstanding, the mutation can be read, unless there was no room for the copy.
+/// Late replies arrive after completion, so the operation is reference-counted: one for each message sent, one for each awaited hint, one
+/// for the caller, and one while sending. The caller's mutation buffer is valid only until completion; it is copied then if a replica may
+/// still need a hint. Invariant: while a reply is outstanding, the mutation is readable under the lock, unless there was no room for the
+/// copy.
 /// </remarks>
 internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<WriteOutcome>
 {
-    // What an operation in the pool may keep for its next copy: there are many of them.
+    // The largest copy buffer that a pooled operation retains. It is small because the pool is large.
     private const int KeptBytesMax = 1024;
 
     private readonly WriteCoordinator _owner;
@@ -46,7 +44,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         _completion.RunContinuationsAsynchronously = runContinuationsAsynchronously;
     }
 
-    /// <param name="placed">The epoch by which the replicas were chosen.</param>
+    /// <param name="placed">The epoch of the metadata from which the replicas were chosen.</param>
     public ValueTask<WriteOutcome> Start(ReplicaSet replicas, Epoch placed, in WriteRequest request)
     {
         _replicas = replicas;
@@ -126,7 +124,10 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         ReleaseReference();
     }
 
-    /// <summary>Enough others have answered long ago. For a write that began to wait then; false if it has ended since, and this may be another one by now.</summary>
+    /// <summary>
+    /// Ends the wait for the local replica that began at the given time. Returns false if that write has already completed; the operation
+    /// may have been reused since.
+    /// </summary>
     public bool OwnReplicaIsLate(long since)
     {
         WriteOutcome outcome;
@@ -144,7 +145,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         return true;
     }
 
-    /// <summary>At ANY: the end of a hint that was asked for.</summary>
+    /// <summary>Handles the result of storing a hint for a write at ANY.</summary>
     public void OnHint(bool durable)
     {
         bool decided;
@@ -201,7 +202,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         _owner.Hints.StoreQueued();
     }
 
-    /// <summary>A dropped table needs no hint; anything else that is not an acknowledgement does. Under the lock.</summary>
+    /// <summary>Queues a hint after any failed reply, unless the table was dropped. Called under the lock.</summary>
     private void LeaveHint(int slot, ReplyStatus status)
     {
         if (status == ReplyStatus.Stale)
@@ -221,7 +222,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
 
     private void LeaveHint(int slot, ReadOnlySpan<byte> mutation)
     {
-        // The hint may be stored at once, by another thread. Its callback waits for the lock.
+        // Another thread may store the hint at once, but its callback waits for the lock.
         var sink = _core.WantsHints ? this : null;
         if (_owner.Hints.Queue(_replicas.Nodes[slot], mutation, sink) && sink is not null)
         {
@@ -230,7 +231,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         }
     }
 
-    /// <summary>Under the lock, before the caller is answered: from then on its bytes are not there any more.</summary>
+    /// <summary>Builds the outcome, and copies the mutation if needed before the caller reuses its buffer. Called under the lock.</summary>
     private WriteOutcome Decided()
     {
         _awaitsOwnSince = 0;

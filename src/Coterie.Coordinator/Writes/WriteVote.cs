@@ -4,8 +4,8 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Writes;
 
-/// <summary>Keeps who answered a write when, for a request that asks for it. Guarded by the operation's lock.</summary>
-/// <param name="written">The newest timestamp of what is written: whoever acknowledges it has it.</param>
+/// <summary>Collects a write's replica report, if the client asked for one. Guarded by the operation's lock.</summary>
+/// <param name="written">The mutation's newest timestamp, reported for each replica that acknowledges it.</param>
 internal sealed class WriteVote(ReplicaSet replicas, ReadOnlySpan<bool> asked, WriteTimestamp written, TimeProvider time)
 {
     private readonly bool[] _asked = asked.ToArray();
@@ -26,7 +26,7 @@ internal sealed class WriteVote(ReplicaSet replicas, ReadOnlySpan<bool> asked, W
         }
     }
 
-    /// <summary>As things stand when the client is answered.</summary>
+    /// <summary>Builds the report from the replies received by the time the client is answered.</summary>
     public Vote Cast(int required)
     {
         var entries = new VoteEntry[replicas.Count];

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Coterie.Coordinator.Reads.Ranking;
 
 /// <summary>
-/// How long reads of a table have taken lately, in buckets an eighth of an octave wide, from a microsecond to an hour: fixed memory, one
-/// increment for each read. When it has counted enough, all counts are halved, so that the past fades.
+/// A fixed-size histogram of a table's recent read latencies, from a microsecond to an hour, with eight buckets per doubling. A read costs
+/// one increment. All counts are halved periodically, so old samples fade.
 /// </summary>
 internal sealed class LatencyHistogram
 {
@@ -33,7 +33,7 @@ internal sealed class LatencyHistogram
         }
     }
 
-    /// <summary>The time below which so many percent of the reads were; null while too few have been seen to tell.</summary>
+    /// <summary>The latency at the given percentile; null while there are too few samples.</summary>
     public TimeSpan? Percentile(double percent)
     {
         if (Volatile.Read(ref _total) < RefreshEvery)

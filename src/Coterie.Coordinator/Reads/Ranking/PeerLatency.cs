@@ -1,13 +1,13 @@
 namespace Coterie.Coordinator.Reads.Ranking;
 
 /// <summary>
-/// How fast one replica has answered lately: a moving average that fades, so that one who was slow is tried again. Races between threads
-/// lose a sample and nothing else.
+/// One replica's recent latency, as a moving average that decays so that a slow replica is eventually tried again. A race between threads
+/// only loses a sample.
 /// </summary>
 internal sealed class PeerLatency
 {
     private const double Weight = 0.2;
-    /// <summary>A refusal may come at once, and must not make its sender look fast.</summary>
+    /// <summary>The minimum latency recorded for a failure, so that a quick refusal does not make a replica look fast.</summary>
     private static readonly TimeSpan FailureCost = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan HalfLife = TimeSpan.FromSeconds(2);
@@ -28,7 +28,7 @@ internal sealed class PeerLatency
         Volatile.Write(ref _updated, timestamp);
     }
 
-    /// <summary>Lower is better. Requests that it has not answered yet count, so that one who has stalled is noticed before he times out.</summary>
+    /// <summary>The replica's score; lower is better. Outstanding requests raise it, so a stall shows before any timeout.</summary>
     public double Score(TimeProvider time, long timestamp)
     {
         var age = time.GetElapsedTime(Volatile.Read(ref _updated), timestamp);

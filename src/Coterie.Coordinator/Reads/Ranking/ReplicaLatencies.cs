@@ -5,12 +5,12 @@ using Coterie.Model.Ids;
 namespace Coterie.Coordinator.Reads.Ranking;
 
 /// <summary>
-/// Which replica to ask first: this node itself as long as it is not much slower than the rest, since it costs no network; then by how fast
-/// they answered. Ties keep the order of placement.
+/// Ranks replicas for reads by recent latency. The local replica comes first unless it is much slower, since it needs no network. Ties keep
+/// the placement order.
 /// </summary>
 internal sealed class ReplicaLatencies(NodeId local, TimeProvider time)
 {
-    /// <summary>How many times slower than another this node's own replica may be and still come first.</summary>
+    /// <summary>How many times slower than another replica the local one may be and still rank first.</summary>
     private const double LocalAdvantage = 8;
 
     private readonly ConcurrentDictionary<NodeId, PeerLatency> _peers = new();
@@ -18,7 +18,7 @@ internal sealed class ReplicaLatencies(NodeId local, TimeProvider time)
     public PeerLatency Of(NodeId node) =>
         _peers.TryGetValue(node, out var peer) ? peer : _peers.GetOrAdd(node, static _ => new PeerLatency());
 
-    /// <summary>Writes the slots of those alive into <paramref name="ranked"/>, best first, and returns how many they are.</summary>
+    /// <summary>Writes the live replicas' slots into <paramref name="ranked"/>, best first, and returns their number.</summary>
     public int Rank(ReplicaSet replicas, ReadOnlySpan<bool> alive, Span<int> ranked)
     {
         Span<double> scores = stackalloc double[alive.Length];
@@ -52,7 +52,7 @@ internal sealed class ReplicaLatencies(NodeId local, TimeProvider time)
     {
         var score = Of(node).Score(time, now);
 
-        // Below any other as long as nothing is known of it: its first read goes to itself.
+        // Subtracting 1 makes the local replica rank first when there are no samples yet.
         return node == local ? (score / LocalAdvantage) - 1 : score;
     }
 }

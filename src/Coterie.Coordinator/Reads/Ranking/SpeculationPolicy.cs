@@ -4,10 +4,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Coordinator.Reads.Ranking;
 
-/// <summary>When a read of a table counts as slow, by the table's option and by how long its reads have taken.</summary>
+/// <summary>Decides when a read gets a speculative retry, from the table's option and its recent latencies.</summary>
 internal sealed class SpeculationPolicy
 {
-    /// <summary>While too little is known of a table.</summary>
+    /// <summary>The threshold used until a table has enough latency samples.</summary>
     private static readonly TimeSpan AtFirst = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<uint, LatencyHistogram> _tables = new();
@@ -15,7 +15,7 @@ internal sealed class SpeculationPolicy
     public LatencyHistogram Of(StorageId table) =>
         _tables.TryGetValue(table.Value, out var found) ? found : _tables.GetOrAdd(table.Value, static _ => new LatencyHistogram());
 
-    /// <summary>After how long to ask one more replica; null: never.</summary>
+    /// <summary>How long to wait before querying one more replica; null if speculative retry is off.</summary>
     public TimeSpan? SlowAfter(TableSchema table, TimeSpan timeout)
     {
         var option = table.Options.SpeculativeRetry;
@@ -26,11 +26,11 @@ internal sealed class SpeculationPolicy
             _ => (TimeSpan?)null,
         };
 
-        // Later than this the other replica could hardly answer in time.
+        // After half the timeout, another replica could hardly reply in time.
         return slow > timeout / 2 ? timeout / 2 : slow;
     }
 
-    /// <summary>Forgets tables that are gone, so that what is kept stays bounded by the schema.</summary>
+    /// <summary>Removes the histograms of dropped tables, so that memory stays bounded by the schema.</summary>
     public void Forget(Predicate<uint> isGone)
     {
         foreach (var table in _tables.Keys)

@@ -9,14 +9,14 @@ using Coterie.Model.Time;
 namespace Coterie.Coordinator.Reads.Reconciliation;
 
 /// <summary>
-/// Merges one partition as several replicas have it. The merged rows are shadowed by the union of their deletions; what a replica lacks is what
-/// is in the merged state and not in its own after the merged deletions have been applied to it too, since those are sent to it as well.
+/// Merges several replicas' versions of one partition, applying all their deletions, and finds what each replica is missing. The merged
+/// deletions are applied to a replica's rows before the comparison, because the repair sends those deletions too.
 /// </summary>
-/// <param name="parts">By response; null where a replica has nothing of it.</param>
-/// <param name="reversed">The order of the rows.</param>
+/// <param name="parts">Each response's version of the partition; null if that replica has none.</param>
+/// <param name="reversed">Whether the rows are in reverse order.</param>
 /// <param name="horizon">
-/// The latest under which any part was read. It is true of every replica, and what it allows to be swept nobody lacks: replicas that sweep at
-/// different times would be sent the same tombstones for ever.
+/// The latest horizon of any response, which is valid for every replica. Tombstones that it allows to be swept never count as missing;
+/// otherwise replicas that sweep at different times would be sent them forever.
 /// </param>
 internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, FormationTime horizon)
 {
@@ -26,11 +26,11 @@ internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, Form
     private readonly PooledBuffer _scratch = new();
     private readonly PooledBuffer _merging = new();
 
-    /// <summary>What the replica of this response lacks; null: nothing.</summary>
+    /// <summary>The entries that this response's replica is missing; null if there are none.</summary>
     public List<RowEntry>? Lacks(int response) => _lacks[response];
 
-    /// <param name="first">Any of the parts, for the partition's key.</param>
-    /// <param name="rowsEnd">The last row to be looked at; empty: all.</param>
+    /// <param name="first">Any version of the partition, which supplies its key.</param>
+    /// <param name="rowsEnd">The key of the last row to merge; empty for all rows.</param>
     public PartitionRows Merge(PartitionRows first, ReadOnlyMemory<byte> rowsEnd)
     {
         var deletion = Deletion.None;
@@ -100,7 +100,7 @@ internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, Form
         return merged;
     }
 
-    /// <summary>Ranges are only read where the header says that there are some, so a range is sent together with a header that says so.</summary>
+    /// <summary>Finds the deletions that a replica is missing. Range tombstones need a header flag, or reads would skip them.</summary>
     private void CompareDeletions(int response, Deletion deletion, List<RangeDeletion> ranges)
     {
         var own = parts[response];
@@ -182,7 +182,7 @@ internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, Form
         return merged;
     }
 
-    /// <summary>Takes the next row in order from every part that has it, into <see cref="_rows"/>.</summary>
+    /// <summary>Moves the next row in order into <see cref="_rows"/>, from every response that has it.</summary>
     private bool TryTakeRow(out ReadOnlyMemory<byte> entryKey)
     {
         entryKey = default;
@@ -207,7 +207,7 @@ internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, Form
     private RowEntry? Head(int response) =>
         parts[response] is { } part && _next[response] < part.Rows.Count ? part.Rows[_next[response]] : null;
 
-    /// <summary>The join of <see cref="_rows"/> without what the deletion shadows; empty if nothing is left.</summary>
+    /// <summary>Merges <see cref="_rows"/> and removes the data that the deletion shadows. Empty if nothing remains.</summary>
     private ReadOnlyMemory<byte> MergeRow(Deletion outer)
     {
         ReadOnlyMemory<byte> merged = default;
@@ -256,7 +256,7 @@ internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, Form
         }
     }
 
-    /// <summary>What the horizon leaves of the row; empty if that is nothing.</summary>
+    /// <summary>The row without the tombstones that the horizon allows to be purged; empty if nothing remains.</summary>
     private ReadOnlyMemory<byte> WithoutPurgeable(ReadOnlyMemory<byte> row)
     {
         if (row.IsEmpty || horizon == default || RowPurge.OldestPurgeable(row.Span) >= horizon.Milliseconds)

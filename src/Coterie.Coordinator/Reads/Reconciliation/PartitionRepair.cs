@@ -3,5 +3,5 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Coordinator.Reads.Reconciliation;
 
-/// <summary>What one replica lacks of one partition: entries as a mutation has them. The rows are those of the merged state.</summary>
+/// <summary>The entries of one partition that a replica is missing, in mutation format, with their merged rows.</summary>
 internal sealed record PartitionRepair(Token Token, ReadOnlyMemory<byte> PartitionKey, List<RowEntry> Entries);

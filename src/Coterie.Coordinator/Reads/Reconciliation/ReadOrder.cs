@@ -3,7 +3,7 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Coordinator.Reads.Reconciliation;
 
-/// <summary>The order in which a read meets partitions and rows: by token, then by key bytes; rows by entry key, or the reverse of it.</summary>
+/// <summary>The order of read results: partitions by token and then key bytes, and rows by entry key, possibly reversed.</summary>
 internal static class ReadOrder
 {
     public static int OfPartitions(Token token, ReadOnlySpan<byte> key, Token otherToken, ReadOnlySpan<byte> otherKey)
@@ -15,7 +15,7 @@ internal static class ReadOrder
     public static int OfRows(ReadOnlySpan<byte> key, ReadOnlySpan<byte> other, bool reversed) =>
         reversed ? other.SequenceCompareTo(key) : key.SequenceCompareTo(other);
 
-    /// <summary>Of two places where replicas stopped. Null: nowhere, which is after everything.</summary>
+    /// <summary>Compares two points at which replicas stopped. Null means that the replica did not stop, and sorts last.</summary>
     public static int OfStops(ResumePoint? left, ResumePoint? right, bool reversed)
     {
         if (left is not { } first || right is not { } second)

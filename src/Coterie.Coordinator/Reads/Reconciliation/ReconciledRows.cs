@@ -4,17 +4,17 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Reads.Reconciliation;
 
-/// <summary>What several replicas know together.</summary>
-/// <param name="Partitions">Merged and shadowed, in the order of the read, up to where every replica has told all it knows.</param>
-/// <param name="StoppedAfter">That place; null if all that was asked for is here.</param>
-/// <param name="Lacks">For each response, by index: what that replica lacks of it.</param>
-/// <param name="Horizon">The least under which any of it was read: what a repair with it carries.</param>
+/// <summary>The merged responses of several replicas.</summary>
+/// <param name="Partitions">The merged rows without deleted data, in read order, as far as every response is complete.</param>
+/// <param name="StoppedAfter">The point up to which all responses are complete; null if the whole read is.</param>
+/// <param name="Lacks">For each response, by index, the entries that its replica is missing.</param>
+/// <param name="Horizon">The lowest horizon of any response. Read repairs carry it.</param>
 internal sealed record ReconciledRows(
     IReadOnlyList<PartitionRows> Partitions, ResumePoint? StoppedAfter, IReadOnlyList<List<PartitionRepair>> Lacks, FormationTime Horizon)
 {
     public bool AnyoneLacks => AnyTokenLacked is not null;
 
-    /// <summary>The token of something that somebody lacks; null: nobody lacks anything.</summary>
+    /// <summary>The token of any partition that needs repair; null if none does.</summary>
     public Token? AnyTokenLacked
     {
         get

@@ -3,17 +3,15 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Reads.Reconciliation;
 
-/// <summary>
-/// Merges what replicas returned for the same read, and finds what each lacks. Pure.
-/// </summary>
+/// <summary>Merges the replicas' responses to one read, and finds what each replica is missing. Pure.</summary>
 /// <remarks>
-/// Short-read protection begins here: a replica that stopped has said nothing of what lies behind, so rows behind the earliest stop are not
-/// verified and are left out; whoever wants more reads on from there. A partition limit stops a replica within one partition only: if enough live
-/// rows are left before it after merging it does no harm, otherwise it becomes the stop.
+/// For short-read protection, rows after the earliest point at which a replica stopped are unverified and left out; the caller continues
+/// from there. A per-partition limit stops a replica within that partition only. It becomes the stopping point only if too few live rows
+/// precede it after the merge.
 /// </remarks>
-/// <param name="command">What was read.</param>
-/// <param name="responses">What was answered.</param>
-/// <param name="horizons">Of each response: what it was read under.</param>
+/// <param name="command">The read that was sent.</param>
+/// <param name="responses">The replicas' responses.</param>
+/// <param name="horizons">The horizon under which each response was read.</param>
 internal sealed class Reconciler(ReadCommand command, IReadOnlyList<ReadResponse> responses, IReadOnlyList<FormationTime> horizons)
 {
     private readonly int[] _next = new int[responses.Count];
@@ -127,7 +125,7 @@ internal sealed class Reconciler(ReadCommand command, IReadOnlyList<ReadResponse
         }
     }
 
-    /// <summary>The last row of the partition of which every replica has told; empty: all of them.</summary>
+    /// <summary>The key of the partition's last row that all responses cover; empty if they cover all rows.</summary>
     private ReadOnlyMemory<byte> RowsEnd(PartitionRows first, out bool byPartitionLimit)
     {
         ReadOnlyMemory<byte> end = default;

@@ -5,7 +5,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Reads.Repair;
 
-/// <summary>Runs the repairs of read_repair = ASYNC, which follow the answer: so many at a time, the rest is left to the next read. Stopping waits for them.</summary>
+/// <summary>Runs a limited number of ASYNC read repairs at a time; more are left to a later read. Disposal waits for them.</summary>
 internal sealed class BackgroundRepairs(int max, Counter dropped, Func<ReadCommand, ReplicaSet, ReadContext, Task> repair) : IAsyncDisposable
 {
     private readonly TrackedLock _lock = new();

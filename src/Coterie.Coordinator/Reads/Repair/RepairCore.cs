@@ -6,13 +6,13 @@ using Coterie.Model.Consistency;
 namespace Coterie.Coordinator.Reads.Repair;
 
 /// <summary>
-/// Decides a blocking repair: the answer may go out when as many replicas as the read requires hold what is answered, since then any later read
-/// of as many meets it: once seen, never unseen. A replica holds it if it lacked nothing, or has acknowledged all that it lacked. When one fails,
-/// another that took no part in the read, and whose answer counts for the same, is sent everything that anyone lacked. Pure.
+/// The state machine of a blocking read repair. The client is answered once as many replicas as the read requires have the result, so that
+/// later reads at that level cannot go back in time. A replica has it if it was missing nothing, or has acknowledged all its repairs. If
+/// one fails, a reserve that took no part in the read and counts toward the same requirement is sent all repairs. Pure.
 /// </summary>
 /// <remarks>
-/// Invariant: while it is undecided a mutation is on its way to someone; so it ends, since every mutation sent is answered, and at the latest
-/// with a time-out. One sent to a reserve of another data centre would decide nothing, and nothing would be left to wait for.
+/// Invariant: while the repair is undecided, a mutation is in flight. Each gets a reply or times out, so the repair ends. A reserve in
+/// another data centre would break this: its reply would decide nothing, and nothing would be left to wait for.
 /// </remarks>
 internal sealed class RepairCore
 {
@@ -21,9 +21,9 @@ internal sealed class RepairCore
     private readonly int[] _waiting;
     private bool _hasMoved;
 
-    /// <param name="alive">By slot.</param>
-    /// <param name="takesPart">By slot: it has answered the read with rows.</param>
-    /// <param name="mutations">By slot: how many mutations it is sent.</param>
+    /// <param name="alive">Whether each replica is alive, by slot.</param>
+    /// <param name="takesPart">Whether each replica returned rows for the read, by slot.</param>
+    /// <param name="mutations">The number of repair mutations sent to each replica, by slot.</param>
     public RepairCore(
         ReplicaSet replicas,
         ReplicaRequirement requirement,
@@ -50,17 +50,17 @@ internal sealed class RepairCore
 
     public bool IsDecided { get; private set; }
 
-    /// <summary>Valid when decided. A repair that could not be completed is a timeout of the read, with data present.</summary>
+    /// <summary>The outcome, valid once decided. A repair that cannot complete makes the read time out, with data present.</summary>
     public RequestOutcome Outcome { get; private set; }
 
-    /// <summary>Returns the slot of a replica that is to be sent all that anyone lacked; -1: none.</summary>
-    /// <param name="reserveMutations">How many mutations a replica is sent that stands in for another.</param>
+    /// <summary>Handles a reply to a repair. Returns the slot of a reserve replica that must be sent all repairs, or -1.</summary>
+    /// <param name="reserveMutations">The number of mutations that a reserve replica would be sent.</param>
     public int OnReply(int slot, ReplyStatus status, int reserveMutations)
     {
         var instead = -1;
         if (_waiting[slot] == 0)
         {
-            // It has failed already, and cannot acknowledge all any more.
+            // This replica has already failed a repair, so it can no longer acknowledge them all.
             return instead;
         }
 
@@ -104,7 +104,8 @@ internal sealed class RepairCore
         {
             IsDecided = true;
             Outcome = new RequestOutcome(
-                _tally.IsMet ? RequestResult.Success : _hasMoved ? RequestResult.Moved : RequestResult.Timeout, _tally.Required, _tally.Answered, _tally.Failed, DataPresent: true);
+                _tally.IsMet ? RequestResult.Success : _hasMoved ? RequestResult.Moved : RequestResult.Timeout,
+                _tally.Required, _tally.Answered, _tally.Failed, DataPresent: true);
         }
     }
 }

@@ -9,21 +9,21 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Reads.Repair;
 
-/// <summary>Turns what a replica lacks into read repairs: mutations, each of one partition and of a size that a replica takes, with a horizon in front.</summary>
+/// <summary>Encodes missing entries as read repairs: size-limited mutations of one partition, each prefixed with a horizon.</summary>
 internal static class RepairMutations
 {
     private const int BytesWanted = 1024 * 1024;
 
-    /// <summary>A row with more bytes goes in parts; with its keys and its head a part must be a mutation that a replica takes.</summary>
+    /// <summary>Larger rows are split, so that each part with its keys and header stays within the mutation size limit.</summary>
     private const int RowBytesWanted = Limits.RowBytesMax / 2;
 
-    /// <param name="repairs">What it lacks.</param>
-    /// <param name="table">Of which table.</param>
+    /// <param name="repairs">The entries that the replica is missing.</param>
+    /// <param name="table">The table's storage id.</param>
     /// <param name="formed">
-    /// When the repair counts as formed: the read's own now. The mutations that it repeats are older, but how much is not known; a repair says only
-    /// what a replica still held at that time.
+    /// The repair's creation time, which is when the read began. The original mutations are older by an unknown amount; a repair only
+    /// states what a replica still held at that time.
     /// </param>
-    /// <param name="horizon">The least under which any of it was read: a replica that has swept with a later one refuses.</param>
+    /// <param name="horizon">The lowest horizon of the responses. A replica that has swept with a later one refuses the repair.</param>
     public static List<byte[]> Of(IReadOnlyList<PartitionRepair> repairs, StorageId table, FormationTime formed, FormationTime horizon)
     {
         var mutations = new List<byte[]>();
@@ -54,7 +54,7 @@ internal static class RepairMutations
         return mutations;
     }
 
-    /// <summary>Everything that anyone lacked, for a replica of which nothing is known. Entries lacked by several are sent once for each: a merge takes no harm.</summary>
+    /// <summary>Encodes all replicas' repairs for a reserve replica whose state is unknown. Duplicate entries are harmless.</summary>
     public static List<byte[]> OfAll(IReadOnlyList<List<PartitionRepair>> lacks, StorageId table, FormationTime formed, FormationTime horizon)
     {
         var all = new List<PartitionRepair>();
@@ -66,7 +66,7 @@ internal static class RepairMutations
         return Of(all, table, formed, horizon);
     }
 
-    /// <summary>The entries, with rows that have grown beyond what one write may be cut into parts that one write may be.</summary>
+    /// <summary>Splits rows that have grown beyond the limits of one write into parts that fit.</summary>
     private static List<RowEntry> Sendable(List<RowEntry> entries)
     {
         if (!entries.Exists(static entry => entry.Row.Length > Limits.CollectionElementsMax))

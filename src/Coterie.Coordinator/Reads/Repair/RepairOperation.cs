@@ -8,8 +8,8 @@ using Coterie.Model.Time;
 namespace Coterie.Coordinator.Reads.Repair;
 
 /// <summary>
-/// One repair under way: sends each replica that took part in a read what it lacked, and completes as <see cref="RepairCore"/> says. Made for a
-/// read whose replicas differed, which is rare: not pooled.
+/// One running read repair: sends each replica of the read its missing entries, and completes when <see cref="RepairCore"/> decides. It is
+/// not pooled, because digest mismatches are rare.
 /// </summary>
 internal sealed class RepairOperation : IReplySink
 {
@@ -55,12 +55,12 @@ internal sealed class RepairOperation : IReplySink
         _core = new RepairCore(replicas, context.Requirement, alive, takesPart, counts);
     }
 
-    /// <summary>A replica has swept, or lost writes, since the rows were read: they must be read again.</summary>
+    /// <summary>Whether a replica refused the repair because it has swept or lost writes since the read, which must be repeated.</summary>
     public bool WasRefused { get; private set; }
 
     private FormationTime Formed { get; }
 
-    /// <summary>Sends the repairs. The task ends when enough replicas hold the answer, or cannot any more; the rest of the repairs goes on.</summary>
+    /// <summary>Sends the repairs. Completes when enough replicas have the result, or no longer can; other repairs continue.</summary>
     public Task<RequestOutcome> RunAsync()
     {
         for (var slot = 0; slot < _mutations.Length; slot++)
