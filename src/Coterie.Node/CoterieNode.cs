@@ -24,13 +24,10 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Node;
 
-/// <summary>
-/// One node, wired from the parts it is given: the same wiring in production, in the simulator and inside a unit test. Started once, stopped once.
-/// </summary>
+/// <summary>One database node, wired the same way in production, the simulator and unit tests. It starts and stops only once.</summary>
 /// <remarks>
-/// Order of the start: writer, identity (which need only the store), place in the cluster, replica, clock, coordinators, clients. What a part calls is there
-/// before the part is. The stop begins with the clients and ends with the writer, so that whatever still wants to be stored is. Everything runs on the
-/// caller's scheduler.
+/// Startup order, dependencies first: storage writer, identity, cluster membership, replica, clock, coordinators, clients. Shutdown begins
+/// with the clients and ends with the writer, so that pending writes are stored. Everything runs on the caller's scheduler.
 /// </remarks>
 public sealed class CoterieNode : IAsyncDisposable
 {
@@ -52,104 +49,106 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         _context = new NodeContext(parts, Counters, Fail);
         _losses = new StoreLossRecovery(_context);
-        Watchdog = new Watchdog(() => new[] { _context.Writer.Progress, Liveness?.Progress, _replica?.Groups.Progress }.OfType<ProgressMark>().Concat(TrackedLock.LongWaits));
+        Watchdog = new Watchdog(() =>
+            new[] { _context.Writer.Progress, Liveness?.Progress, _replica?.Groups.Progress }.OfType<ProgressMark>().Concat(TrackedLock.LongWaits));
         var writer = parts.Options.Writer;
         _sync = writer.Sync == SyncMode.Periodic ? new PeriodicSync(_context.Writer, writer.SyncInterval, parts.Time) : null;
     }
 
-    /// <summary>Known once the start has read or chosen it.</summary>
+    /// <summary>This node's id, set once startup has loaded or generated it.</summary>
     public NodeId Id { get; private set; }
 
-    /// <summary>True from when clients are served until the stop begins.</summary>
+    /// <summary>Whether the node is serving clients. It becomes false when shutdown begins.</summary>
     public bool IsServing { get; private set; }
 
-    /// <summary>Completes, with what happened, if something breaks that the node must not go on after. It has begun to stop by itself then.</summary>
+    /// <summary>Completes with the error if the node hits a fatal one. The node then shuts itself down.</summary>
     public Task<Exception> Failed => _failed.Task;
 
     public Watchdog Watchdog { get; }
 
     public NodeCounters Counters { get; } = new();
 
-    /// <summary>As this node has it now; empty before the start.</summary>
+    /// <summary>This node's current view of the cluster metadata; empty before startup.</summary>
     public ClusterMetadata Metadata => _cluster?.Metadata.Current ?? ClusterMetadata.Empty;
 
     public IMetadataChanger? MetadataChanger => _cluster?.Metadata;
 
-    /// <summary>Known once the node has begun to start.</summary>
+    /// <summary>Manages the cluster's format level. Null before startup.</summary>
     public FormatKeeper? Formats => _cluster?.Formats;
 
-    /// <summary>Who keeps which ranges. Known once the node has begun to start.</summary>
+    /// <summary>The replica placement of all keyspaces. Null before startup.</summary>
     public ReplicaMaps? Maps => _cluster?.Maps;
 
     public LivenessMonitor? Liveness => _cluster?.Liveness;
 
-    /// <summary>Known once the node has begun to start.</summary>
+    /// <summary>Checks whether a member is running at another address. Null before startup.</summary>
     public MemberSearch? Search => _cluster?.Search;
 
     public Messenger? Messenger => _cluster?.Messenger;
 
-    /// <summary>Whether it knows from when on it may vote on the metadata: always, but for a while after it has lost its store.</summary>
+    /// <summary>Whether the node knows from which epoch it may vote on metadata. False for a while after it has lost its store.</summary>
     public bool HasRecalled => _cluster?.Metadata.HasRecalled ?? false;
 
-    /// <summary>Of all tables, as they are now.</summary>
+    /// <summary>The current Merkle tree leaves of all tables.</summary>
     public TreeLeaves Leaves => _context.Leaves;
 
-    /// <summary>Floors, cuts and horizons, and what this node has lost. Known once the node has begun to start.</summary>
+    /// <summary>The state for safe tombstone purging (floors, cuts, horizons) and this node's data losses. Null before startup.</summary>
     public Horizons? Deletes => _replica?.Deletes;
 
-    /// <summary>What has been deleted for long enough goes by these. Known once the node has begun to start.</summary>
+    /// <summary>The sweeps that remove old tombstones from disk. Null before startup.</summary>
     public Sweeps? Sweeps => _replica?.AntiEntropy.Sweeps;
 
-    /// <summary>Conditional writes of which this node does not know yet what has become. Known once the node has begun to start.</summary>
+    /// <summary>The Paxos proposals that this node has accepted without knowing their outcome. Null before startup.</summary>
     public Doubts? Doubts => _replica?.Doubts;
 
-    /// <summary>Of all keyspaces, for who writes what no client has sent. Known once the node is a member.</summary>
+    /// <summary>The write coordinator of all keyspaces, for internal writes. Null until the node is a member.</summary>
     public IWriteCoordinator? Writes => _coordinator?.Router;
 
-    /// <summary>Known once the node is a member.</summary>
+    /// <summary>The anti-entropy repair service. Null until the node is a member.</summary>
     public RepairService? Repair => _replica?.AntiEntropy.Repair;
 
-    /// <summary>The groups of leader-based keyspaces that this node is a member of.</summary>
+    /// <summary>The status of each Raft group that this node is a member of.</summary>
     public IReadOnlyList<GroupStatus> Groups => _replica?.Groups.Status() ?? [];
 
-    /// <summary>For how many tables, and groups of replicas that have a leader, this node answers no read, since it has not everything back that it lost. Null: not known before it serves.</summary>
+    /// <summary>The number of tables and groups that refuse reads here while lost data is recovered. Null unless serving.</summary>
     public int? Incomplete => IsServing ? CountIncomplete() : null;
 
-    /// <summary>Why the node is not a member of its cluster yet, or does not know whether it still is; null: it is, or has not met anything in its way.</summary>
+    /// <summary>Why the node has not joined yet, or cannot confirm that it is still a member. Null if there is no obstacle.</summary>
     public string? JoinObstacle => _cluster?.JoinObstacle;
 
-    /// <summary>Partitions and reads that stand out; null before the node keeps anything.</summary>
+    /// <summary>Hot partitions, huge partitions and tombstone-heavy reads. Null before startup.</summary>
     public PartitionOutliers? Outliers => _replica?.Outliers;
 
-    /// <summary>Logged batches under way that are kept here.</summary>
+    /// <summary>The number of unfinished logged batches stored on this node.</summary>
     public int BatchesHeld => _replica?.Batches.Held ?? 0;
 
-    /// <summary>What is kept here for replicas that missed it.</summary>
+    /// <summary>The backlog of hints on this node, for each target replica.</summary>
     public IReadOnlyList<HintsWaiting> HintsWaiting => _coordinator?.Hints.Waiting() ?? [];
 
-    /// <summary>Hints on their way to the disk.</summary>
+    /// <summary>The number of hints being written to disk.</summary>
     public long HintsStoring => _coordinator?.Hints.Storing ?? 0;
 
     public StorageWriterCounts WriterCounts => _context.Writer.Counts;
 
-    /// <summary>What was read lately.</summary>
+    /// <summary>The cache of recently read rows.</summary>
     public RowCache Rows => _context.Rows;
 
     public int PreparedStatements => _frontend?.Prepared.Count ?? 0;
 
-    /// <summary>Answers requests of DynamoDB's API, for whoever listens for them. Null unless the node serves.</summary>
+    /// <summary>The handler of DynamoDB API requests, for the host's listener. Null unless the node is serving.</summary>
     public DynamoFrontend? Dynamo => IsServing ? _frontend?.Dynamo.Frontend : null;
 
-    /// <summary>Lets in who comes by another way than CQL. Null: nobody is asked who they are, or not yet.</summary>
+    /// <summary>Authenticates clients of the non-CQL APIs. Null if authentication is off or the node has not started.</summary>
     public Logins? Logins => _frontend?.Logins;
 
-    /// <summary>Of each role with limits: requests that were over them and had to wait, and those among them that were refused.</summary>
-    public IEnumerable<(string Role, long Delayed, long Refused)> RoleRequests => _frontend?.Shares.All.Select(static turns => (turns.Role, turns.Counts.Delayed, turns.Counts.Refused)) ?? [];
+    /// <summary>For each role with limits, the number of requests delayed by them, and how many of those were refused.</summary>
+    public IEnumerable<(string Role, long Delayed, long Refused)> RoleRequests =>
+        _frontend?.Shares.All.Select(static turns => (turns.Role, turns.Counts.Delayed, turns.Counts.Refused)) ?? [];
 
     /// <summary>Completes when the node is a member of its cluster and serves clients.</summary>
-    /// <exception cref="FormationException">It never will be a member, as configured.</exception>
-    /// <exception cref="IOException">An address cannot be bound, or the store takes nothing.</exception>
-    /// <exception cref="MalformedDataException">What the store holds of this node is damaged.</exception>
+    /// <exception cref="FormationException">The node cannot become a member with this configuration.</exception>
+    /// <exception cref="IOException">An address cannot be bound, or the store cannot be written.</exception>
+    /// <exception cref="MalformedDataException">The node's stored state is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stopping.Token);
@@ -186,12 +185,12 @@ public sealed class CoterieNode : IAsyncDisposable
         _context.Start(_lossWatch);
     }
 
-    /// <summary>Starts a loop of the host, whose failures are handled like those of the node's own loops. The caller disposes of it.</summary>
+    /// <summary>Starts one of the host's loops, with the node's own failure handling. The caller disposes of it.</summary>
     public void Supervise(BackgroundLoop loop) => _context.Start(loop);
 
     /// <summary>
-    /// Stops: takes no more clients, answers what is in flight, leaves the cluster's conversation, and lets the writer store what it has taken.
-    /// Any number of calls wait for the same stop.
+    /// Stops the node: refuses new clients, answers requests in flight, disconnects from its peers, and drains the storage writer. All
+    /// calls await the same shutdown.
     /// </summary>
     public Task StopAsync()
     {
@@ -203,7 +202,7 @@ public sealed class CoterieNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await StopAsync();
 
-    /// <summary>Completes when the node is a member. If the cluster knows it under an identity that its store has lost, it adopts that and tries once more.</summary>
+    /// <summary>Joins the cluster. If the cluster knows this node by an id that its store has lost, adopts that id and retries.</summary>
     private async Task<(ClusterRuntime Cluster, ReplicaRuntime Replica)> JoinAsync(HybridClock clock, CancellationToken cancellationToken)
     {
         while (true)
@@ -226,15 +225,16 @@ public sealed class CoterieNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until this node has in its tables what a group that it is a member of had committed at the time of the call.</summary>
-    /// <returns>False: it took longer, or the group has no leader.</returns>
-    public async Task<bool> CatchUpAsync(ReplicaSet members, TimeSpan patience) => _coordinator is { } coordinator && await coordinator.Members.ConfirmAsync(members, Id, patience);
+    /// <summary>Waits until this node has applied everything that one of its Raft groups had committed at the time of the call.</summary>
+    /// <returns>False on timeout, or if the Raft group has no leader.</returns>
+    public async Task<bool> CatchUpAsync(ReplicaSet members, TimeSpan patience) =>
+        _coordinator is { } coordinator && await coordinator.Members.ConfirmAsync(members, Id, patience);
 
     private int CountIncomplete() => _replica is { } replica ? replica.Incomplete + replica.Groups.Status().Count(static group => group.IsClosed) : 0;
 
     private async Task StopOnceAsync()
     {
-        // Elsewhere than in the call: it may come from the part that is to be stopped, or under the gate.
+        // Leave the caller's stack: it may hold the gate, or belong to a component that is about to be stopped.
         await Task.Yield();
         IsServing = false;
         await StopAsync(_frontend);
@@ -254,10 +254,10 @@ public sealed class CoterieNode : IAsyncDisposable
         await _context.Writer.StopAsync();
     }
 
-    /// <param name="part">Null: the start had not come so far.</param>
+    /// <param name="part">The component to stop; null if startup did not get that far.</param>
     private static ValueTask StopAsync(IAsyncDisposable? part) => part?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>Called from wherever an invariant broke or the store failed: the node is better down than wrong.</summary>
+    /// <summary>Stops the node after a broken invariant or a store failure: being down is safer than being wrong.</summary>
     private void Fail(Exception error)
     {
         if (_failed.TrySetResult(error))

@@ -7,7 +7,7 @@ using Coterie.Server;
 
 namespace Coterie.Node;
 
-/// <summary>What the parts of one node count, from when it is made until it is gone: an attempt to join that fails takes nothing of it along.</summary>
+/// <summary>A node's statistics over its whole lifetime. They survive failed attempts to join the cluster.</summary>
 public sealed class NodeCounters
 {
     public ServerCounters Server { get; } = new();

@@ -22,45 +22,45 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Node;
 
-/// <summary>What a node is told about itself and its cluster. Checked by whoever reads the configuration.</summary>
+/// <summary>The configuration of a node and its cluster. The code that loads it validates it.</summary>
 public sealed record NodeOptions
 {
     public required string ClusterName { get; init; }
 
-    /// <summary>Where it listens for its peers, and what it is called by them.</summary>
+    /// <summary>The address on which the node listens for its peers, and by which they know it.</summary>
     public required IPEndPoint PeerAddress { get; init; }
 
-    /// <summary>Where it listens for CQL clients, and where drivers are told to find it.</summary>
+    /// <summary>The address on which the node listens for CQL clients, and which it advertises to drivers.</summary>
     public required IPEndPoint CqlAddress { get; init; }
 
     public required IPEndPoint AdminAddress { get; init; }
 
-    /// <summary>The peer addresses of all first members, in the same order on every node; the first five vote.</summary>
+    /// <summary>The initial members' peer addresses, in the same order on every node. The first five are metadata voters.</summary>
     public required ImmutableArray<IPEndPoint> InitialNodes { get; init; }
 
-    /// <summary>It joins the cluster that <see cref="InitialNodes"/> are members of, and is not among them.</summary>
+    /// <summary>Whether the node joins the existing cluster of <see cref="InitialNodes"/> instead of being one of them.</summary>
     public bool Joins { get; init; }
 
-    /// <summary>The id or an address of a node that is gone for good, whose place this one takes as it joins; empty: none.</summary>
+    /// <summary>The id or address of a permanently lost node that this one replaces when it joins; empty for none.</summary>
     public string Replaces { get; init; } = "";
 
-    /// <summary>It has been a member of a cluster, and its store is gone: it joins one again, and forms none.</summary>
+    /// <summary>Whether the node was a member before it lost its store. It then only rejoins, and never bootstraps a cluster.</summary>
     public bool HasBeenMember { get; init; }
 
-    /// <summary>The operator has asked for a new cluster. The node does not give it up for an older one.</summary>
+    /// <summary>Whether the operator asked for a new cluster. The node then does not abandon it for an older one.</summary>
     public bool FormsNewCluster { get; init; }
 
-    /// <summary>It serves clients although it was down for long and reaches no other member.</summary>
+    /// <summary>Whether to serve clients after a long downtime even if no other member is reachable.</summary>
     public bool ServesAlone { get; init; }
 
-    /// <summary>Clients must show who they are, and may do what their roles may.</summary>
+    /// <summary>Whether clients must authenticate, and are limited to their roles' permissions.</summary>
     public bool NeedsLogin { get; init; }
 
     public string Datacenter { get; init; } = "datacenter1";
 
     public string Rack { get; init; } = "rack1";
 
-    /// <summary>Of a table of DynamoDB's API that is created through this node without a tag that says otherwise.</summary>
+    /// <summary>The default mode of DynamoDB tables created through this node. A tag on the table overrides it.</summary>
     public TableMode DynamoMode { get; init; }
 
     public FormatOptions Formats { get; init; } = new();
@@ -69,7 +69,7 @@ public sealed record NodeOptions
 
     public RequestTimeouts Timeouts { get; init; } = new();
 
-    /// <summary>Reads and writes that take longer are counted and logged; 0: none are.</summary>
+    /// <summary>Reads and writes slower than this are counted and logged. Zero disables this.</summary>
     public TimeSpan SlowAfter { get; init; }
 
     public ListenerOptions Listener { get; init; } = new();
@@ -90,12 +90,12 @@ public sealed record NodeOptions
 
     public HintOptions Hints { get; init; } = HintOptions.Default;
 
-    /// <summary>How long the start waits for the hints that are kept here to be counted.</summary>
+    /// <summary>How long startup waits for the stored hints to be counted.</summary>
     public TimeSpan HintsLoadTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     public StorageWriterOptions Writer { get; init; } = new();
 
-    /// <summary>Memory for rows that were read lately; taken as it is needed.</summary>
+    /// <summary>The maximum size of the row cache, which is allocated on demand.</summary>
     public long RowCacheBytes { get; init; } = 16L << 20;
 
     public TreeLeavesOptions Leaves { get; init; } = new();
@@ -104,11 +104,11 @@ public sealed record NodeOptions
 
     public IndexOptions Indexes { get; init; } = new();
 
-    /// <summary>Which partitions are told of.</summary>
+    /// <summary>The thresholds for reporting outlier partitions.</summary>
     public OutlierOptions Outliers { get; init; } = new();
 
     public RepairOptions Repair { get; init; } = new();
 
-    /// <summary>How long the start waits for a first opinion of every peer before CQL opens without it.</summary>
+    /// <summary>How long startup waits to learn every peer's liveness before it opens the CQL port anyway.</summary>
     public TimeSpan FirstRoundTimeout { get; init; } = TimeSpan.FromSeconds(2);
 }

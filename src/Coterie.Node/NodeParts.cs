@@ -10,51 +10,53 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Node;
 
-/// <summary>What a node is made of: the real parts from the host, the simulated ones from the simulator. Their owner disposes them after the node has stopped.</summary>
+/// <summary>A node's dependencies: real ones from the host, or simulated ones. The caller disposes of them after the node stops.</summary>
 public sealed record NodeParts
 {
     public required TimeProvider Time { get; init; }
 
-    /// <summary>The clock by which values expire where a request brings no time of its own; never behind <see cref="Time"/>. Null: it is <see cref="Time"/>.</summary>
+    /// <summary>The clock for TTL expiry if a request supplies no time. It is never behind <see cref="Time"/>, the default.</summary>
     public TimeProvider? ExpiryTime { get; init; }
 
     public required INetwork Network { get; init; }
 
-    /// <summary>Where clients come, and where another node's port for them is reached. Null: it is the same.</summary>
+    /// <summary>The network for client connections and for reaching other nodes' client ports. Null to use <see cref="Network"/>.</summary>
     public INetwork? ClientNetwork { get; init; }
 
     public required IStorageEngine Engine { get; init; }
 
     public required IdSource Ids { get; init; }
 
-    /// <summary>Seeds the random sources of the node's own parts; used while it is put together only.</summary>
+    /// <summary>Seeds the components' random generators. Used only while the node is being wired.</summary>
     public required Random Random { get; init; }
 
     public required ILoggerFactory Logging { get; init; }
 
-    /// <summary>The machine went down while writes were not synced: the end of what this node has acknowledged may not be in the store. See <see cref="SyncMark"/>.</summary>
+    /// <summary>Whether the machine crashed with unsynced writes, so acknowledged ones may be lost. See <see cref="SyncMark"/>.</summary>
     public bool MayHaveLostWrites { get; init; }
 
-    /// <summary>Called once at each start, as soon as the node is a member of this cluster; what it does is done before clients are served.</summary>
+    /// <summary>Called once per start, as soon as the node is a cluster member. It returns before clients are served.</summary>
     public Action<ClusterId>? Joined { get; init; }
 
-    /// <summary>Called with the peer addresses of the other members, at each start and whenever they may have changed. It must not throw.</summary>
+    /// <summary>Called with the other members' peer addresses, at startup and whenever they may have changed. Must not throw.</summary>
     public Action<IReadOnlyList<IPEndPoint>>? PeersChanged { get; init; }
 
     /// <summary>
-    /// Raises the format level of a member's store, and keeps what the store was before; the second level as in <see cref="Cluster.Metadata.IMetadataStore.PrepareAsync"/>. Null: the engine raises it, and nothing is kept, as where there is nothing to keep yet.
+    /// Raises the format level of a member's store after backing it up; for the second argument, see
+    /// <see cref="Cluster.Metadata.IMetadataStore.PrepareAsync"/>. If null, the engine raises the level without a backup, as it does before
+    /// the node is a member.
     /// </summary>
     public Func<FormatLevel, FormatLevel?, Task>? RaiseFormat { get; init; }
 
-    /// <summary>Answers what other nodes ask for operators (<see cref="Verb.Question"/>). Null: nobody does, as before there were such questions.</summary>
+    /// <summary>Handles operator queries from other nodes (<see cref="Verb.Question"/>). If null, the verb is unsupported.</summary>
     public IRequestHandler? Questions { get; init; }
 
-    /// <summary>Null: there are no passwords, and nobody can be asked for one.</summary>
+    /// <summary>The password hasher. Null if passwords are not supported, in which case login cannot be required.</summary>
     public IPasswordHasher? Passwords { get; init; }
 
     public IAuditLog Audit { get; init; } = NoAudit.Instance;
 
-    /// <summary>Null: only clients want to know what happened in their requests.</summary>
+    /// <summary>Receives request traces. If null, only requests whose clients ask for it are traced.</summary>
     public ITraceListener? Traces { get; init; }
 
     /// <summary>Lets the simulator wrap the coordinators that DynamoDB's API uses.</summary>

@@ -3,28 +3,26 @@ using Coterie.Storage.Writer;
 namespace Coterie.Node;
 
 /// <summary>
-/// What is noted beside a store, durably, for as long as it may hold acknowledged writes that were not synced. Nothing is noted where every write is synced, nor
-/// after a clean stop: so whoever finds it knows that the node did not stop cleanly. Pure; see docs/decisions/0007-complete-or-incomplete.md.
+/// A durable marker beside the store, present while acknowledged writes may be unsynced. There is none if every write is synced, or after a
+/// clean stop, so finding one means an unclean stop. Pure; see docs/decisions/0007-complete-or-incomplete.md.
 /// </summary>
-/// <param name="Boot">Of the system, when it was noted: the death of a process takes nothing of what the system has been given, that of the machine does.</param>
-/// <param name="HasLost">Writes may have been lost, and the store does not know it yet.</param>
+/// <param name="Boot">The system's boot id when the marker was written. Unsynced writes survive a process crash, but not a reboot.</param>
+/// <param name="HasLost">Whether writes may have been lost and the store has not recorded that yet.</param>
 public sealed record SyncMark(string Boot, bool HasLost)
 {
-    /// <summary>To be noted before the store is opened; null: nothing.</summary>
-    /// <param name="found">What was noted last.</param>
-    /// <param name="boot">Of the system now.</param>
-    /// <param name="mode">Of the writer from now on.</param>
+    /// <summary>The marker to write before the store is opened; null for none.</summary>
+    /// <param name="found">The marker left by the previous run, if any.</param>
+    /// <param name="boot">The system's current boot id.</param>
+    /// <param name="mode">The storage writer's sync mode for this run.</param>
     public static SyncMark? AtStart(SyncMark? found, string boot, SyncMode mode) =>
         found is null && mode == SyncMode.Group ? null : new SyncMark(boot, found is not null && (found.HasLost || found.Boot != boot));
 
-    /// <summary>
-    /// To be noted when the node has started: what was in the system's memory has been written out by opening the store, and that writes were lost is in it.
-    /// </summary>
+    /// <summary>The marker to write after startup, when opening the store has synced it and any loss is recorded.</summary>
     public static SyncMark? Started(string boot, SyncMode mode) => mode == SyncMode.Group ? null : new SyncMark(boot, HasLost: false);
 
-    /// <summary>To be noted when the node has stopped.</summary>
-    /// <param name="noted">Until now.</param>
-    /// <param name="isStoreWhole">Everything has been synced. After a sync that failed it is unknown what the disk has, and it may be less than the system said.</param>
+    /// <summary>The marker to write after shutdown; null for none.</summary>
+    /// <param name="noted">The current marker.</param>
+    /// <param name="isStoreWhole">Whether all was synced. After a failed sync, the disk may hold less than the OS reported.</param>
     public static SyncMark? Stopped(SyncMark? noted, bool isStoreWhole) =>
         noted is null || (isStoreWhole && !noted.HasLost) ? null : noted with { HasLost = noted.HasLost || !isStoreWhole };
 }

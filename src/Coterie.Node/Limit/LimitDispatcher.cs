@@ -13,7 +13,8 @@ using Coterie.Server.Cql.Execution;
 namespace Coterie.Node.Limit;
 
 /// <summary>
-/// Answers STARTUP, and hands every EXECUTE to the replicas as it came: a write to all of them, a read to as many as its level asks for.
+/// The benchmark node's dispatcher. It answers STARTUP, and forwards each EXECUTE unparsed: a write to all replicas, a read to as many as
+/// its consistency level needs.
 /// </summary>
 internal sealed class LimitDispatcher : IRequestDispatcher
 {
@@ -79,7 +80,7 @@ internal sealed class LimitDispatcher : IRequestDispatcher
     }
 }
 
-/// <summary>What the load generator sends as the ids of its prepared statements, in place of those that a real node gives it.</summary>
+/// <summary>The fixed prepared-statement ids that the load generator sends to a benchmark node.</summary>
 public static class LimitStatements
 {
     public static ReadOnlyMemory<byte> Write { get; } = "write, no merge."u8.ToArray();

@@ -8,11 +8,10 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Node.Limit;
 
 /// <summary>
-/// A node with everything taken out that is not sockets: clients' frames come in and go to the replicas over the node's own connections,
-/// answers come back and go out at R or W, and nothing is parsed, merged or stored. What it reaches no real node of this design can, so it tells
-/// how much of the time a real one spends on its own work.
+/// A benchmark node that does only networking. It forwards client frames to the replicas and answers after R or W replies, without parsing,
+/// merging or storing. Its throughput is the upper limit for this design, and shows how much time a real node spends on its own work.
 /// </summary>
-/// <remarks>The connections, the messenger, their frames and their flushes are the product's own; only what answers at both ends is different.</remarks>
+/// <remarks>It uses the production connections, messenger, framing and flushing. Only the handlers at both ends differ.</remarks>
 public sealed class LimitNode : IAsyncDisposable
 {
     private readonly LimitNodeParts _parts;
@@ -44,10 +43,10 @@ public sealed class LimitNode : IAsyncDisposable
 
     public ServerCounters Counters { get; } = new();
 
-    /// <summary>Frames that this node has sent, to clients and to peers: every frame of the cluster is sent by somebody, once.</summary>
+    /// <summary>The frames sent to clients and peers. Summed over all nodes, this counts each frame once.</summary>
     public long FramesSent => Counters.Responses.Value + _messenger.Counters.FramesSent.Value;
 
-    /// <summary>Times that it handed frames to the network: what a frame costs is mostly its share of these.</summary>
+    /// <summary>The number of flushes to the network, which account for most of a frame's cost.</summary>
     public long Flushes => Counters.Flushes.Value + _messenger.Counters.Flushes.Value;
 
     /// <exception cref="IOException">An address cannot be bound.</exception>
@@ -64,8 +63,8 @@ public sealed class LimitNode : IAsyncDisposable
     }
 }
 
-/// <param name="Index">Which of the peers this node is.</param>
-/// <param name="ValueBytes">Of the value that a read brings.</param>
+/// <param name="Index">This node's index in the list of peers.</param>
+/// <param name="ValueBytes">The size of the value that a read returns.</param>
 public sealed record LimitNodeParts(
     int Index,
     ImmutableArray<IPEndPoint> Peers,

@@ -4,7 +4,7 @@ using Coterie.Server.Cql.Connections;
 
 namespace Coterie.Node.Limit;
 
-/// <summary>One request on its way through the replicas: answered when enough have answered, free again when all have.</summary>
+/// <summary>One benchmark request. It completes when enough replicas have replied, and returns to the pool when all have.</summary>
 internal sealed class LimitRequest(LimitDispatcher owner) : IReplySink, IValueTaskSource
 {
     private ManualResetValueTaskSourceCore<bool> _completion;
@@ -21,7 +21,7 @@ internal sealed class LimitRequest(LimitDispatcher owner) : IReplySink, IValueTa
         _needed = needed;
         _succeeded = 0;
 
-        // One hold for every message, one for the caller, one for the sending, during which replies may already come.
+        // One reference for each message, one for the caller, and one while sending, since replies may arrive meanwhile.
         _references = 2 + asked;
         var answer = new ValueTask(this, _completion.Version);
         for (var slot = 0; slot < asked; slot++)
@@ -55,7 +55,7 @@ internal sealed class LimitRequest(LimitDispatcher owner) : IReplySink, IValueTa
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _completion.OnCompleted(continuation, state, token, flags);
 
-    /// <summary>The answer that is one too many decides nothing, nor does anything after the first failure, which is told to the client at once.</summary>
+    /// <summary>Whether this reply completes the request: the last success needed, or the first failure before that.</summary>
     private bool Decides(ReplyStatus status)
     {
         if (status == ReplyStatus.Ok)

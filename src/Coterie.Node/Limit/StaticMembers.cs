@@ -7,7 +7,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Node.Limit;
 
-/// <summary>Members that never change, known by their place in a list: there is no metadata where nothing is stored.</summary>
+/// <summary>A fixed list of members, identified by index. Benchmark nodes store nothing, so they have no cluster metadata.</summary>
 internal sealed class StaticMembers(ImmutableArray<IPEndPoint> peers) : IEpochGate, IAddressBook
 {
     public Epoch Current => Epoch.Zero;
@@ -18,7 +18,7 @@ internal sealed class StaticMembers(ImmutableArray<IPEndPoint> peers) : IEpochGa
 
     public static NodeId IdOf(int index) => new(new Guid(index + 1, 0, 0, [0, 0, 0, 0, 0, 0, 0, 0]));
 
-    /// <summary>All members, the one asked about first: a coordinator prefers itself.</summary>
+    /// <summary>All members, starting with the given one, because a coordinator prefers itself.</summary>
     public ImmutableArray<NodeId> FromSelf(int index) =>
         [.. Enumerable.Range(0, peers.Length).Select(i => IdOf((index + i) % peers.Length))];
 

@@ -8,8 +8,8 @@ using Coterie.Replica.RaftGroups;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Wires the part of a node that keeps its trees current, answers other replicas about them, and compares with them. Answers as soon as it is made;
-/// works by itself from <see cref="Start"/> on.
+/// Wires anti-entropy: maintains the Merkle trees, answers other replicas' queries about them, and runs repairs. The handlers work from
+/// construction; the background work begins with <see cref="Start"/>.
 /// </summary>
 internal sealed class AntiEntropy : IAsyncDisposable
 {
@@ -39,13 +39,13 @@ internal sealed class AntiEntropy : IAsyncDisposable
             node.Engine, node.Writer, node.Leaves, tables, horizons, node.Time, node.Options.Trees, counters, node.CreateLogger<TreeKeeper>());
     }
 
-    /// <summary>Null before the start.</summary>
+    /// <summary>The repair service; null until <see cref="Start"/> is called.</summary>
     public RepairService? Repair { get; private set; }
 
-    /// <summary>Of leaderless groups.</summary>
+    /// <summary>The tombstone sweeps of leaderless replica groups.</summary>
     public Sweeps Sweeps { get; }
 
-    /// <summary>When the node is a member.</summary>
+    /// <summary>Starts the background work. Call it once the node is a member.</summary>
     public void Start(GroupMembers groups)
     {
         _node.Start(_keeper);

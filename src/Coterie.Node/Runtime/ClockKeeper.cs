@@ -5,27 +5,27 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Keeps the hybrid clock's ceiling durable ahead of its stamps: looks once a second, and writes as often while stamps are given, half as often while
-/// none are. A disk that takes nothing lets the clock run into its ceiling, where writes fail that could not be stored either; it is tried again often, so that they go on as soon as there is
-/// space.
+/// Persists the hybrid clock's ceiling ahead of the timestamps it issues: once a second, or half as often while idle. If the disk refuses
+/// writes, the clock reaches its ceiling and client writes fail, as they would anyway. It then retries often, so that writes resume as soon
+/// as there is space.
 /// </summary>
 internal sealed class ClockKeeper(HybridClock clock, LocalState state, TimeProvider time, ILogger log) : IAsyncDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    /// <summary>Before the next attempt, after one that failed.</summary>
+    /// <summary>The pause after a failed attempt to persist the ceiling.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>What will be needed within this time is done now: the next look is later than that.</summary>
+    /// <summary>A ceiling that will be needed within this time is persisted at once, because the next check would be too late.</summary>
     private static readonly TimeSpan Ahead = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How much later it may be done while no stamps are given: there is room for those of a second even then.</summary>
+    /// <summary>How much later the ceiling may be raised while the clock is idle. A second's worth of timestamps still fits.</summary>
     private static readonly TimeSpan RestAllowance = TimeSpan.FromSeconds(1);
 
-    /// <summary>Half of what others adopt: their wall clocks may be behind this one.</summary>
+    /// <summary>The largest lead allowed at startup: half of what other nodes adopt, since their wall clocks may be behind.</summary>
     private static readonly TimeSpan LeadMax = HybridClock.MaximumAdoption / 2;
 
-    /// <summary>Longer than any crash makes it. Only a wall clock that was set back can, and that is not waited out.</summary>
+    /// <summary>The longest wait at startup. A crash never needs more; a wall clock that was set back may, and is not waited for.</summary>
     private static readonly TimeSpan SettlingMax = HybridClock.CeilingStep;
 
     private readonly CancellationTokenSource _stopping = new();
@@ -34,8 +34,8 @@ internal sealed class ClockKeeper(HybridClock clock, LocalState state, TimeProvi
     private bool _isFailing;
 
     /// <summary>
-    /// Completes when the clock may stamp. After a crash it stands at its old ceiling, further ahead than other nodes adopt; it is waited until it is
-    /// not, or its stamps would beat those that others give later.
+    /// Completes when the clock may issue timestamps. After a crash it restarts at its old ceiling, further ahead than other nodes adopt.
+    /// This waits for that lead to shrink, or this node's writes would beat later ones from other nodes.
     /// </summary>
     /// <exception cref="IOException">The first ceiling could not be made durable.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -52,7 +52,10 @@ internal sealed class ClockKeeper(HybridClock clock, LocalState state, TimeProvi
         _keeping = KeepAsync();
     }
 
-    /// <summary>Stops, and makes the last stamp itself the ceiling, so that the next start begins without a lead over the wall clock; or the wall clock, if that is ahead: it says until when the node has run.</summary>
+    /// <summary>
+    /// Stops, and persists the last timestamp as the ceiling, so that the next start has no lead over the wall clock. If the wall clock is
+    /// later, it is stored instead, to record how long the node ran.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         _stopping.Cancel();
@@ -68,7 +71,7 @@ internal sealed class ClockKeeper(HybridClock clock, LocalState state, TimeProvi
         }
     }
 
-    /// <summary>At a look; <paramref name="latest"/> was the clock's latest stamp at the look before.</summary>
+    /// <summary>Whether to raise the ceiling at this check; <paramref name="latest"/> is the clock's value at the previous one.</summary>
     internal static bool IsRaiseDue(HybridClock clock, WriteTimestamp latest) =>
         clock.CeilingNeededIn < (clock.Latest == latest ? Ahead - RestAllowance : Ahead);
 
@@ -90,7 +93,7 @@ internal sealed class ClockKeeper(HybridClock clock, LocalState state, TimeProvi
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 

@@ -16,12 +16,12 @@ using Coterie.Storage;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// One identity's place in the cluster: the messages to the others, the metadata, the formats, and who is alive. One for each attempt to join; the next
-/// attempt, under another identity, begins with a new one.
+/// Wires a node's cluster membership: messaging, metadata, format levels and failure detection. It belongs to one node id, so an attempt to
+/// join under another id creates a new instance.
 /// </summary>
 internal sealed class ClusterRuntime : IAsyncDisposable
 {
-    /// <summary>As a rule it takes longer to replace all other members.</summary>
+    /// <summary>The longest downtime after which a node serves without its peers. Replacing them all usually takes longer.</summary>
     private static readonly TimeSpan DownAloneMax = TimeSpan.FromHours(3);
 
     private readonly NodeContext _node;
@@ -34,7 +34,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     private Task _leaving = Task.CompletedTask;
     private volatile string? _loneliness;
 
-    /// <exception cref="Model.MalformedDataException">What the store holds of the metadata is damaged.</exception>
+    /// <exception cref="Model.MalformedDataException">The stored metadata is damaged.</exception>
     public ClusterRuntime(NodeContext node, NodeId self, HybridClock clock)
     {
         _node = node;
@@ -86,14 +86,14 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     public MetadataService Metadata { get; }
 
-    /// <summary>Of all keyspaces, for all parts of the node.</summary>
+    /// <summary>The replica placement of all keyspaces, shared by all of the node's components.</summary>
     public ReplicaMaps Maps { get; }
 
     public MemberSearch Search { get; }
 
     public FormatKeeper Formats { get; }
 
-    /// <summary>For whoever moves ranges.</summary>
+    /// <summary>Proposes ring changes for the components that move ranges.</summary>
     public RingProposals Proposals { get; }
 
     public RingKeeper Ring { get; }
@@ -102,15 +102,15 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     public LivenessMonitor Liveness { get; }
 
-    /// <summary>This node as it is configured, without tokens: who it is even when the cluster has gone on without it.</summary>
+    /// <summary>This node as configured, without tokens. It is available even if the cluster has removed the node.</summary>
     public NodeInfo Own => Settings().Self;
 
-    /// <summary>Why the node is not a member yet, or waits for another one; null: it is, or nothing is in its way so far.</summary>
+    /// <summary>Why the node has not joined yet, or is waiting for other members. Null if there is no obstacle so far.</summary>
     public string? JoinObstacle => Metadata.Current.IsFormed ? _loneliness : _formation.Obstacle;
 
-    /// <summary>Completes when the node is a member. Whatever answers messages is registered before.</summary>
+    /// <summary>Completes when the node is a member. All message handlers must be registered first.</summary>
     /// <exception cref="LostIdentityException">The cluster knows the node at this address by another identity.</exception>
-    /// <exception cref="FormationException">It never will be a member, as configured.</exception>
+    /// <exception cref="FormationException">The node cannot become a member with this configuration.</exception>
     public async Task JoinAsync(CancellationToken cancellationToken)
     {
         Messenger.AnswersMembers = _addresses.IsSettled;
@@ -131,7 +131,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         await Formats.RaiseToWrittenAsync(cancellationToken);
     }
 
-    /// <summary>Gets what a peer has shown to know of the metadata before this node. Done at once if there is nothing.</summary>
+    /// <summary>Fetches newer metadata if a peer has shown a later epoch. Completes at once otherwise.</summary>
     public ValueTask CatchUpAsync()
     {
         var (peer, epoch) = Messenger.LatestEpoch;
@@ -139,10 +139,10 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     }
 
     /// <summary>
-    /// What this node knows of the metadata may be old, and the cluster may have the member that it is at another address by now: where that member answers, this
-    /// node runs on a copy of its data.
+    /// Checks this node's address again with up-to-date metadata. If its member id is registered at another address and replies there, this
+    /// node is running on a copy of that member's data.
     /// </summary>
-    /// <exception cref="FormationException">It does.</exception>
+    /// <exception cref="FormationException">This node is a duplicate of a running member.</exception>
     public async Task ConfirmAddressesAsync(CancellationToken cancellationToken)
     {
         await CatchUpAsync();
@@ -151,9 +151,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     }
 
     /// <summary>
-    /// Completes when most voters are reached, who know whether this one still is a member: a few that were removed may have come back together. At once if this node was not down for long: then it may be the last that lives, or cut off, and serves what it has.
+    /// After a long downtime, waits until a majority of the voters is reachable to confirm that this node is still a member. Fewer would
+    /// not do, since several removed nodes may return together. After a short downtime it returns at once: the node may be cut off or the
+    /// last one alive, and serves what it has.
     /// </summary>
-    /// <param name="ceiling">Of its stamps, before it gives any: until then it ran, within seconds. 0: this is its first start.</param>
+    /// <param name="ceiling">The persisted clock ceiling, which is within seconds of when the node last ran; 0 on the first start.</param>
     public async Task AwaitCompanyAsync(long ceiling, CancellationToken cancellationToken)
     {
         var down = ceiling == 0 || _node.Options.ServesAlone ? TimeSpan.Zero : TimeSpan.FromMicroseconds(_node.Time.Microseconds() - ceiling);
@@ -161,7 +163,9 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         {
             if (_loneliness is null)
             {
-                _loneliness = $"it was down for {(int)down.TotalHours} hours and cannot reach a majority of the voters that it knew, so it cannot tell whether it was removed in the meantime. It will serve clients once it reaches them, or if it is started with --ServeAlone=true";
+                _loneliness = $"it was down for {(int)down.TotalHours} hours and cannot reach a majority of the voters that it knew, "
+                    + "so it cannot tell whether it was removed in the meantime. "
+                    + "It will serve clients once it reaches them, or if it is started with --ServeAlone=true";
                 _node.Log.Lonely(_loneliness);
             }
 
@@ -171,8 +175,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         _loneliness = null;
     }
 
-    /// <summary>Completes when this node keeps its share of the ranges: at once, unless it is new. Who leaves may have no share any more, and answers for what others have not taken yet.</summary>
-    /// <exception cref="LeftClusterException">It has been removed while it was down, or before it had a share.</exception>
+    /// <summary>
+    /// Waits until this node has tokens, which only a new node lacks. A leaving node does not wait: it may have no tokens, but must serve
+    /// the ranges that others have not taken over yet.
+    /// </summary>
+    /// <exception cref="LeftClusterException">The node was removed while it was down, or before it got tokens.</exception>
     public async Task SettleInAsync(CancellationToken cancellationToken)
     {
         while ((Metadata.Current.Nodes.GetValueOrDefault(Self) ?? throw new LeftClusterException()).Tokens.IsEmpty && !Metadata.Current.Ring.Leaving.Contains(Self))
@@ -181,11 +188,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         }
     }
 
-    /// <summary>How far a member has the metadata, as it last said itself or as others say; null: nothing was heard of it.</summary>
+    /// <summary>A member's latest known metadata epoch, from its own messages or from gossip; null if unknown.</summary>
     public Epoch? EpochOf(NodeId member) =>
         Messenger.EpochOf(member) is { } said ? Liveness.EpochOf(member) is { } told && told > said ? told : said : Liveness.EpochOf(member);
 
-    /// <summary>A node that has no opinion of its peers takes them for down, and would answer its first clients with Unavailable.</summary>
+    /// <summary>Waits for the first round of heartbeats. Until then all peers count as down, so clients would get Unavailable.</summary>
     public async Task FirstRoundAsync(CancellationToken cancellationToken)
     {
         try
@@ -198,7 +205,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         }
     }
 
-    /// <summary>Any number of calls wait for the same stop: the node may be stopped while an attempt to join is given up.</summary>
+    /// <summary>Stops the runtime. All calls await the same stop, since the node may be stopped while it abandons a join attempt.</summary>
     public ValueTask DisposeAsync() => new(_stop.Value);
 
     private async Task StopAsync()
@@ -231,7 +238,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Formats = _node.Options.Formats,
     });
 
-    /// <summary>Others keep this node's ranges. It goes on for a moment, to tell so whoever has not heard of it yet.</summary>
+    /// <summary>Tracks membership changes. A removed node runs a moment longer, to inform peers that do not know yet.</summary>
     private void OnChanged(ClusterMetadata before, ClusterMetadata after)
     {
         if (before.Nodes.ContainsKey(Self) && !after.Nodes.ContainsKey(Self))
@@ -256,7 +263,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // It stops already.
+            // The node is already stopping.
         }
     }
 
@@ -286,7 +293,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         }
         catch (StorageFailedException failure)
         {
-            // The store takes nothing any more, and a node that is only joining has written nothing else that would tell.
+            // The store accepts no more writes. Fail here, because a joining node makes no other write that would reveal it.
             _node.Fail(failure);
             throw;
         }
@@ -298,7 +305,12 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     {
         var options = _node.Options;
         var self = new NodeInfo(Self, options.PeerAddress, options.CqlAddress, options.AdminAddress, options.Datacenter, options.Rack, []);
-        return new FormationSettings(self, options.ClusterName, options.InitialNodes) { HasBeenMember = options.HasBeenMember, Joins = options.Joins, Replaces = options.Replaces };
+        return new FormationSettings(self, options.ClusterName, options.InitialNodes)
+        {
+            HasBeenMember = options.HasBeenMember,
+            Joins = options.Joins,
+            Replaces = options.Replaces,
+        };
     }
 
     private LivenessMonitor CreateLiveness() => new(new LivenessParts

@@ -12,8 +12,8 @@ using Coterie.Model.Time;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// What this node does for clients with all replicas: reads, writes and batches; and what it does by itself about writes that others have missed or left unfinished: the hints
-/// and the loops that see to them.
+/// Wires a node's coordinator role: reads, writes and batches for clients, and the background loops that deliver hints and finish
+/// interrupted batches and Paxos proposals.
 /// </summary>
 internal sealed class CoordinatorRuntime : IAsyncDisposable
 {
@@ -39,7 +39,9 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         var agreement = new LeaderlessAgreement(context, node.NextRandom(), counters, _reads, _writes, lines);
         _agreements = new AgreementKeeper(context, agreement);
         replica.Doubts.Awaited += _agreements.Signal;
-        _handover = new AgreementHandover(context, agreement, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.AgreementsAreKnown, node.CreateLogger<AgreementHandover>());
+        _handover = new AgreementHandover(
+            context, agreement, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.AgreementsAreKnown,
+            node.CreateLogger<AgreementHandover>());
         replica.Counts.Set(new CountHandler(
             new CountingParts(context, _writes, agreement.Writes, clock, replica.Counting.Of, options.Coordinator, node.CreateLogger<CountHandler>())));
         var raft = new RaftCoordinators(context, replica.Groups, counters, options.Leaders, _reads, lines);
@@ -49,19 +51,20 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         Batches = new BatchCoordinator(context, Router, hints);
     }
 
-    /// <summary>What is kept here for replicas that missed it.</summary>
+    /// <summary>The hints stored on this node for other replicas.</summary>
     public HintKeeper Hints { get; }
 
-    /// <summary>Of leader-based groups.</summary>
+    /// <summary>Waits for the members of a Raft group to catch up.</summary>
     public MemberCatchUp Members { get; }
 
     public RequestRouter Router { get; }
 
     public IBatchCoordinator Batches { get; }
 
-    /// <summary>Counts the hints that are kept here, then begins to give them back.</summary>
-    /// <exception cref="IOException">The store does not tell.</exception>
-    public static async Task<CoordinatorRuntime> StartAsync(NodeContext node, ClusterRuntime cluster, ReplicaRuntime replica, HybridClock clock, CancellationToken cancellationToken)
+    /// <summary>Counts the stored hints, then creates the coordinators and starts their background loops.</summary>
+    /// <exception cref="IOException">The stored hints could not be read.</exception>
+    public static async Task<CoordinatorRuntime> StartAsync(
+        NodeContext node, ClusterRuntime cluster, ReplicaRuntime replica, HybridClock clock, CancellationToken cancellationToken)
     {
         var hints = new HintKeeper(cluster.Messenger, cluster.Liveness, node.Time, cluster.Self, node.Options.Hints, node.Counters.Hints);
         await hints.LoadAsync(node.Options.HintsLoadTimeout);
@@ -75,7 +78,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         return runtime;
     }
 
-    /// <summary>This node is no member any more: others have what it keeps for them, if they take it soon.</summary>
+    /// <summary>After this node has left the cluster, hands its hints and batches to other members, if they accept them soon.</summary>
     public Task HandOverAsync() => Task.WhenAll(_hintHandover.EndAsync(), _batchReplayer.HandOverAsync());
 
     public async ValueTask DisposeAsync()

@@ -8,7 +8,7 @@ using Coterie.Server.Cql.Tracing;
 
 namespace Coterie.Node.Runtime;
 
-/// <summary>What clients see of this node: CQL statements, compiled and executed, on the connections of one listener; and events.</summary>
+/// <summary>Wires the CQL server: the listener, statement compilation and execution, and events pushed to clients.</summary>
 internal sealed class CqlFrontend : IAsyncDisposable
 {
     private readonly NodeContext _node;
@@ -16,15 +16,22 @@ internal sealed class CqlFrontend : IAsyncDisposable
     private readonly EventPublisher _events;
     private readonly MemberSchemas _schemas;
 
-    /// <param name="stopping">Cancelled when no client waits any more.</param>
-    public CqlFrontend(NodeContext node, ClusterRuntime cluster, CoordinatorRuntime coordinator, ReplicaRuntime replica, Model.Time.HybridClock clock, CancellationToken stopping)
+    /// <param name="stopping">Cancelled at shutdown, once no client is waiting.</param>
+    public CqlFrontend(
+        NodeContext node, ClusterRuntime cluster, CoordinatorRuntime coordinator, ReplicaRuntime replica, Model.Time.HybridClock clock,
+        CancellationToken stopping)
     {
         _node = node;
         _schemas = new MemberSchemas(cluster.Metadata, cluster.Liveness, cluster.EpochOf);
         var tables = new NodeTables(table => node.Leaves.Survey.Describe(table.Value).Entries, node.Engine.ApproximateBytes, replica.Indexes.IsBuilding);
         var announced = new AnnouncedNodes();
-        var systemTables = new SystemTableReader(cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections, announced.Contains);
-        Logins = node.Options.NeedsLogin ? new Logins(cluster.Metadata, node.Parts.Passwords!, node.Parts.Ids, node.Parts.Audit, node.Time, node.Counters.Server, node.CreateLogger<Logins>()) : null;
+        var systemTables = new SystemTableReader(
+            cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections, announced.Contains);
+        Logins = node.Options.NeedsLogin
+            ? new Logins(
+                cluster.Metadata, node.Parts.Passwords!, node.Parts.Ids, node.Parts.Audit, node.Time, node.Counters.Server,
+                node.CreateLogger<Logins>())
+            : null;
         Shares = new RoleShares(cluster.Metadata, node.Time, node.CreateLogger<RoleShares>());
         var compiler = new StatementCompiler(cluster.Metadata, systemTables, node.Parts.Ids, node.Options.Datacenter);
         var execution = new CqlServices(compiler, Prepared, systemTables, replica.Traces, coordinator.Batches)
@@ -52,18 +59,20 @@ internal sealed class CqlFrontend : IAsyncDisposable
         var connections = new ConnectionServices(
             dispatcher, new RequestPool(new RequestBudget()), node.Time, node.Counters.Server, node.CreateLogger<CqlListener>())
         {
-            Slow = node.Options.SlowAfter > TimeSpan.Zero ? new SlowRequests(node.Options.SlowAfter, node.Time, node.Counters.Server, node.CreateLogger<SlowRequests>()) : null,
+            Slow = node.Options.SlowAfter > TimeSpan.Zero
+                ? new SlowRequests(node.Options.SlowAfter, node.Time, node.Counters.Server, node.CreateLogger<SlowRequests>())
+                : null,
         };
         _listener = new CqlListener(connections, node.Options.Listener);
         _events = new EventPublisher(_listener, announced, cluster.Metadata, cluster.Liveness, node.Parts.ClientNetwork ?? node.Parts.Network, node.Time, cluster.Own);
     }
 
-    /// <summary>It executes its plans with the same services. Whoever stops the node disposes of it, once no request waits any more.</summary>
+    /// <summary>The DynamoDB API, which shares CQL's execution services. The node disposes of it once no request is waiting.</summary>
     public DynamoRuntime Dynamo { get; }
 
     public PreparedStatements Prepared { get; } = new();
 
-    /// <summary>Null: clients are not asked who they are.</summary>
+    /// <summary>Null if authentication is off.</summary>
     public Logins? Logins { get; }
     public RoleShares Shares { get; }
 
@@ -75,7 +84,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
         await _listener.StartAsync(_node.Parts.ClientNetwork ?? _node.Parts.Network, _node.Options.CqlAddress, cancellationToken);
     }
 
-    /// <summary>Takes no more clients, and answers what is in flight.</summary>
+    /// <summary>Stops accepting clients, and answers the requests in flight.</summary>
     public async ValueTask DisposeAsync()
     {
         await _listener.DisposeAsync();

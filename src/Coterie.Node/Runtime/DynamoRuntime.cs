@@ -9,7 +9,10 @@ using Coterie.Server.Dynamo.Items;
 
 namespace Coterie.Node.Runtime;
 
-/// <summary>DynamoDB's API on this node: what answers its requests, and the loops that look after its tables. The loops start with the first such table, on every node, whether it listens for that API or not.</summary>
+/// <summary>
+/// Wires DynamoDB's API: its request handler and the loops that maintain its tables. The loops start with the first such table, on every
+/// node, even those that do not listen for this API.
+/// </summary>
 internal sealed class DynamoRuntime : IAsyncDisposable
 {
     private readonly NodeContext _node;
@@ -17,7 +20,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     private readonly BackgroundLoop[] _loops;
     private readonly TrackedLock _gate = new();
 
-    /// <summary>Null: the loops have not been needed yet.</summary>
+    /// <summary>The task that starts the loops; null until they are needed.</summary>
     private Task? _started;
 
     public DynamoRuntime(NodeContext node, ClusterRuntime cluster, ExecutionServices services)
@@ -34,7 +37,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
 
     public DynamoFrontend Frontend { get; }
 
-    /// <summary>CQL's logged batches over several leader-based partitions have their records and their recovery in common with transactions.</summary>
+    /// <summary>Runs CQL logged batches over several leader-based partitions, using the records and recovery of transactions.</summary>
     public LeaderBatches Batches { get; }
 
     public async ValueTask DisposeAsync()
@@ -65,12 +68,15 @@ internal sealed class DynamoRuntime : IAsyncDisposable
 
     private async Task StartAsync()
     {
-        // Not inside the change of the metadata, whose handlers must be short.
+        // Leave the metadata change handler first, because handlers must be quick.
         await Task.Yield();
         Array.ForEach(_loops, _node.Start);
     }
 
-    /// <summary>From this node's last count of entries, deleted ones too, and its share of the ring. Bytes are counted for the store as a whole, so a table gets them in proportion.</summary>
+    /// <summary>
+    /// Estimates a table's size from this node's last entry count (including deleted entries) and its share of the ring. Bytes are known
+    /// only for the whole store, so they are apportioned by entries.
+    /// </summary>
     private (long Rows, long Bytes) SizeOf(TableSchema table)
     {
         var ranges = _cluster.Maps.For(table.Keyspace)?.Ranges ?? [];

@@ -2,7 +2,7 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Node.Runtime;
 
-/// <summary>A handler that is registered before the node is a member, and there only when it serves. Until then it takes nothing.</summary>
+/// <summary>A placeholder that is registered before the real handler exists. Until that is set, it replies Overloaded.</summary>
 internal sealed class LateHandler : IRequestHandler
 {
     private volatile IRequestHandler? _handler;

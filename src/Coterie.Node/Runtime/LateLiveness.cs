@@ -5,8 +5,8 @@ using Coterie.Model.Ids;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Closes the one circle of a node's wiring: the metadata log asks who is alive, and failure detection follows the metadata. Before it is set
-/// nobody is alive.
+/// Breaks the one dependency cycle in a node's wiring: the metadata log needs liveness, and failure detection needs the metadata. Until the
+/// real source is set, every node counts as down.
 /// </summary>
 internal sealed class LateLiveness : ILiveness
 {

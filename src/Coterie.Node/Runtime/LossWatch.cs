@@ -3,10 +3,10 @@ using Coterie.Model;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Says in the log that a node that has lost data does not have all of it back, and then that it has: until then the others hold what may be the only copy, and
-/// nobody must take the data of another one away.
+/// Logs that this node is missing lost data, and later that it has recovered. In between, other nodes may hold the only copy, so operators
+/// must not remove their data.
 /// </summary>
-/// <param name="incomplete">For how many tables and groups of replicas something is missing here.</param>
+/// <param name="incomplete">Returns the number of tables and replica groups that are missing data on this node.</param>
 internal sealed class LossWatch(NodeContext node, Func<int> incomplete) : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

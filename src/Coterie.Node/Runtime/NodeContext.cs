@@ -11,10 +11,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Node.Runtime;
 
-/// <summary>What all parts of one node are wired with: what the node was given, its way to the disk, its counters, and whom to tell when something breaks.</summary>
+/// <summary>The services that all of a node's components share: its dependencies, storage writer, counters and failure callback.</summary>
 internal sealed class NodeContext
 {
-    /// <param name="fail">Stops the node. Called from wherever an invariant broke or the store failed.</param>
+    /// <param name="fail">Stops the node. Called after a broken invariant or a store failure.</param>
     public NodeContext(NodeParts parts, NodeCounters counters, Action<Exception> fail)
     {
         Parts = parts;
@@ -40,15 +40,15 @@ internal sealed class NodeContext
 
     public Action<Exception> Fail { get; }
 
-    /// <summary>Of the node as a whole.</summary>
+    /// <summary>The logger for node-level events.</summary>
     public ILogger Log { get; }
 
     public TreeLeaves Leaves { get; }
 
-    /// <summary>What was read lately. Told by the writer of all that is written.</summary>
+    /// <summary>The cache of recently read rows. The storage writer notifies it of every write.</summary>
     public RowCache Rows { get; }
 
-    /// <summary>What reads have found out about partitions. Told by the writer, too.</summary>
+    /// <summary>The cache of partitions' range tombstones and dead rows. The storage writer notifies it of every write.</summary>
     public PartitionNotes Notes { get; } = new();
 
     public StorageWriter Writer { get; }
@@ -61,7 +61,7 @@ internal sealed class NodeContext
 
     public ILogger<T> CreateLogger<T>() => Parts.Logging.CreateLogger<T>();
 
-    /// <summary>A loop that throws is logged and starts again, unless it has found an invariant broken: that stops the node.</summary>
+    /// <summary>Starts a background loop. An exception is logged and restarts the loop, but a broken invariant stops the node.</summary>
     public void Start(BackgroundLoop loop) => loop.Start(Time, error =>
     {
         if (error is BrokenInvariantException)
@@ -74,6 +74,6 @@ internal sealed class NodeContext
         }
     });
 
-    /// <summary>A source of its own for one part, so that what one part draws changes nothing for another.</summary>
+    /// <summary>Creates a separate random generator for one component, so that its draws do not affect the others.</summary>
     public Random NextRandom() => new(Parts.Random.Next());
 }

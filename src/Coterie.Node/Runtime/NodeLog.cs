@@ -19,19 +19,30 @@ internal static partial class NodeLog
     [LoggerMessage(43, LogLevel.Information, "Not every peer has answered yet; serving clients without waiting for the rest.")]
     public static partial void FirstRoundIncomplete(this ILogger log);
 
-    [LoggerMessage(44, LogLevel.Information, "The last stop was not a clean one: the timestamp clock is {Lead} ahead of the wall clock, so this node waits until the others can accept its timestamps.")]
+    [LoggerMessage(44, LogLevel.Information,
+        "The last stop was not a clean one: the timestamp clock is {Lead} ahead of the wall clock, "
+        + "so this node waits until the others can accept its timestamps.")]
     public static partial void ClockAhead(this ILogger log, TimeSpan lead);
 
-    [LoggerMessage(46, LogLevel.Warning, "The machine went down while writes were not synced: what this node acknowledged last may be lost. It answers no reads of a range until it has synced with all other replicas of that range; data with no other replica cannot be recovered.")]
+    [LoggerMessage(46, LogLevel.Warning,
+        "The machine went down while writes were not synced: what this node acknowledged last may be lost. "
+        + "It answers no reads of a range until it has synced with all other replicas of that range; "
+        + "data with no other replica cannot be recovered.")]
     public static partial void WritesLost(this ILogger log);
 
-    [LoggerMessage(47, LogLevel.Warning, "The machine went down while writes were not synced: what this node acknowledged last may be lost, and there is no other node to recover it from.")]
+    [LoggerMessage(47, LogLevel.Warning,
+        "The machine went down while writes were not synced: what this node acknowledged last may be lost, "
+        + "and there is no other node to recover it from.")]
     public static partial void WritesLostAlone(this ILogger log);
 
-    [LoggerMessage(45, LogLevel.Warning, "The store is empty, but the cluster knows this node as {Node}: its data is lost. It resumes that identity, and answers no reads of a range until it has synced with all other replicas of that range.")]
+    [LoggerMessage(45, LogLevel.Warning,
+        "The store is empty, but the cluster knows this node as {Node}: its data is lost. It resumes that identity, "
+        + "and answers no reads of a range until it has synced with all other replicas of that range.")]
     public static partial void StoreLost(this ILogger log, Model.Ids.NodeId node);
 
-    [LoggerMessage(48, LogLevel.Warning, "This node lacks data that others have: it answers no reads of {Count} tables and replica groups until it has everything back. Do not remove any other node's data until this node reports that it is whole.")]
+    [LoggerMessage(48, LogLevel.Warning,
+        "This node lacks data that others have: it answers no reads of {Count} tables and replica groups until it has everything back. "
+        + "Do not remove any other node's data until this node reports that it is whole.")]
     public static partial void Incomplete(this ILogger log, int count);
 
     [LoggerMessage(50, LogLevel.Information, "{Reason}")]

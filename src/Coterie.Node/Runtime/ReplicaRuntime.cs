@@ -18,8 +18,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// What this node keeps for the cluster: answers reads and writes of its rows, keeps hints and batches, is a member of groups, and compares itself with other
-/// replicas. Answers as soon as it is made; does anything by itself from <see cref="Start"/> on.
+/// Wires a node's replica role: reads and writes of its rows, stored hints and batches, Raft groups and anti-entropy. The handlers work
+/// from construction; the background work begins with <see cref="Start"/>.
 /// </summary>
 internal sealed class ReplicaRuntime : IAsyncDisposable
 {
@@ -31,7 +31,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     private readonly RangeKeeper _ranges;
     private readonly SeatKeeper _seats;
 
-    /// <param name="deletes">Knows already what this node has lost: reads that it cannot answer are refused from the first on.</param>
+    /// <param name="deletes">The delete state, with any data loss already recorded, so that no incomplete data is ever read.</param>
     public ReplicaRuntime(NodeContext node, ClusterRuntime cluster, Horizons deletes)
     {
         _node = node;
@@ -67,50 +67,53 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         AntiEntropy = new AntiEntropy(node, cluster, _tables, deletes);
     }
 
-    /// <summary>Floors, cuts and horizons, and what this node has lost.</summary>
+    /// <summary>The state for safe tombstone purging (floors, cuts, horizons) and this node's data losses.</summary>
     public Horizons Deletes { get; }
 
-    /// <summary>For how many tables and groups of replicas this node answers no read, since it has not everything back that it lost. What it is only about to keep is not among them.</summary>
+    /// <summary>
+    /// The number of (table, replica group) pairs whose reads this node refuses while it recovers lost data. Ranges that it is only taking
+    /// over are not counted.
+    /// </summary>
     public int Incomplete => Math.Max(0, Deletes.Index.Incomplete - Filling());
 
-    /// <summary>Under which this node counts. To be loaded before it does.</summary>
+    /// <summary>The identity under which this node sums counter increments. It must be loaded before the first increment.</summary>
     public CountingIdentity Counting { get; }
 
-    /// <summary>Counts for coordinators, with a coordinator of its own.</summary>
+    /// <summary>The handler of counter increments. It is set later, because it needs a write coordinator.</summary>
     public LateHandler Counts { get; } = new();
 
-    /// <summary>Logged batches under way that are kept here.</summary>
+    /// <summary>Stores unfinished logged batches on this node.</summary>
     public BatchHandler Batches { get; }
 
-    /// <summary>The groups of leader-based keyspaces that this node is a member of.</summary>
+    /// <summary>The Raft groups that this node is a member of.</summary>
     public GroupMembers Groups { get; }
 
-    /// <summary>In which partitions this replica has accepted something whose end it does not know.</summary>
+    /// <summary>The partitions in which this replica has accepted a Paxos proposal without knowing its outcome.</summary>
     public Doubts Doubts { get; }
 
-    /// <summary>How far this node is with the ranges that it is to keep.</summary>
+    /// <summary>Reports this node's progress in taking over its incoming ranges.</summary>
     public RingProgressHandler Progress { get; }
 
     public AntiEntropy AntiEntropy { get; }
 
-    /// <summary>Partitions and reads that stand out.</summary>
+    /// <summary>Hot partitions, huge partitions and tombstone-heavy reads.</summary>
     public PartitionOutliers Outliers { get; }
 
     public IndexKeeper Indexes { get; }
 
     public DroppedColumns DroppedColumns { get; }
 
-    /// <summary>Of the requests that clients have had traced here.</summary>
+    /// <summary>Reads the traces of requests that were traced on this node.</summary>
     public TraceReader Traces { get; }
 
-    /// <exception cref="Model.MalformedDataException">What is stored is damaged.</exception>
+    /// <exception cref="Model.MalformedDataException">The stored delete state is damaged.</exception>
     public static Horizons LoadDeletes(NodeContext node, ClusterRuntime cluster)
     {
         var options = new HorizonsOptions { ClockSkewMax = node.ClockSkewMax, WritesWaitedFor = node.Options.Timeouts.LongestWrite };
         return new Horizons(cluster.Self, node.Engine, node.Writer, cluster.Metadata, cluster.Maps, node.Time, options);
     }
 
-    /// <summary>When the node is a member.</summary>
+    /// <summary>Starts the background work. Call it once the node is a member.</summary>
     public void Start()
     {
         _node.Start(Indexes);
@@ -136,7 +139,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         Doubts.Dispose();
     }
 
-    /// <summary>Tables and groups that others keep, and of which this node has not been given everything yet.</summary>
+    /// <summary>The number of (table, replica group) pairs that this node is joining and has not fully received yet.</summary>
     private int Filling()
     {
         var metadata = _cluster.Metadata.Current;
@@ -176,7 +179,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(agreement, Verb.PartitionPrepare, Verb.PartitionAccept, Verb.PartitionSettle, Verb.PartitionSettleAccepted);
         _cluster.Messenger.Register(new AgreementReview(agreement, parts), Verb.PartitionReview);
         _cluster.Messenger.Register(new MemoryHandler(agreement, parts), Verb.PartitionRecall, Verb.PartitionNames);
-        recall = new AgreementRecall(agreement, parts, () => _cluster.Metadata.Current.Nodes.Keys.Except([_cluster.Self, .. _cluster.Metadata.Current.Ring.Gone]), Deletes.LastLoss);
+        recall = new AgreementRecall(
+            agreement, parts, () => _cluster.Metadata.Current.Nodes.Keys.Except([_cluster.Self, .. _cluster.Metadata.Current.Ring.Gone]),
+            Deletes.LastLoss);
         return agreement.Accepted;
     }
 

@@ -7,8 +7,8 @@ using Coterie.Replica.Paxos;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Who this node is, and what it has lost of what it was: the end of its writes, or its whole store. Each loss is durable before anybody can rely on what is
-/// gone. See docs/decisions/0007-complete-or-incomplete.md.
+/// Loads the node's identity, and records the loss of its latest writes or its whole store. A loss is made durable before anything can rely
+/// on the lost data. See docs/decisions/0007-complete-or-incomplete.md.
 /// </summary>
 internal sealed class StoreLossRecovery(NodeContext node)
 {
@@ -16,8 +16,8 @@ internal sealed class StoreLossRecovery(NodeContext node)
 
     private long Now => node.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>The identity in the store; chosen now if there is none.</summary>
-    /// <exception cref="IOException">It could not be made durable.</exception>
+    /// <summary>Returns the stored node id, or generates and stores a new one.</summary>
+    /// <exception cref="IOException">The new id could not be made durable.</exception>
     public async Task<NodeId> IdentityAsync()
     {
         if (node.State.NodeId() is { } known)
@@ -31,7 +31,7 @@ internal sealed class StoreLossRecovery(NodeContext node)
         return chosen;
     }
 
-    /// <summary>If the machine went down while writes were not synced: that they are lost is durable before anybody can ask for them.</summary>
+    /// <summary>After a machine crash with unsynced writes, durably records the loss before any request can read the data.</summary>
     public async Task RecordLostWritesAsync(Horizons deletes)
     {
         if (!_mayHaveLostWrites)
@@ -58,8 +58,8 @@ internal sealed class StoreLossRecovery(NodeContext node)
     }
 
     /// <summary>
-    /// The store is lost, and the cluster knows this node as a member. That it has forgotten its votes and its writes is durable before the identity is: it never is
-    /// that member and does not know it.
+    /// Adopts the id by which the cluster knows this node after its store was lost. The loss of its votes and writes is made durable first,
+    /// so the node never has that id without knowing of the loss.
     /// </summary>
     public async Task AdoptIdentityAsync(NodeId member)
     {

@@ -2,9 +2,15 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Node.Runtime;
 
-/// <summary>Finds a loop that has stopped and a lock that is never released. Its owner calls <see cref="Look"/> at each <see cref="Interval"/>, from a thread that nothing else uses.</summary>
-/// <remarks>It counts looks and reads no clock. So a paused process or a clock jump counts as one look. See docs/decisions/0028-deadlocks.md.</remarks>
-/// <param name="marks">Must take no lock.</param>
+/// <summary>
+/// Detects stalled loops and locks that are never released. Its owner calls <see cref="Look"/> at each <see cref="Interval"/>, from a
+/// dedicated thread.
+/// </summary>
+/// <remarks>
+/// It counts checks instead of reading a clock, so a paused process or a clock jump counts as only one. See
+/// docs/decisions/0028-deadlocks.md.
+/// </remarks>
+/// <param name="marks">Returns the progress marks to watch. It must take no lock.</param>
 public sealed class Watchdog(Func<IEnumerable<ProgressMark>> marks)
 {
     private const int LooksUntilUnhealthy = 12;
@@ -15,10 +21,10 @@ public sealed class Watchdog(Func<IEnumerable<ProgressMark>> marks)
 
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>What has been stuck for a minute or more; null if nothing has.</summary>
+    /// <summary>Describes the loops or locks that have been stuck for a minute or more; null if there are none.</summary>
     public string? Problem => _problem;
 
-    /// <summary>It has been stuck for three minutes. Only a restart will help.</summary>
+    /// <summary>Whether a loop or lock has been stuck for three minutes, so that only a restart will help.</summary>
     public bool IsHopeless { get; private set; }
 
     public void Look()
@@ -33,7 +39,8 @@ public sealed class Watchdog(Func<IEnumerable<ProgressMark>> marks)
         }
 
         _seen = seen;
-        var stuck = seen.Where(static one => one.Value.Looks >= LooksUntilUnhealthy).Select(static one => one.Key.Name).Distinct().Order(StringComparer.Ordinal).ToList();
+        var stuck = seen.Where(static one => one.Value.Looks >= LooksUntilUnhealthy)
+            .Select(static one => one.Key.Name).Distinct().Order(StringComparer.Ordinal).ToList();
         IsHopeless = seen.Values.Any(static one => one.Looks >= LooksUntilHopeless);
         _problem = stuck.Count == 0 ? null : $"no progress for over a minute in: {string.Join("; ", stuck)}";
     }
