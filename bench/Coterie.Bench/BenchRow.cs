@@ -40,7 +40,7 @@ internal sealed class BenchRow : IPendingWrite
 
     public void AppendTo(StorageBatch batch)
     {
-        batch.NoteFormed(_expiry?.ToUnixTimeMilliseconds() ?? long.MaxValue);
+        batch.NoteCreated(_expiry?.ToUnixTimeMilliseconds() ?? long.MaxValue);
         batch.Merge(StorageArea.Data, _key.WrittenSpan, _row.WrittenSpan);
     }
 

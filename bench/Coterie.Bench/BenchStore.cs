@@ -27,14 +27,14 @@ internal sealed class BenchStore : IAsyncDisposable
     public BenchStore()
     {
         Engine = RocksEngine.Open(new RocksOptions { Path = Path.Combine(_directory.Path, "store") }, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
-        Leaves = new TreeLeaves(Engine, TimeProvider.System, new TreeLeavesOptions(), NullLogger<TreeLeaves>.Instance);
+        Leaves = new MerkleLeaves(Engine, TimeProvider.System, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         Writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         Writer.Start();
     }
 
     public RocksEngine Engine { get; }
 
-    public TreeLeaves Leaves { get; }
+    public MerkleLeaves Leaves { get; }
 
     public StorageWriter Writer { get; }
 
@@ -62,17 +62,17 @@ internal sealed class BenchStore : IAsyncDisposable
     /// <summary>Completes when the table is split into Merkle tree leaves and all are hashed, as on a long-running node.</summary>
     public async Task CutAsync()
     {
-        await using var keeper = StartKeeper(new TreeOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(100) }, new TreeCounters());
+        await using var keeper = StartKeeper(new MerkleOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(100) }, new MerkleCounters());
         while (Leaves.Survey.Describe(1) is not { Dirty: 0, Leaves: > 1 })
         {
             await Task.Delay(50);
         }
     }
 
-    public TreeKeeper StartKeeper(TreeOptions options, TreeCounters counters)
+    public MerkleTreeBuilder StartKeeper(MerkleOptions options, MerkleCounters counters)
     {
-        var keeper = new TreeKeeper(
-            Engine, Writer, Leaves, new LiveTables(_table), NewHorizons(), TimeProvider.System, options, counters, NullLogger<TreeKeeper>.Instance);
+        var keeper = new MerkleTreeBuilder(
+            Engine, Writer, Leaves, new LiveTables(_table), NewHorizons(), TimeProvider.System, options, counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(TimeProvider.System, Console.Error.WriteLine);
         return keeper;
     }

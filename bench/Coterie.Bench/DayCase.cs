@@ -114,23 +114,23 @@ internal static class DayCase
         var (before, after) = (Minute.Median(settled[..(settled.Count / 2)]), Minute.Median(settled[(settled.Count / 2)..]));
         Say("before", before);
         Say(" after", after);
-        return after.Disk <= before.Disk * GrowthMax && after.Memory <= before.Memory * GrowthMax && after.Half <= before.Half * GrowthMax;
+        return after.Disk <= before.Disk * GrowthMax && after.Memory <= before.Memory * GrowthMax && after.P50 <= before.P50 * GrowthMax;
     }
 
     private static void Say(string what, Minute minute) => Console.WriteLine(string.Create(
-        CultureInfo.InvariantCulture, $"{what}  {minute.Rate,10:F0}  {minute.Half,7:F2}  {minute.Most,7:F2}  {minute.Disk,7:F0}  {minute.Memory,9:F0}"));
+        CultureInfo.InvariantCulture, $"{what}  {minute.Rate,10:F0}  {minute.P50,7:F2}  {minute.P99,7:F2}  {minute.Disk,7:F0}  {minute.Memory,9:F0}"));
 
     /// <param name="Rate">Requests a second.</param>
-    /// <param name="Half">The median latency in milliseconds.</param>
-    /// <param name="Most">The p99 latency in milliseconds.</param>
+    /// <param name="P50">The median latency in milliseconds.</param>
+    /// <param name="P99">The p99 latency in milliseconds.</param>
     /// <param name="Disk">The disk use of all nodes, in megabytes.</param>
     /// <param name="Memory">The memory of the largest node, in megabytes.</param>
-    private sealed record Minute(double Rate, double Half, double Most, double Disk, double Memory)
+    private sealed record Minute(double Rate, double P50, double P99, double Disk, double Memory)
     {
         public static Minute Median(List<Minute> of) => new(
             Figures.Median(of.Select(static one => one.Rate)),
-            Figures.Median(of.Select(static one => one.Half)),
-            Figures.Median(of.Select(static one => one.Most)),
+            Figures.Median(of.Select(static one => one.P50)),
+            Figures.Median(of.Select(static one => one.P99)),
             Figures.Median(of.Select(static one => one.Disk)),
             Figures.Median(of.Select(static one => one.Memory)));
     }

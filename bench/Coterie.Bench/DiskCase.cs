@@ -38,7 +38,7 @@ internal static partial class DiskCase
         }
 
         await cluster.SettleAsync();
-        Forget(cluster);
+        DropPageCache(cluster);
         var before = cluster.BytesRead();
         var random = new Random(1);
         await MeasureAsync(cluster, "read at random", Reads, _ => clients.AskAsync("SELECT v FROM k.t WHERE id = ?", WireValue.Int(random.Next(rows / Parts * Parts))));
@@ -74,7 +74,7 @@ internal static partial class DiskCase
     }
 
     /// <summary>Evicts the nodes' SST files from the page cache.</summary>
-    private static void Forget(BenchCluster cluster)
+    private static void DropPageCache(BenchCluster cluster)
     {
         foreach (var file in Enumerable.Range(0, 3).SelectMany(node => Directory.EnumerateFiles(cluster.Node(node).StoreDirectory, "*.sst")))
         {

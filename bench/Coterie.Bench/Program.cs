@@ -38,7 +38,7 @@ switch (args.FirstOrDefault())
     case "sweep":
         return await SweepCase.RunAsync(number ?? 200_000);
     case "keeper":
-        await KeeperCase.RunAsync(number ?? 2_000_000);
+        await TreeUpkeepCase.RunAsync(number ?? 2_000_000);
         break;
     case "count":
         return await CountCase.RunAsync(number ?? 1_000_000);

@@ -15,7 +15,7 @@ internal static class RestCase
     private const double CoreMax = 0.015;
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(3);
 
     /// <returns>1 if the nodes do not become idle.</returns>
     public static async Task<int> RunAsync()
@@ -37,7 +37,7 @@ internal static class RestCase
         }
 
         var started = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(started) < Patience)
+        while (Stopwatch.GetElapsedTime(started) < MaxWait)
         {
             var usage = await UsageAsync(cluster);
             Console.WriteLine($"after {Stopwatch.GetElapsedTime(started).TotalSeconds:F0} s: {string.Join(", ", usage)}");

@@ -30,15 +30,15 @@ internal static class SurveyCase
         await using var engine = RocksEngine.Open(
             new RocksOptions { Path = Path.Combine(directory.Path, "store") }, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
         await FillAsync(engine, count);
-        var leaves = new TreeLeaves(engine, TimeProvider.System, new TreeLeavesOptions(), NullLogger<TreeLeaves>.Instance);
+        var leaves = new MerkleLeaves(engine, TimeProvider.System, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         leaves.Load();
-        var (lower, upper) = (leaves.Survey.BasisOf(StartOf(0), StartOf(1)).Leaves[0].Leaf.Start, TreeLeaves.EndOfTable(Table));
+        var (lower, upper) = (leaves.Survey.BasisOf(StartOf(0), StartOf(1)).Leaves[0].Leaf.Start, MerkleLeaves.EndOfTable(Table));
         Measure(leaves, count, "summary", () => leaves.Survey.TrySummarize(DigestForm.Meaning, lower, upper, 0, out _, out _, []));
         Measure(leaves, count, "cut", () => leaves.Survey.Cut(lower, upper, 63));
         Measure(leaves, count, "count", () => leaves.Survey.Describe(Table));
     }
 
-    private static void Measure(TreeLeaves leaves, int count, string what, Action survey)
+    private static void Measure(MerkleLeaves leaves, int count, string what, Action survey)
     {
         using var stop = new CancellationTokenSource();
         var waits = new List<double>();

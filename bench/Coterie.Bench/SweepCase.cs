@@ -38,7 +38,7 @@ internal static class SweepCase
         Say("written", written, written);
         Say("cut into leaves and hashed", read, written);
         var (third, twoThirds) = (new Token(long.MinValue / 3), new Token(long.MaxValue / 3));
-        var sweep = new LeafSweep(new Sweeper(store.Engine, store.Writer, store.Leaves, store.NewHorizons()), store.Leaves, new TreeCounters());
+        var sweep = new LeafSweep(new Sweeper(store.Engine, store.Writer, store.Leaves, store.NewHorizons()), store.Leaves, new MerkleCounters());
 
         // Warm-up: the first run is slower, and a real node has been sweeping for hours.
         await SweepAsync(sweep, Part(Token.Minimum, third), expired / 3);
@@ -95,7 +95,7 @@ internal static class SweepCase
     /// <summary>A rule that allows purging everything that has expired.</summary>
     private sealed class AllRule(DateTimeOffset expiry) : SweepRule
     {
-        public override PurgeLimit? Limit { get; } = PurgeLimit.FromFormationTime(new FormationTime(expiry.AddDays(1).ToUnixTimeMilliseconds()));
+        public override PurgeLimit? Limit { get; } = PurgeLimit.FromCreationTime(new CreationTime(expiry.AddDays(1).ToUnixTimeMilliseconds()));
 
         protected override Task<PurgeLimit> SecureAsync() => Task.FromResult(Limit!.Value);
     }

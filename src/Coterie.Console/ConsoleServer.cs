@@ -47,13 +47,13 @@ public sealed class ConsoleServer : IAsyncDisposable
     private static readonly TimeSpan CircuitKept = TimeSpan.FromMinutes(1);
 
     private readonly WebApplication _application;
-    private readonly LabDesk? _lab;
+    private readonly LabService? _lab;
     private readonly ClusterWatch _watch;
-    private readonly FirstPage _firstPage = new();
+    private readonly WarmUpRequest _firstPage = new();
 
     private ConsoleServer(IPEndPoint address, ConsoleCluster cluster, TimeProvider time, ILoggerFactory loggers, ILabNodes? lab, Action<ListenOptions>? https)
     {
-        _lab = lab is null ? null : new LabDesk(lab, time);
+        _lab = lab is null ? null : new LabService(lab, time);
         _watch = new ClusterWatch(cluster, time);
         _application = Build(address, cluster, time, loggers, lab, _lab, _watch, https);
     }
@@ -104,7 +104,7 @@ public sealed class ConsoleServer : IAsyncDisposable
     }
 
     private static WebApplication Build(
-        IPEndPoint address, ConsoleCluster cluster, TimeProvider time, ILoggerFactory loggers, ILabNodes? nodes, LabDesk? lab, ClusterWatch watch, Action<ListenOptions>? https)
+        IPEndPoint address, ConsoleCluster cluster, TimeProvider time, ILoggerFactory loggers, ILabNodes? nodes, LabService? lab, ClusterWatch watch, Action<ListenOptions>? https)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = typeof(ConsoleServer).Assembly.GetName().Name });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
@@ -120,13 +120,13 @@ public sealed class ConsoleServer : IAsyncDisposable
         builder.Services.AddSingleton(time);
         builder.Services.AddSingleton(cluster);
         builder.Services.AddSingleton<Predictions>();
-        builder.Services.AddSingleton<TrialDesk>();
+        builder.Services.AddSingleton<TrialService>();
         builder.Services.AddSingleton<ReplicaStatuses>();
         builder.Services.AddSingleton<FirstNode>();
         builder.Services.AddScoped(_ => new Visitor(cluster));
         builder.Services.AddScoped<ClusterQueries>();
         builder.Services.AddScoped<ClusterSchema>();
-        builder.Services.AddScoped<ITrialDesk, VisitorTrials>();
+        builder.Services.AddScoped<ITrialService, VisitorTrials>();
         builder.Services.AddScoped<IReplicaTrees, ReplicaTrees>();
         builder.Services.AddSingleton<PageToken>();
         builder.Services.AddSingleton<ApiDescription>();
@@ -157,7 +157,7 @@ public sealed class ConsoleServer : IAsyncDisposable
                     new ReplicaTrees(cluster, services.GetRequiredService<ReplicaStatuses>(), itself, time),
                     time);
             });
-            builder.Services.AddSingleton<ILabDesk>(lab);
+            builder.Services.AddSingleton<ILabService>(lab);
         }
 
         var application = builder.Build();

@@ -35,7 +35,7 @@ public sealed record CoordinatorOptions
     /// Whether contending conditional writes use wait queues. If false they race, as they do below format level 8. The simulator uses that
     /// to stress Paxos.
     /// </summary>
-    internal bool RivalsWaitInLine { get; init; } = true;
+    internal bool UsesWaitQueues { get; init; } = true;
 
     /// <summary>
     /// Whether awaiting callers resume asynchronously, instead of on the thread that delivered the last reply (a connection's reader or the

@@ -44,7 +44,7 @@ public static class DynamoCompiler
             "TagResource" => TagBinder.Tag,
             "UntagResource" => TagBinder.Untag,
             "ListTagsOfResource" => TagBinder.List,
-            _ => throw LeftOut.Operation(operation),
+            _ => throw UnsupportedFeatures.Operation(operation),
         };
         using var json = Parse(body);
         var request = new Fields(json.RootElement, "the request");

@@ -30,7 +30,7 @@ public static class Limits
     public const int CoordinatedWritesHeldMax = 8 * CoordinatedWritesMax;
 
     /// <summary>Conditional writes in one node's wait queues; further ones proceed without queuing.</summary>
-    public const int LinePlacesMax = 2048;
+    public const int WaitQueueEntriesMax = 2048;
 
     /// <summary>Counter updates waiting at one replica; more are rejected.</summary>
     public const int CountsHeldMax = CoordinatedWritesMax;
@@ -57,7 +57,7 @@ public static class Limits
     public const int BackgroundRepairsMax = 64;
 
     /// <summary>Column filters that one read may push down to replicas.</summary>
-    public const int RowTestsMax = 16;
+    public const int RowFiltersMax = 16;
 
     /// <summary>Values or ranges in one pushed-down row filter. A longer IN is evaluated by the coordinator only.</summary>
     public const int TestedRangesMax = 1_000;
@@ -72,7 +72,7 @@ public static class Limits
     public const int FilteredRowsOfPageMax = 100_000;
 
     /// <summary>Rows that a filtering query may scan for a page without finding a match, before it is rejected.</summary>
-    public const int FilteredRowsInVainMax = 10_000_000;
+    public const int FilteredRowsWithoutMatchMax = 10_000_000;
 
     /// <summary>Token ranges that one read queries in parallel.</summary>
     public const int ReadRangesInParallelMax = 8;

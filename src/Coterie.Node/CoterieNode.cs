@@ -40,7 +40,7 @@ public sealed class CoterieNode : IAsyncDisposable
     private Task? _stop;
     private ClusterRuntime? _cluster;
     private ReplicaRuntime? _replica;
-    private ClockKeeper? _clockKeeper;
+    private ClockCeilingWriter? _clockCeiling;
     private CoordinatorRuntime? _coordinator;
     private CqlFrontend? _frontend;
     private LossWatch? _lossWatch;
@@ -74,7 +74,7 @@ public sealed class CoterieNode : IAsyncDisposable
     public IMetadataChanger? MetadataChanger => _cluster?.Metadata;
 
     /// <summary>Manages the cluster's format level. Null before startup.</summary>
-    public FormatKeeper? Formats => _cluster?.Formats;
+    public FormatLevelUpgrader? Formats => _cluster?.Formats;
 
     /// <summary>The replica placement of all keyspaces. Null before startup.</summary>
     public ReplicaMaps? Maps => _cluster?.Maps;
@@ -87,10 +87,10 @@ public sealed class CoterieNode : IAsyncDisposable
     public Messenger? Messenger => _cluster?.Messenger;
 
     /// <summary>Whether the node knows from which epoch it may vote on metadata. False for a while after it has lost its store.</summary>
-    public bool HasRecalled => _cluster?.Metadata.HasRecalled ?? false;
+    public bool HasRecoveredVotes => _cluster?.Metadata.HasRecoveredVotes ?? false;
 
     /// <summary>The current Merkle tree leaves of all tables.</summary>
-    public TreeLeaves Leaves => _context.Leaves;
+    public MerkleLeaves Leaves => _context.Leaves;
 
     /// <summary>The state for safe tombstone purging (floors, cuts, horizons) and this node's data losses. Null before startup.</summary>
     public Horizons? Deletes => _replica?.Deletes;
@@ -99,7 +99,7 @@ public sealed class CoterieNode : IAsyncDisposable
     public Sweeps? Sweeps => _replica?.AntiEntropy.Sweeps;
 
     /// <summary>The Paxos proposals that this node has accepted without knowing their outcome. Null before startup.</summary>
-    public Doubts? Doubts => _replica?.Doubts;
+    public PendingProposals? PendingProposals => _replica?.PendingProposals;
 
     /// <summary>The write coordinator of all keyspaces, for internal writes. Null until the node is a member.</summary>
     public IWriteCoordinator? Writes => _coordinator?.Router;
@@ -146,7 +146,7 @@ public sealed class CoterieNode : IAsyncDisposable
         _frontend?.Shares.All.Select(static turns => (turns.Role, turns.Counts.Delayed, turns.Counts.Refused)) ?? [];
 
     /// <summary>Completes when the node is a member of its cluster and serves clients.</summary>
-    /// <exception cref="FormationException">The node cannot become a member with this configuration.</exception>
+    /// <exception cref="BootstrapException">The node cannot become a member with this configuration.</exception>
     /// <exception cref="IOException">An address cannot be bound, or the store cannot be written.</exception>
     /// <exception cref="MalformedDataException">The node's stored state is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -162,21 +162,21 @@ public sealed class CoterieNode : IAsyncDisposable
 
         Id = await _losses.IdentityAsync();
         var clock = new HybridClock(_context.Time, _context.State.ClockCeiling());
-        _clockKeeper = new ClockKeeper(clock, _context.State, _context.Time, _context.Log);
+        _clockCeiling = new ClockCeilingWriter(clock, _context.State, _context.Time, _context.Log);
         var (cluster, replica) = await JoinAsync(clock, linked.Token);
         _context.Parts.Joined?.Invoke(cluster.Metadata.Current.ClusterId);
         await cluster.FirstRoundAsync(linked.Token);
-        await cluster.AwaitCompanyAsync(_context.State.ClockCeiling(), linked.Token);
+        await cluster.WaitForVotersAsync(_context.State.ClockCeiling(), linked.Token);
         await cluster.ConfirmAddressesAsync(linked.Token);
         _context.Stamps.Learn(cluster.Liveness.StampCeiling);
-        await _clockKeeper.StartAsync(linked.Token);
+        await _clockCeiling.StartAsync(linked.Token);
         await replica.Counting.LoadAsync(_context.Parts.Ids);
         _coordinator = await CoordinatorRuntime.StartAsync(_context, cluster, replica, clock, linked.Token);
         replica.Start();
         _context.Start(cluster.Formats);
         _context.Start(cluster.Ring);
         _context.Start(cluster.Drops);
-        await cluster.SettleInAsync(linked.Token);
+        await cluster.WaitForTokensAsync(linked.Token);
         _frontend = new CqlFrontend(_context, cluster, _coordinator, replica, clock, _stopping.Token);
         await _frontend.StartAsync(linked.Token);
         IsServing = true;
@@ -227,8 +227,8 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>Waits until this node has applied everything that one of its Raft groups had committed at the time of the call.</summary>
     /// <returns>False on timeout, or if the Raft group has no leader.</returns>
-    public async Task<bool> CatchUpAsync(ReplicaSet members, TimeSpan patience) =>
-        _coordinator is { } coordinator && await coordinator.Members.ConfirmAsync(members, Id, patience);
+    public async Task<bool> CatchUpAsync(ReplicaSet members, TimeSpan maxWait) =>
+        _coordinator is { } coordinator && await coordinator.Members.ConfirmAsync(members, Id, maxWait);
 
     private int CountIncomplete() => _replica is { } replica ? replica.Incomplete + replica.Groups.Status().Count(static group => group.IsClosed) : 0;
 
@@ -249,7 +249,7 @@ public sealed class CoterieNode : IAsyncDisposable
         await StopAsync(_replica);
         await StopAsync(_coordinator);
         await StopAsync(_cluster);
-        await StopAsync(_clockKeeper);
+        await StopAsync(_clockCeiling);
         await StopAsync(_sync);
         await _context.Writer.StopAsync();
     }

@@ -18,7 +18,7 @@ public sealed class NodeCounters
 
     public HintCounters Hints { get; } = new();
 
-    public TreeCounters Trees { get; } = new();
+    public MerkleCounters Trees { get; } = new();
 
     public RepairCounters Repair { get; } = new();
 }

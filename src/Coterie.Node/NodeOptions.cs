@@ -98,9 +98,9 @@ public sealed record NodeOptions
     /// <summary>The maximum size of the row cache, which is allocated on demand.</summary>
     public long RowCacheBytes { get; init; } = 16L << 20;
 
-    public TreeLeavesOptions Leaves { get; init; } = new();
+    public MerkleLeavesOptions Leaves { get; init; } = new();
 
-    public TreeOptions Trees { get; init; } = new();
+    public MerkleOptions Trees { get; init; } = new();
 
     public IndexOptions Indexes { get; init; } = new();
 

@@ -13,9 +13,9 @@ namespace Coterie.Protocol;
 /// <c>traceparent</c>: the client's trace that the request belongs to (W3C Trace Context).
 /// </summary>
 /// <param name="Required">0 if the payload does not specify it.</param>
-public readonly record struct PayloadRequest(int Required, bool WantsVote)
+public readonly record struct PayloadRequest(int Required, bool WantsReport)
 {
-    public const string VoteKey = "coterie.vote";
+    public const string ReportKey = "coterie.vote";
     public const string RequiredKey = "coterie.required";
     public const string IdKey = "coterie.id";
 
@@ -34,7 +34,7 @@ public readonly record struct PayloadRequest(int Required, bool WantsVote)
     public static PayloadRequest Read(ref BodyReader reader)
     {
         var required = 0;
-        var wantsVote = false;
+        var wantsReport = false;
         Guid? id = null;
         string? traceParent = null;
         var count = reader.ReadCount(bytesEach: 6);
@@ -44,7 +44,7 @@ public readonly record struct PayloadRequest(int Required, bool WantsVote)
             var value = reader.ReadBytes();
             if (key.SequenceEqual("coterie.vote"u8))
             {
-                wantsVote = true;
+                wantsReport = true;
             }
             else if (key.SequenceEqual("coterie.required"u8))
             {
@@ -60,7 +60,7 @@ public readonly record struct PayloadRequest(int Required, bool WantsVote)
             }
         }
 
-        return new PayloadRequest(required, wantsVote) { Id = id, TraceParent = traceParent };
+        return new PayloadRequest(required, wantsReport) { Id = id, TraceParent = traceParent };
     }
 
     private static int ReadRequired(ReadOnlySpan<byte> value)

@@ -17,7 +17,7 @@ public static class ProtocolVersions
 
     public const byte Maximum = V5;
 
-    public static bool IsSpoken(byte version) => version is >= V4 and <= Maximum;
+    public static bool IsSupported(byte version) => version is >= V4 and <= Maximum;
 
     /// <summary>The version names, as listed in the SUPPORTED message.</summary>
     public static string[] Names() => ["4/v4", "5/v5"];
@@ -27,7 +27,7 @@ public static class ProtocolVersions
         $"Invalid or unsupported protocol version ({version & ~ResponseBit}); supported versions are ({string.Join(", ", Names())})");
 
     /// <summary>The error text for a frame whose version differs from the one that its connection already uses.</summary>
-    public static string Change(byte version, byte chosen) => string.Create(
+    public static string MismatchMessage(byte version, byte chosen) => string.Create(
         CultureInfo.InvariantCulture,
         $"Invalid message version. Got {version}/v{version} but previous messages on this connection had version {chosen}/v{chosen}");
 }

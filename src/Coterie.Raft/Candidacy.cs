@@ -11,7 +11,7 @@ internal sealed class Candidacy(int self, long term, bool isPreVote, RaftLog log
     public bool IsLost => _tally.IsLost;
 
     /// <param name="isTransfer">True if the leader requested this election to transfer its leadership.</param>
-    public void Ask(bool isTransfer)
+    public void RequestVotes(bool isTransfer)
     {
         foreach (var member in log.Membership.Voters)
         {

@@ -22,7 +22,7 @@ internal sealed class ElectionTimer(RaftOptions options, Random random)
     public bool Tick() => ++_ticks >= _timeout;
 
     /// <summary>Shortens the timeout to a few ticks, because the leader is believed to be gone.</summary>
-    public void Hurry()
+    public void ExpireSoon()
     {
         _ticks = Math.Max(_ticks, options.ElectionTicks);
         _timeout = _ticks + 1 + random.Next(options.SuspicionTicks);

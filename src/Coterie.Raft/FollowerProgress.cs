@@ -67,7 +67,7 @@ internal sealed class FollowerProgress(long next)
     }
 
     /// <summary>Handles a rejected AppendEntries by moving nextIndex back and probing again. Returns false if the reply is stale.</summary>
-    public bool Refused(long refused, long tryBehind)
+    public bool OnRejected(long refused, long lastPossibleMatch)
     {
         if (State == ProgressState.Snapshot || (refused <= Match && !IsPassive))
         {
@@ -82,7 +82,7 @@ internal sealed class FollowerProgress(long next)
 
         State = ProgressState.Probe;
         InFlight = 0;
-        Next = Math.Max(Match + 1, Math.Min(refused, tryBehind + 1));
+        Next = Math.Max(Match + 1, Math.Min(refused, lastPossibleMatch + 1));
         return true;
     }
 
@@ -90,7 +90,7 @@ internal sealed class FollowerProgress(long next)
     /// Handles a heartbeat reply. If sent entries stay unacknowledged for several heartbeats, a broken connection has lost them, so the
     /// leader probes again.
     /// </summary>
-    public void HeardHeartbeat()
+    public void OnHeartbeatReply()
     {
         // Duplicate replies make InFlight too low, so also check for unacknowledged entries.
         var isWaiting = State != ProgressState.Snapshot && (InFlight > 0 || Match + 1 < Next);

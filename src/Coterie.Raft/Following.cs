@@ -34,10 +34,10 @@ internal sealed class Following(RaftLog log, Outbox outbox)
                 // The leader may not know yet that this member has lost entries.
                 var isSure = !HasForgotten || !Rules.HeartbeatsCommitWhatMatchesOnly;
                 log.Commit(Math.Min(message.Commit, isSure ? log.LastIndex : Math.Max(_matched, log.Committed)));
-                ReplyHeard(message);
+                ReplyToHeartbeat(message);
                 break;
             case RaftMessageKind.Snapshot:
-                ReplyHeard(message);
+                ReplyToHeartbeat(message);
                 OnSnapshot(message);
                 break;
         }
@@ -85,7 +85,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
             return;
         }
 
-        if (!log.Has(message.Position) && (Rules.AcceptsBehindWhatMatchesOnly || message.Position.Index > log.LastIndex))
+        if (!log.Has(message.Position) && (Rules.AppendsOnlyAfterMatch || message.Position.Index > log.LastIndex))
         {
             var possible = LastNotAfter(Math.Min(message.Position.Index, log.LastIndex), message.Position.Term);
             outbox.AfterWrite.Add(outbox.Message(RaftMessageKind.AppendReply, message.From) with { IsRejected = true, Refused = message.Position.Index, Position = possible });
@@ -125,7 +125,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
         return index <= log.Before.Index ? log.Before : log[index].Position;
     }
 
-    private void ReplyHeard(RaftMessage message) =>
+    private void ReplyToHeartbeat(RaftMessage message) =>
         outbox.AfterWrite.Add(outbox.Message(RaftMessageKind.HeartbeatReply, message.From) with { Round = message.Round });
 
     private void ReplyAppended(int leader, LogPosition last) =>

@@ -42,7 +42,7 @@ internal sealed class Leadership
     public bool KnowsCommitted => _log.Committed >= _firstIndex || !_rules.ReadsAwaitAnEntryOfTheTerm;
 
     /// <summary>True if the leader's own removal from the group is committed, so it must step down (thesis §4.2.2).</summary>
-    public bool IsOver => !_log.Membership.IsVoter(_self) && _log.IsMembershipCommitted && _rules.RemovedLeadersStop;
+    public bool IsRemoved => !_log.Membership.IsVoter(_self) && _log.IsMembershipCommitted && _rules.RemovedLeadersStop;
 
     /// <summary>True if a membership change may be appended: earlier changes and an entry of this term are committed.</summary>
     public bool MayChangeMembers =>
@@ -96,14 +96,14 @@ internal sealed class Leadership
 
     public void OnAppendReply(RaftMessage reply)
     {
-        if (HeardOf(reply) is not { } follower)
+        if (RecordReply(reply) is not { } follower)
         {
             return;
         }
 
         if (reply.IsRejected)
         {
-            if (follower.Refused(reply.Refused, LastPossibleMatch(reply.Position)))
+            if (follower.OnRejected(reply.Refused, LastPossibleMatch(reply.Position)))
             {
                 SendEntries(reply.From);
             }
@@ -127,7 +127,7 @@ internal sealed class Leadership
 
     public void OnHeartbeatReply(RaftMessage reply)
     {
-        if (HeardOf(reply) is not { } follower)
+        if (RecordReply(reply) is not { } follower)
         {
             return;
         }
@@ -137,7 +137,7 @@ internal sealed class Leadership
             Reads.Answered(reply.From, reply.Round);
         }
 
-        follower.HeardHeartbeat();
+        follower.OnHeartbeatReply();
         SendEntries(reply.From);
     }
 
@@ -163,7 +163,7 @@ internal sealed class Leadership
         _log.Commit(common);
         if (common == _log.LastIndex)
         {
-            TellCommitted();
+            BroadcastCommitIndex();
         }
 
         return true;
@@ -173,7 +173,7 @@ internal sealed class Leadership
     /// Sends the new commit index at once to followers that have all entries, instead of with the next heartbeat. The other followers
     /// receive it with their missing entries.
     /// </summary>
-    private void TellCommitted()
+    private void BroadcastCommitIndex()
     {
         foreach (var member in _others)
         {
@@ -253,7 +253,7 @@ internal sealed class Leadership
     /// <summary>Resets the progress of a member that has lost its disk.</summary>
     public void Forget(int member)
     {
-        if (_rules.ForgetsWhatWasLost)
+        if (_rules.ResetsProgressAfterDiskLoss)
         {
             _followers[member]?.Forget();
         }
@@ -281,7 +281,7 @@ internal sealed class Leadership
     }
 
     /// <summary>Marks the sender of a reply as active and returns its progress; null if it is not a member.</summary>
-    private FollowerProgress? HeardOf(RaftMessage reply)
+    private FollowerProgress? RecordReply(RaftMessage reply)
     {
         if (_followers[reply.From] is not { } follower)
         {

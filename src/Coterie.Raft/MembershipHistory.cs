@@ -14,7 +14,7 @@ internal sealed class MembershipHistory(long before, Membership first)
     /// <summary>The membership before the latest one; null if the log does not contain it.</summary>
     public Membership? Previous => _all.Count > 1 ? _all[^2].Membership : null;
 
-    public Membership At(long index) => _all[LastNotBehind(index)].Membership;
+    public Membership At(long index) => _all[LastAtOrBefore(index)].Membership;
 
     public void Appended(RaftEntry entry)
     {
@@ -36,7 +36,7 @@ internal sealed class MembershipHistory(long before, Membership first)
     /// <summary>Drops the history before the index, after the log was compacted up to it.</summary>
     public void DropUpTo(long index)
     {
-        var at = LastNotBehind(index);
+        var at = LastAtOrBefore(index);
         _all.RemoveRange(0, at);
         _all[0] = (index, _all[0].Membership);
     }
@@ -48,7 +48,7 @@ internal sealed class MembershipHistory(long before, Membership first)
         _all.Add((index, membership));
     }
 
-    private int LastNotBehind(long index)
+    private int LastAtOrBefore(long index)
     {
         var at = _all.Count - 1;
         while (at > 0 && _all[at].Index > index)

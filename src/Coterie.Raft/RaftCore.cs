@@ -19,7 +19,7 @@ public sealed class RaftCore
     private readonly Outbox _outbox;
     private readonly ElectionTimer _timer;
     private readonly Following _following;
-    private readonly DiskFront _disk;
+    private readonly DiskWriteTracker _disk;
     private readonly List<long> _refusedReads = [];
     private Leadership? _leadership;
     private Candidacy? _candidacy;
@@ -39,7 +39,7 @@ public sealed class RaftCore
         Vote = state.Vote;
         Log = log;
         _outbox = new Outbox(self) { Term = state.Term };
-        _disk = new DiskFront(log, state);
+        _disk = new DiskWriteTracker(log, state);
         _following = new Following(log, _outbox);
         _timer.Restart();
     }
@@ -110,16 +110,16 @@ public sealed class RaftCore
     {
         if (_leader == member && Role == RaftRole.Follower)
         {
-            _timer.Hurry();
+            _timer.ExpireSoon();
         }
     }
 
     /// <summary>Begins an election within a few ticks. For a new group, which has no leader to wait for.</summary>
-    public void Hurry()
+    public void CampaignSoon()
     {
         if (Leader is null && Role == RaftRole.Follower)
         {
-            _timer.Hurry();
+            _timer.ExpireSoon();
         }
     }
 
@@ -262,7 +262,7 @@ public sealed class RaftCore
 
         if (message.Term < Term)
         {
-            AnswerFromLaterTerm(message);
+            RejectStaleTerm(message);
             return;
         }
 
@@ -332,7 +332,7 @@ public sealed class RaftCore
     private bool TryCatchUpTerm(RaftMessage message)
     {
         var isVote = message.Kind is RaftMessageKind.PreVote or RaftMessageKind.Vote;
-        if (isVote && !message.IsTransfer && HearsOfLeader())
+        if (isVote && !message.IsTransfer && HasLiveLeader())
         {
             // A member that has lost contact with a live leader must not depose it (thesis §4.2.3).
             return false;
@@ -368,7 +368,7 @@ public sealed class RaftCore
         if (_leadership is { } leadership)
         {
             leadership.TryCommit();
-            if (leadership.IsOver)
+            if (leadership.IsRemoved)
             {
                 leadership.Leave();
                 Follow(Term, null);
@@ -376,9 +376,9 @@ public sealed class RaftCore
         }
     }
 
-    private bool HearsOfLeader() => Role == RaftRole.Leader || (_leader is not null && _timer.IsFresh);
+    private bool HasLiveLeader() => Role == RaftRole.Leader || (_leader is not null && _timer.IsFresh);
 
-    private void AnswerFromLaterTerm(RaftMessage message)
+    private void RejectStaleTerm(RaftMessage message)
     {
         switch (message.Kind)
         {
@@ -457,10 +457,10 @@ public sealed class RaftCore
     private void Campaign(bool isTransfer)
     {
         _leader = null;
-        Ask(isPreVote: !isTransfer && Rules.AsksBeforeCampaigning, isTransfer);
+        StartVoteRound(isPreVote: !isTransfer && Rules.UsesPreVote, isTransfer);
     }
 
-    private void Ask(bool isPreVote, bool isTransfer)
+    private void StartVoteRound(bool isPreVote, bool isTransfer)
     {
         _timer.Restart();
         Role = isPreVote ? RaftRole.PreCandidate : RaftRole.Candidate;
@@ -470,7 +470,7 @@ public sealed class RaftCore
         }
 
         _candidacy = new Candidacy(_self, isPreVote ? Term + 1 : Term, isPreVote, Log, _outbox);
-        _candidacy.Ask(isTransfer);
+        _candidacy.RequestVotes(isTransfer);
 
         // A sole voter wins the pre-vote at once, but its real vote counts only when it is durable.
         if (isPreVote && _candidacy.IsWon)
@@ -483,7 +483,7 @@ public sealed class RaftCore
     {
         if (Role == RaftRole.PreCandidate)
         {
-            Ask(isPreVote: false, isTransfer: false);
+            StartVoteRound(isPreVote: false, isTransfer: false);
             return;
         }
 
@@ -519,7 +519,7 @@ public sealed class RaftCore
         Vote = vote;
         _outbox.Term = term;
         _following.TermBegins();
-        if (Rules.TakesBackUnsaidPromises)
+        if (Rules.DropsQueuedRepliesOnNewTerm)
         {
             // Queued replies acknowledge unwritten entries. A later leader may replace those first, and the replies would then acknowledge
             // copies that never existed.

@@ -198,7 +198,7 @@ public sealed class RaftLog
     {
         Check.That(position.Index > Committed, "a state never goes back");
         _entries.Clear();
-        _memberships.Restart(position.Index, Rules.StatesBringTheMembership ? membership : _memberships.Latest);
+        _memberships.Restart(position.Index, Rules.SnapshotsCarryMembership ? membership : _memberships.Latest);
         Bytes = 0;
         Before = position;
         Stable = position.Index;

@@ -24,7 +24,7 @@ internal sealed record RaftRules
     public bool ReplacesWhatConflicts { get; init; } = true;
 
     /// <summary>A follower appends entries only after an entry that matches the leader's (Raft figure 2, AppendEntries 2).</summary>
-    public bool AcceptsBehindWhatMatchesOnly { get; init; } = true;
+    public bool AppendsOnlyAfterMatch { get; init; } = true;
 
     /// <summary>A heartbeat commits no more than the follower is known to have (etcd's raft).</summary>
     public bool HeartbeatsCommitWhatMatchesOnly { get; init; } = true;
@@ -33,7 +33,7 @@ internal sealed record RaftRules
     /// Replies that wait for a write are dropped when the term changes: the entries that they acknowledge may be replaced before they are
     /// written.
     /// </summary>
-    public bool TakesBackUnsaidPromises { get; init; } = true;
+    public bool DropsQueuedRepliesOnNewTerm { get; init; } = true;
 
     /// <summary>A leader steps down if no majority replies to it (thesis §6.2).</summary>
     public bool StepsDownWithoutMajority { get; init; } = true;
@@ -48,13 +48,13 @@ internal sealed record RaftRules
     public bool ReadsAwaitAnEntryOfTheTerm { get; init; } = true;
 
     /// <summary>A member runs a pre-vote before it disrupts the group with a new term (thesis §9.6).</summary>
-    public bool AsksBeforeCampaigning { get; init; } = true;
+    public bool UsesPreVote { get; init; } = true;
 
     /// <summary>A member that may have lost its persistent state neither votes nor counts toward a quorum.</summary>
     public bool PassiveCountsForNothing { get; init; } = true;
 
     /// <summary>The leader discards the acknowledgements of a member that has lost its disk.</summary>
-    public bool ForgetsWhatWasLost { get; init; } = true;
+    public bool ResetsProgressAfterDiskLoss { get; init; } = true;
 
     /// <summary>A member that rejoins after a disk loss does not vote in a term in which it may already have voted.</summary>
     public bool SpendsForgottenVotes { get; init; } = true;
@@ -79,7 +79,7 @@ internal sealed record RaftRules
     public bool ForgetsReplacedMemberships { get; init; } = true;
 
     /// <summary>A fetched snapshot carries the membership at its position (thesis §5.1).</summary>
-    public bool StatesBringTheMembership { get; init; } = true;
+    public bool SnapshotsCarryMembership { get; init; } = true;
 
     /// <summary>A member that knows for certain that it is not a voter does not campaign (thesis §4.2.2).</summary>
     public bool OnlyVotersCampaign { get; init; } = true;

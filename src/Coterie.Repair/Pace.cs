@@ -12,10 +12,10 @@ internal sealed class Pace(TimeProvider time, ExchangeFigures figures, int? rows
     private int? _rowsPerSecond = rowsPerSecond;
 
     /// <summary>Whether there is no rate limit.</summary>
-    public bool IsFree => _rowsPerSecond is null;
+    public bool IsUnthrottled => _rowsPerSecond is null;
 
     /// <summary>Removes the rate limit.</summary>
-    public void LetGo() => _rowsPerSecond = null;
+    public void Unthrottle() => _rowsPerSecond = null;
 
     /// <summary>Completes when the exchange may continue.</summary>
     /// <exception cref="ExchangeFailedException">The exchange is obsolete.</exception>

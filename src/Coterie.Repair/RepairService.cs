@@ -34,7 +34,7 @@ public sealed class RepairService : BackgroundLoop
     private bool _isDisposed;
 
     // Used only by the background loop.
-    private readonly RestingPairs _resting = new();
+    private readonly IdlePairs _resting = new();
     private ClusterMetadata? _followed;
     private List<RepairTarget> _targets = [];
 
@@ -116,7 +116,7 @@ public sealed class RepairService : BackgroundLoop
                 var began = _parts.Cluster.Time.GetUtcNow();
                 marks = await AskMarksAsync();
                 asked = Now;
-                LetRest(marks, began);
+                SkipIdlePairs(marks, began);
                 continue;
             }
 
@@ -131,9 +131,9 @@ public sealed class RepairService : BackgroundLoop
                     _schedule.Exchanged(target);
                 }
 
-                if (target.IsForerunner && part is { Failure: not null, IsPeerAhead: false })
+                if (target.IsRelay && part is { Failure: not null, IsPeerAhead: false })
                 {
-                    _schedule.Forsake(target);
+                    _schedule.AbandonRelay(target);
                 }
 
                 // A new replica is complete once it has compared with enough peers, so do not retry early; the next step makes it due
@@ -192,7 +192,7 @@ public sealed class RepairService : BackgroundLoop
     }
 
     /// <summary>Marks every idle pair as equal, due or not, so that they fall due together and share one marks request.</summary>
-    private void LetRest(Dictionary<NodeId, TableMarks> marks, DateTimeOffset began)
+    private void SkipIdlePairs(Dictionary<NodeId, TableMarks> marks, DateTimeOffset began)
     {
         var now = Now;
         foreach (var target in _targets.Where(target => _resting.IsAtRest(target, MarksOf(target, marks), now)))
@@ -224,7 +224,7 @@ public sealed class RepairService : BackgroundLoop
             await Task.Yield();
             var targets = Targets();
             ForgetAllBut(targets);
-            targets = targets.FindAll(target => !target.IsAlone && !target.IsForerunner &&
+            targets = targets.FindAll(target => !target.IsAlone && !target.IsRelay &&
                 (run.Keyspace is null || target.Table.Keyspace == run.Keyspace) && (run.Table is null || target.Table.Name == run.Table));
             run.PartsTotal = targets.Count;
             foreach (var target in targets)
@@ -281,7 +281,7 @@ public sealed class RepairService : BackgroundLoop
             var session = new ExchangeSession(target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, _parts.Cluster.Metadata.Current.DigestForm, clock);
             var ring = _parts.Cluster.Metadata.Current.Ring;
             var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);
-            var begun = new FormationTime(began.ToUnixTimeMilliseconds());
+            var begun = new CreationTime(began.ToUnixTimeMilliseconds());
             var salt = (ulong)_parts.Random.NextInt64();
             if (dryRun)
             {

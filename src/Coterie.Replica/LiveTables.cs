@@ -41,7 +41,7 @@ public sealed class LiveTables(IMetadataView metadata)
     /// Whether the id is from a table creation or truncation that this node's metadata has not reached yet. Ids rise and are never reused,
     /// so an unknown id below the next one was dropped.
     /// </summary>
-    public bool IsToCome(StorageId table) => table.Value >= metadata.Current.NextStorageId;
+    public bool IsNotYetKnown(StorageId table) => table.Value >= metadata.Current.NextStorageId;
 
     /// <summary>The table's stored indexes; null if it has none.</summary>
     internal TableIndexes? IndexesOf(StorageId table) => Current().Indexes.GetValueOrDefault(table.Value);

@@ -13,7 +13,7 @@ internal static class Requirements
         var requirements = new ReplicaRequirement[ConsistencyLevelNames.Count];
         for (var level = ConsistencyLevel.Any; (int)level < requirements.Length; level++)
         {
-            var meant = Meant(level, keyspace.Replication);
+            var meant = EffectiveLevel(level, keyspace.Replication);
             requirements[(int)level] = ReplicaCounts.For(meant, counts, localDatacenter) with { Share = ShareOf(meant) };
         }
 
@@ -28,7 +28,7 @@ internal static class Requirements
     };
 
     /// <summary>Maps a level to its effective level. SimpleStrategy ignores data centres, so every replica counts as local.</summary>
-    private static ConsistencyLevel Meant(ConsistencyLevel level, ReplicationStrategy strategy) => (strategy, level) switch
+    private static ConsistencyLevel EffectiveLevel(ConsistencyLevel level, ReplicationStrategy strategy) => (strategy, level) switch
     {
         (SimpleStrategy, ConsistencyLevel.LocalSerial) or (_, ConsistencyLevel.Serial) => ConsistencyLevel.Quorum,
         (_, ConsistencyLevel.LocalSerial) => ConsistencyLevel.LocalQuorum,

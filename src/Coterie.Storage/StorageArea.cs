@@ -36,5 +36,5 @@ public static class StorageAreas
     public static FormatLevel IndexesSince { get; } = new(4);
 
     /// <summary>The first format level at which <see cref="StorageArea.Agreements"/> is read or written.</summary>
-    public static FormatLevel AgreementsSince { get; } = new(5);
+    public static FormatLevel PaxosSince { get; } = new(5);
 }

@@ -28,7 +28,7 @@ public sealed class StorageBatch
     private const int InitialBytes = 64 * 1024;
 
     private byte[] _buffer;
-    private long? _oldestFormed;
+    private long? _oldestCreated;
 
     public StorageBatch()
         : this(new byte[InitialBytes])
@@ -57,10 +57,10 @@ public sealed class StorageBatch
     /// A lower bound (milliseconds) on the creation or expiry time of all purgeable data in this batch; <see cref="long.MinValue"/> if
     /// unknown.
     /// </summary>
-    public long OldestFormed => _oldestFormed ?? long.MinValue;
+    public long OldestCreated => _oldestCreated ?? long.MinValue;
 
-    /// <summary>Lowers <see cref="OldestFormed"/> to the earliest creation or expiry time (milliseconds) of the rows being added.</summary>
-    public void NoteFormed(long milliseconds) => _oldestFormed = Math.Min(_oldestFormed ?? long.MaxValue, milliseconds);
+    /// <summary>Lowers <see cref="OldestCreated"/> to the earliest creation or expiry time (milliseconds) of the rows being added.</summary>
+    public void NoteCreated(long milliseconds) => _oldestCreated = Math.Min(_oldestCreated ?? long.MaxValue, milliseconds);
 
     public void Put(StorageArea area, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Append(BatchOperation.Put, area, key, value);
 
@@ -88,7 +88,7 @@ public sealed class StorageBatch
     {
         Count = 0;
         Bytes = 0;
-        _oldestFormed = null;
+        _oldestCreated = null;
         IsSynced = true;
         MustBeSynced = MayUseReserve = false;
     }

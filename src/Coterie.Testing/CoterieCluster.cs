@@ -24,7 +24,7 @@ public sealed class CoterieCluster : IAsyncDisposable
 {
     private const string SeeTheLog = $"the nodes say why to {nameof(CoterieClusterOptions)}.{nameof(CoterieClusterOptions.Logging)}";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan ComparePause = TimeSpan.FromMilliseconds(50);
 
@@ -160,9 +160,9 @@ public sealed class CoterieCluster : IAsyncDisposable
         var began = Stopwatch.GetTimestamp();
         while (obstacle() is { } reason)
         {
-            if (Stopwatch.GetElapsedTime(began) > Patience)
+            if (Stopwatch.GetElapsedTime(began) > MaxWait)
             {
-                throw new TimeoutException($"{reason} after {Patience.TotalSeconds} s; {SeeTheLog}");
+                throw new TimeoutException($"{reason} after {MaxWait.TotalSeconds} s; {SeeTheLog}");
             }
 
             await Task.Delay(pause, cancellationToken);
@@ -173,16 +173,16 @@ public sealed class CoterieCluster : IAsyncDisposable
 
     private async Task StartAllAsync(CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(Patience);
+        using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        maxWait.CancelAfter(MaxWait);
         try
         {
-            await Task.WhenAll(Nodes.Select(node => node.StartAsync(patience.Token)));
-            await WaitUntilSettledAsync(patience.Token);
+            await Task.WhenAll(Nodes.Select(node => node.StartAsync(maxWait.Token)));
+            await WaitUntilSettledAsync(maxWait.Token);
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"The cluster was not ready within {Patience.TotalSeconds} s; {SeeTheLog}", e);
+            throw new TimeoutException($"The cluster was not ready within {MaxWait.TotalSeconds} s; {SeeTheLog}", e);
         }
     }
 }

@@ -51,7 +51,7 @@ public sealed class CoterieClusterNode
     /// <summary>Starts the node unless it is running. Completes when it serves clients; the others notice within a second.</summary>
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="InvalidOperationException">The node cannot start as configured; the message says why.</exception>
-    public Task StartAsync(CancellationToken cancellationToken = default) => InTurnAsync(async () =>
+    public Task StartAsync(CancellationToken cancellationToken = default) => RunSeriallyAsync(async () =>
     {
         _running ??= await EmbeddedNode.StartAsync(_settings, _rig, _logging, cancellationToken);
     });
@@ -88,15 +88,15 @@ public sealed class CoterieClusterNode
         return ChangeAsync(faults => faults with { Delay = delay });
     }
 
-    private Task ChangeAsync(Func<Faults, Faults> change) => InTurnAsync(() =>
+    private Task ChangeAsync(Func<Faults, Faults> change) => RunSeriallyAsync(() =>
     {
         var running = _running ?? throw new InvalidOperationException($"The node at {ContactPoint} does not run");
         var faults = _faults = change(_faults);
-        running.SetCables(arePeersOut: faults.IsPaused || faults.IsCutOff, areClientsOut: faults.IsPaused, faults.Delay);
+        running.InjectFaults(arePeersOut: faults.IsPaused || faults.IsCutOff, areClientsOut: faults.IsPaused, faults.Delay);
         return Task.CompletedTask;
     });
 
-    private Task EndAsync(Func<EmbeddedNode, Task> end) => InTurnAsync(async () =>
+    private Task EndAsync(Func<EmbeddedNode, Task> end) => RunSeriallyAsync(async () =>
     {
         if (_running is { } running)
         {
@@ -106,7 +106,7 @@ public sealed class CoterieClusterNode
     });
 
     /// <summary>Runs changes one at a time on the thread pool, because a test's scheduler may have one thread that tests block.</summary>
-    private Task InTurnAsync(Func<Task> change)
+    private Task RunSeriallyAsync(Func<Task> change)
     {
         lock (_gate)
         {

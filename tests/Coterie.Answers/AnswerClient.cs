@@ -16,7 +16,7 @@ internal sealed class AnswerClient : IDisposable
     private const byte RequestVersion = 4;
 
     private static readonly AnswerType Text = new("text", []);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     private static readonly Dictionary<int, string> Errors = new()
     {
@@ -252,17 +252,17 @@ internal sealed class AnswerClient : IDisposable
     /// <exception cref="AnswerErrorException">The server answered with an error.</exception>
     private async Task<ReadOnlyMemory<byte>> SendAsync(Opcode opcode)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         _frame.EndFrame(opcode, stream: 0);
         var request = _frame.Written.ToArray();
         request[0] = RequestVersion;
         for (var sent = 0; sent < request.Length;)
         {
-            sent += await _socket.SendAsync(request.AsMemory(sent), patience.Token);
+            sent += await _socket.SendAsync(request.AsMemory(sent), maxWait.Token);
         }
 
-        var header = FrameHeader.Read(await ReceiveAsync(FrameHeader.Size, patience.Token));
-        var answer = await ReceiveAsync(header.Length, patience.Token);
+        var header = FrameHeader.Read(await ReceiveAsync(FrameHeader.Size, maxWait.Token));
+        var answer = await ReceiveAsync(header.Length, maxWait.Token);
         return SkipPrelude(header, answer);
     }
 

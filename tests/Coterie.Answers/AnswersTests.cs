@@ -16,7 +16,7 @@ public sealed class AnswersTests(ClusterOfThree cluster, ClusterWithPasswords gu
     /// <summary>Files of which the statements are about roles and permissions.</summary>
     private const string Guarded = "auth-";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private static readonly string? Sources = Environment.GetEnvironmentVariable("COTERIE_ANSWERS");
     private static readonly string Directory = Sources ?? Path.Combine(AppContext.BaseDirectory, "Files");
@@ -83,8 +83,8 @@ public sealed class AnswersTests(ClusterOfThree cluster, ClusterWithPasswords gu
         while (true)
         {
             var answer = exchange.Options.TryGetValue("as", out var user) ? await others.AskAsync(user, exchange) : await client.AskAsync(exchange);
-            var patience = answer is ["error unavailable" or "error overloaded"] && allowed == TimeSpan.Zero ? Patience : allowed;
-            if (exchange.IsAnsweredAlike(answer) || Stopwatch.GetElapsedTime(started) >= patience)
+            var maxWait = answer is ["error unavailable" or "error overloaded"] && allowed == TimeSpan.Zero ? MaxWait : allowed;
+            if (exchange.IsAnsweredAlike(answer) || Stopwatch.GetElapsedTime(started) >= maxWait)
             {
                 return answer;
             }

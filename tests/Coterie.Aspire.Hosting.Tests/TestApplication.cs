@@ -13,7 +13,7 @@ namespace Coterie.AspireHosting.Tests;
 /// <summary>A real distributed application, with Aspire's orchestrator and without its dashboard.</summary>
 internal sealed class TestApplication(DistributedApplication application) : IAsyncDisposable
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromMinutes(2));
+    private readonly CancellationTokenSource _maxWait = new(TimeSpan.FromMinutes(2));
 
     static TestApplication()
     {
@@ -45,7 +45,7 @@ internal sealed class TestApplication(DistributedApplication application) : IAsy
         var started = new TestApplication(application);
         try
         {
-            await application.StartAsync(started._patience.Token);
+            await application.StartAsync(started._maxWait.Token);
             return started;
         }
         catch
@@ -71,38 +71,38 @@ internal sealed class TestApplication(DistributedApplication application) : IAsy
     }
 
     public async Task<IPEndPoint[]> ContactPointsAsync(string name) =>
-        ContactPoints((await ((IResourceWithConnectionString)Resource(name)).GetConnectionStringAsync(_patience.Token))!);
+        ContactPoints((await ((IResourceWithConnectionString)Resource(name)).GetConnectionStringAsync(_maxWait.Token))!);
 
     /// <summary>Waits as <c>WaitFor</c> does.</summary>
     public async Task<CustomResourceSnapshot> ReadyAsync(string name) =>
-        (await application.ResourceNotifications.WaitForResourceHealthyAsync(name, WaitBehavior.StopOnResourceUnavailable, _patience.Token)).Snapshot;
+        (await application.ResourceNotifications.WaitForResourceHealthyAsync(name, WaitBehavior.StopOnResourceUnavailable, _maxWait.Token)).Snapshot;
 
     public Task<CustomResourceSnapshot> UntilAsync(string name, string state) => UntilAsync(name, snapshot => snapshot.State?.Text == state);
 
     public Task<CustomResourceSnapshot> UntilAsync(string name, HealthStatus health) => UntilAsync(name, snapshot => snapshot.HealthStatus == health);
 
     public async Task<CustomResourceSnapshot> UntilAsync(string name, Func<CustomResourceSnapshot, bool> isSo) =>
-        (await application.ResourceNotifications.WaitForResourceAsync(name, change => isSo(change.Snapshot), _patience.Token)).Snapshot;
+        (await application.ResourceNotifications.WaitForResourceAsync(name, change => isSo(change.Snapshot), _maxWait.Token)).Snapshot;
 
     /// <summary>Runs the registered check now, whatever the dashboard shows.</summary>
     public async Task<HealthStatus> CheckAsync(string name)
     {
         var key = Resource(name).Annotations.OfType<HealthCheckAnnotation>().Single().Key;
-        return (await application.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == key, _patience.Token)).Entries[key].Status;
+        return (await application.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == key, _maxWait.Token)).Entries[key].Status;
     }
 
-    public Task<ExecuteCommandResult> CommandAsync(string name, string command) => application.ResourceCommands.ExecuteCommandAsync(name, command, _patience.Token);
+    public Task<ExecuteCommandResult> CommandAsync(string name, string command) => application.ResourceCommands.ExecuteCommandAsync(name, command, _maxWait.Token);
 
     /// <summary>The first line of the resource's log that has this text.</summary>
     public async Task<string> LogLineAsync(string name, string text) =>
         (await application.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(Resource(name)).SelectMany(static lines => lines)
-            .FirstAsync(line => line.Content.Contains(text, StringComparison.Ordinal), _patience.Token)).Content;
+            .FirstAsync(line => line.Content.Contains(text, StringComparison.Ordinal), _maxWait.Token)).Content;
 
     public async ValueTask DisposeAsync()
     {
         await application.StopAsync();
         await application.DisposeAsync();
-        _patience.Dispose();
+        _maxWait.Dispose();
     }
 
     private IResource Resource(string name) => application.Services.GetRequiredService<DistributedApplicationModel>().Resources.Single(resource => resource.Name == name);

@@ -17,7 +17,7 @@ public sealed class VerdictTests
     [InlineData("srn", HealthStatus.Unhealthy)]
     [InlineData("n", HealthStatus.Unhealthy)]
     public void A_cluster_is_healthy_if_all_serve_and_degraded_if_most_do(string nodes, HealthStatus expected) =>
-        Assert.Equal(expected, Verdicts.OfCluster([.. nodes.Select(static node => NodeAnswer.Of("node", Report(node)))]).Status);
+        Assert.Equal(expected, HealthResults.OfCluster([.. nodes.Select(static node => NodeHealth.Of("node", Report(node)))]).Status);
 
     private static StatusReport Report(char node) =>
         new("db", "", 1, "", 1, Ready: node != 'n', 0, 0, [new PeerReport("", "", "", "", "", "", Up: node != 'b', null)]) { Incomplete = node == 'r' ? 1 : 0 };

@@ -24,7 +24,7 @@ public sealed class ApiPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#route-quorum-curl")).ToHaveTextAsync($"curl '{page.Address}api/quorum?n=3,3'");
         Assert.True(await page.Page.EvaluateAsync<bool>(
             "async () => JSON.stringify(JSON.parse(document.getElementById('route-quorum-answer').textContent)) === JSON.stringify(await (await fetch('api/quorum?n=3,3')).json())"));
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
     }
 
     [Theory]
@@ -40,6 +40,6 @@ public sealed class ApiPageTests(ConsoleInBrowser console)
 
         await Expect(page.Page.Locator("#route-query .route-status")).ToHaveTextAsync("200 OK");
         await Expect(page.Page.Locator("#route-query-answer")).ToContainTextAsync("\"name\": \"release_version\"");
-        await Looks.AreRightInBothThemesAsync(page, $"api-{width}", width);
+        await PageChecks.AreRightInBothThemesAsync(page, $"api-{width}", width);
     }
 }

@@ -26,7 +26,7 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
 
         // The page updates itself: a rate appears once each node has been polled twice.
         await Expect(page.Page.Locator("[data-node=node1] td").Nth(3)).Not.ToHaveTextAsync("–");
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
         }
 
         await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync(Calm);
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
         await page.Page.ReloadAsync();
         await Expect(page.Page.Locator("#filter")).ToHaveValueAsync("cql_requests");
         await Expect(page.Page.Locator(".family")).ToHaveCountAsync(1);
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
     }
 
     [Fact]
@@ -78,8 +78,8 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
         try
         {
             await Expect(page.Page.Locator(".opinion.down")).ToHaveCountAsync(2);
-            await Looks.NothingScrollsSidewaysAsync(page);
-            await Looks.AreRightAsync(page, "cluster-killed-phone-light");
+            await PageChecks.NothingScrollsSidewaysAsync(page);
+            await PageChecks.AreRightAsync(page, "cluster-killed-phone-light");
         }
         finally
         {

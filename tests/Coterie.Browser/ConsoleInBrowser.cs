@@ -22,7 +22,7 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     public const int LaptopWidth = 1280;
 
     /// <summary>The timeout for page expectations. It allows for node restarts while other tests run.</summary>
-    public const int PatienceMs = 120_000;
+    public const int TimeoutMs = 120_000;
 
     private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome"];
 
@@ -36,7 +36,7 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     public bool NeedsLogin { get; init; }
 
     /// <summary>Raises request timeouts for busy machines. Leave it off if a test waits for writes to a cut-off node to fail.</summary>
-    public bool IsPatient { get; init; }
+    public bool HasLongTimeouts { get; init; }
 
     public string Address => $"http://{_first}:9080/";
 
@@ -49,13 +49,13 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
         Environment.SetEnvironmentVariable("COTERIE__Repair__Enabled", "false");
         string[] arguments = ["dev", "--exit-with-parent", "--address", _first.ToString(), "--data", _directory.Path];
         var start = CoterieCommand.StartInfo(CoterieCommand.Path, NeedsLogin ? [.. arguments, "--auth"] : arguments);
-        if (IsPatient)
+        if (HasLongTimeouts)
         {
             start.Environment["COTERIE__Timeouts__Write"] = start.Environment["COTERIE__Timeouts__Read"] = "25s";
         }
 
         _supervisor = new CoterieProcess(start);
-        Assertions.SetDefaultExpectTimeout(PatienceMs);
+        Assertions.SetDefaultExpectTimeout(TimeoutMs);
         _playwright = await Playwright.CreateAsync();
 
         // Without a GPU the browser would emulate one, and render more slowly.

@@ -31,7 +31,7 @@ public sealed class ConsolePage : IAsyncDisposable
     public string Address { get; }
 
     /// <summary>The browser's errors and warnings, including content security policy violations.</summary>
-    public IReadOnlyCollection<string> Complaints => _complaints;
+    public IReadOnlyCollection<string> BrowserErrors => _complaints;
 
     /// <summary>The URLs of all requests that the page made.</summary>
     public IReadOnlyCollection<string> Requests => _requests;

@@ -52,7 +52,7 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
         foreach (var address in await page.Page.EvaluateAsync<string[]>(Pages))
         {
             await page.GoAsync(address);
-            await Looks.AreRightAsync(page, $"page-{(address.Length == 0 ? "quorum" : address)}-{Looks.Name(width, ColorScheme.Light)}");
+            await PageChecks.AreRightAsync(page, $"page-{(address.Length == 0 ? "quorum" : address)}-{PageChecks.Name(width, ColorScheme.Light)}");
         }
     }
 
@@ -63,11 +63,11 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
     {
         await using var page = await console.OpenAsync("cluster", width);
         await Expect(page.Page.Locator("#equal")).ToBeVisibleAsync();
-        await Looks.NothingScrollsSidewaysAsync(page);
+        await PageChecks.NothingScrollsSidewaysAsync(page);
 
         await page.GoAsync("repair");
         await Expect(page.Page.Locator("#table")).ToHaveValueAsync("coterie_lab_repair.notes");
-        await Looks.NothingScrollsSidewaysAsync(page);
+        await PageChecks.NothingScrollsSidewaysAsync(page);
     }
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
         {
             await page.GoAsync(address);
             await Expect(page.Page.Locator(".code pre").First).ToBeVisibleAsync();
-            await Looks.NothingScrollsSidewaysAsync(page);
+            await PageChecks.NothingScrollsSidewaysAsync(page);
         }
     }
 }

@@ -47,14 +47,14 @@ public sealed class LabPageTests : IAsyncLifetime
 
         // The pause may end between two page updates, so check the timeline, where it stays visible.
         var leader = await TakeLeaderAsync(page, take, taken, bringBack);
-        await page.Page.Locator(".stream.r .bars").EvaluateAsync(GroundAtFaultEnds, ConsoleInBrowser.PatienceMs);
-        await GoesOnAsync(page, "w");
-        await GoesOnAsync(page, "c");
+        await page.Page.Locator(".stream.r .bars").EvaluateAsync(GroundAtFaultEnds, ConsoleInBrowser.TimeoutMs);
+        await ExpectProgressAsync(page, "w");
+        await ExpectProgressAsync(page, "c");
         await Expect(State(page, leader)).ToHaveTextAsync(taken);
         await Expect(Button(page, take == "Pause" ? "Cut off" : "Pause", leader)).ToBeDisabledAsync();
         await Expect(LastAway(page)).ToHaveTextAsync("still");
         Assert.NotEqual(leader, await LeaderAsync(page));
-        await Looks.AreRightAsync(page, $"lab-{taken.Replace(' ', '-')}");
+        await PageChecks.AreRightAsync(page, $"lab-{taken.Replace(' ', '-')}");
 
         await PressAsync(page, Button(page, bringBack, leader));
         await Expect(State(page, leader)).ToHaveTextAsync("up");
@@ -72,9 +72,9 @@ public sealed class LabPageTests : IAsyncLifetime
         await Expect(Button(page, "Start again", leader)).ToBeFocusedAsync();
         await Expect(Button(page, "Pause", leader)).ToBeDisabledAsync();
         var next = await LeaderAsync(page);
-        await GoesOnAsync(page, "r");
-        await GoesOnAsync(page, "w");
-        await GoesOnAsync(page, "c");
+        await ExpectProgressAsync(page, "r");
+        await ExpectProgressAsync(page, "w");
+        await ExpectProgressAsync(page, "c");
 
         await PressAsync(page, Button(page, "Kill", next));
         await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("There is no majority");
@@ -84,17 +84,17 @@ public sealed class LabPageTests : IAsyncLifetime
 
         await PressAsync(page, Button(page, "Start again", leader));
         await Expect(page.Page.Locator(".stream .gap.counting")).ToHaveCountAsync(0);
-        await GoesOnAsync(page, "r");
-        await GoesOnAsync(page, "w");
-        await GoesOnAsync(page, "c");
+        await ExpectProgressAsync(page, "r");
+        await ExpectProgressAsync(page, "w");
+        await ExpectProgressAsync(page, "c");
         await PressAsync(page, Button(page, "Start again", next));
         await Expect(State(page, next)).ToHaveTextAsync("up");
 
         await StopAndFindAllAsync(page);
-        foreach (var width in Looks.Widths)
+        foreach (var width in PageChecks.Widths)
         {
             await using var other = await _console.OpenAsync("lab", width);
-            await Looks.AreRightInBothThemesAsync(other, "lab-done", width);
+            await PageChecks.AreRightInBothThemesAsync(other, "lab-done", width);
             Assert.Empty(await other.Page.EvaluateAsync<string[]>(CostsOutOfSight));
         }
     }
@@ -102,20 +102,20 @@ public sealed class LabPageTests : IAsyncLifetime
     [Fact]
     public async Task It_looks_right_before_anything_has_run_and_while_a_node_is_away()
     {
-        foreach (var width in Looks.Widths)
+        foreach (var width in PageChecks.Widths)
         {
             await using var idle = await _console.OpenAsync("lab", width);
-            await Looks.AreRightInBothThemesAsync(idle, "lab-idle", width);
+            await PageChecks.AreRightInBothThemesAsync(idle, "lab-idle", width);
         }
 
         await using var page = await OpenWritingAsync();
         await Button(page, "Pause", "node3").ClickAsync();
         await Expect(State(page, "node3")).ToHaveTextAsync("paused");
-        foreach (var width in Looks.Widths)
+        foreach (var width in PageChecks.Widths)
         {
             await using var live = await _console.OpenAsync("lab", width);
             await Expect(State(live, "node3")).ToHaveTextAsync("paused");
-            await Looks.AreRightInBothThemesAsync(live, "lab-live", width);
+            await PageChecks.AreRightInBothThemesAsync(live, "lab-live", width);
             await CauseAndEffectFitOnOneScreenAsync(live, width);
         }
 
@@ -196,7 +196,7 @@ public sealed class LabPageTests : IAsyncLifetime
     }
 
     /// <summary>Waits until a stream has acknowledged more writes than it has so far.</summary>
-    private static async Task GoesOnAsync(ConsolePage page, string stream)
+    private static async Task ExpectProgressAsync(ConsolePage page, string stream)
     {
         var taken = page.Page.Locator($".stream.{stream} dd").First;
         await Expect(taken).Not.ToHaveTextAsync(await taken.InnerTextAsync());
@@ -218,9 +218,9 @@ public sealed class LabPageTests : IAsyncLifetime
 
         // Check the whole card, so that a failure shows why the writes could not start.
         await Expect(page.Page.Locator(".now")).ToContainTextAsync("Stop the writes");
-        await GoesOnAsync(page, "w");
-        await GoesOnAsync(page, "c");
-        await GoesOnAsync(page, "r");
+        await ExpectProgressAsync(page, "w");
+        await ExpectProgressAsync(page, "c");
+        await ExpectProgressAsync(page, "r");
         return page;
     }
 }

@@ -7,7 +7,7 @@ namespace Coterie.Browser;
 /// <summary>Tests the console of a cluster that requires login.</summary>
 public sealed class LoginTests : IAsyncLifetime
 {
-    private readonly ConsoleInBrowser _console = new() { NeedsLogin = true, IsPatient = true };
+    private readonly ConsoleInBrowser _console = new() { NeedsLogin = true, HasLongTimeouts = true };
 
     public ValueTask InitializeAsync() => _console.InitializeAsync();
 
@@ -20,7 +20,7 @@ public sealed class LoginTests : IAsyncLifetime
         await using var page = await _console.NewPageAsync();
         await page.Page.GotoAsync(_console.Address + "lab");
         await Expect(page.Page).ToHaveURLAsync(new Regex("/login"));
-        await Looks.AreRightInBothThemesAsync(page, "login", ConsoleInBrowser.LaptopWidth);
+        await PageChecks.AreRightInBothThemesAsync(page, "login", ConsoleInBrowser.LaptopWidth);
         await LogInAsync(page, root, password);
 
         // The login redirected to the requested page, and the lab can write.
@@ -32,12 +32,12 @@ public sealed class LoginTests : IAsyncLifetime
 
         await using var other = await _console.NewPageAsync(ConsoleInBrowser.PhoneWidth);
         await other.Page.GotoAsync(_console.Address + "query");
-        await Looks.AreRightAsync(other);
+        await PageChecks.AreRightAsync(other);
         await LogInAsync(other, "ben", "ben");
         await Expect(other.Page.GetByRole(AriaRole.Link, new() { Name = "Lab" })).ToHaveCountAsync(0);
         await AskAsync(other, "SELECT * FROM coterie_check.ready");
         await Expect(other.Page.Locator("#problem")).ToContainTextAsync("User ben has no SELECT permission");
-        await Looks.AreRightAsync(other);
+        await PageChecks.AreRightAsync(other);
 
         // An open page ends with its session, even if another page logged out.
         var second = await other.Page.Context.NewPageAsync();
@@ -45,7 +45,7 @@ public sealed class LoginTests : IAsyncLifetime
         await second.GetByRole(AriaRole.Button, new() { Name = "Log out" }).ClickAsync();
         await Expect(second).ToHaveURLAsync(new Regex("/login"));
         await Expect(other.Page).ToHaveURLAsync(new Regex("/login"));
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class LoginTests : IAsyncLifetime
         {
             await page.Page.SetViewportSizeAsync(width, 900);
             Assert.Equal(1, await page.Page.EvaluateAsync<int>("new Set([...document.querySelectorAll('header nav a')].map(link => link.offsetTop)).size"));
-            await Looks.AreRightAsync(page);
+            await PageChecks.AreRightAsync(page);
         }
     }
 

@@ -18,7 +18,7 @@ public sealed class MetricsChartsTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#trend-disk .trend-plot .trend-line")).ToHaveCountAsync(3);
         await Expect(page.Page.Locator("#trend-disk tbody th")).ToHaveTextAsync(["node1", "node2", "node3"]);
         await Expect(page.Page.Locator("#trend-disk [role=img]")).ToHaveAccessibleNameAsync(new Regex(@"The peak was [\d.]+ \w+, on node\d"));
-        await Looks.AreRightInBothThemesAsync(page, $"charts-{width}", width);
+        await PageChecks.AreRightInBothThemesAsync(page, $"charts-{width}", width);
     }
 
     [Theory]
@@ -28,6 +28,6 @@ public sealed class MetricsChartsTests(ConsoleInBrowser console)
     {
         await using var page = await console.OpenAsync("metrics", width);
         await Expect(page.Page.Locator(".family").First).ToBeVisibleAsync();
-        await Looks.NothingScrollsSidewaysAsync(page);
+        await PageChecks.NothingScrollsSidewaysAsync(page);
     }
 }

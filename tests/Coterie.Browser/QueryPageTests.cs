@@ -67,7 +67,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
 
         await Expect(page.Page.Locator("#suggestions li:last-child[aria-selected=true]")).ToBeInViewportAsync(new() { Ratio = 0.9f });
         Assert.Equal(before, (await page.Page.Locator("#run").BoundingBoxAsync())!.Y);
-        await Looks.AreRightAsync(page, $"query-many-suggestions-{Looks.Name(width, ColorScheme.Light)}");
+        await PageChecks.AreRightAsync(page, $"query-many-suggestions-{PageChecks.Name(width, ColorScheme.Light)}");
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     [Fact]
     public async Task A_node_that_dies_while_it_is_asked_is_told_and_the_next_answers()
     {
-        await using var own = new ConsoleInBrowser { IsPatient = true };
+        await using var own = new ConsoleInBrowser { HasLongTimeouts = true };
         await own.InitializeAsync();
         await using var page = await OpenAsync(own, "lost");
         await RunAsync(page, "SELECT v FROM lost.t WHERE id = 1");
@@ -131,7 +131,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator(".result td")).ToHaveTextAsync("row 2");
         await Expect(page.Page.Locator(".replica-vote")).ToHaveCountAsync(3);
         await Expect(page.Page.Locator(".replica-vote .bar-fresh")).ToHaveCountAsync(2);
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
     }
 
     [Theory]
@@ -144,22 +144,22 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         await page.Page.Locator("#page-size").SelectOptionAsync("10");
         await RunAsync(page, "SELECT id, v, a_long_name FROM looks.t WHERE /* three rows */ id IN (1, 2, 3)");
         await Expect(page.Page.Locator(".replica-vote")).ToHaveCountAsync(3);
-        await Looks.AreRightInBothThemesAsync(page, "query-vote", width);
+        await PageChecks.AreRightInBothThemesAsync(page, "query-vote", width);
 
         await RunAsync(page, "SELECT id, v, a_long_name FROM looks.t");
         await Expect(page.Page.Locator("#next-page")).ToBeVisibleAsync();
-        await Looks.AreRightInBothThemesAsync(page, "query-page", width);
+        await PageChecks.AreRightInBothThemesAsync(page, "query-page", width);
 
         await RunAsync(page, "SELECT id FROM looks.t WHERE a_name_that_is_not_there_and_is_much_too_long_for_one_line_of_a_telephone ~ 1");
         await Expect(page.Page.Locator(".place")).ToBeVisibleAsync();
-        await Looks.AreRightInBothThemesAsync(page, "query-error", width);
+        await PageChecks.AreRightInBothThemesAsync(page, "query-error", width);
 
         await ClearAsync(page);
         await page.Page.Keyboard.TypeAsync("SELECT * FROM looks.");
         await Expect(page.Page.Locator("#suggestion-0")).ToContainTextAsync("looks.t");
         await page.Page.Keyboard.PressAsync("ArrowDown");
         await Expect(page.Page.Locator("#suggestion-0")).ToHaveAttributeAsync("aria-selected", "true");
-        await Looks.AreRightInBothThemesAsync(page, "query-suggestions", width);
+        await PageChecks.AreRightInBothThemesAsync(page, "query-suggestions", width);
     }
 
     [Theory]
@@ -177,8 +177,8 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         {
             await RunAsync(page, statement);
             await Expect(page.Page.Locator(".rows thead")).ToContainTextAsync(column);
-            await Looks.NothingScrollsSidewaysAsync(page);
-            await Looks.AreRightAsync(page);
+            await PageChecks.NothingScrollsSidewaysAsync(page);
+            await PageChecks.AreRightAsync(page);
         }
     }
 

@@ -113,6 +113,6 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
     private static async Task LooksAsync(ConsolePage page, string name)
     {
         await page.PictureAsync(name);
-        await Looks.AreRightAsync(page);
+        await PageChecks.AreRightAsync(page);
     }
 }

@@ -39,7 +39,7 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
         await page.Page.Keyboard.PressAsync("Enter");
         await Expect(page.Page.Locator(".schema-table tbody tr")).ToHaveTextAsync(["idintpartition key", "attimestampclustering, descending", "notetextstatic", "itemsmap<text, int>regular"]);
         await Expect(page.Page.Locator("[data-table='seen.Carts']")).ToHaveAttributeAsync("aria-expanded", "true");
-        await Looks.AreRightAsync(page);
+        await PageChecks.AreRightAsync(page);
         await page.PictureAsync("schema-laptop-light");
 
         var cql = await page.Page.Locator(".schema-table .code code").TextContentAsync();
@@ -60,7 +60,7 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
         await using var page = await console.OpenAsync("schema?filter=coterie_check", width, scheme);
         await page.Page.Locator("[data-table='coterie_check.ready']").ClickAsync();
         await Expect(page.Page.Locator(".schema-table .code")).ToBeVisibleAsync();
-        await Looks.AreRightAsync(page);
+        await PageChecks.AreRightAsync(page);
         await page.PictureAsync($"schema-{(width == ConsoleInBrowser.PhoneWidth ? "phone" : "laptop")}-{(scheme == ColorScheme.Dark ? "dark" : "light")}");
     }
 
@@ -84,8 +84,8 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
               return text.getClientRects().length > 1;
             }).map(cell => cell.textContent)
             """));
-        await Looks.NothingScrollsSidewaysAsync(page);
-        await Looks.AreRightAsync(page, "schema-columns-phone-light");
+        await PageChecks.NothingScrollsSidewaysAsync(page);
+        await PageChecks.AreRightAsync(page, "schema-columns-phone-light");
     }
 
     private static async Task AskAsync(ConsolePage page, string statement) =>

@@ -123,7 +123,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await PressAsync(page, "Slow motion");
         await page.Page.Clock.RunForAsync(7_000);
         Assert.Equal("write", await player.GetAttributeAsync("data-step"));
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("[data-shows]")).ToHaveTextAsync(["N = 1", "W = 1", "R = 1"]);
 
         Assert.Empty(await page.Page.EvaluateAsync<string[]>(PlayAll));
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
         Assert.StartsWith("file:", Assert.Single(page.Requests), StringComparison.Ordinal);
     }
 
@@ -155,7 +155,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator(".story-picture")).ToBeInViewportAsync(new() { Ratio = 1 });
         await Expect(page.Page.Locator(".story-steps")).ToBeInViewportAsync(new() { Ratio = 1 });
         await StepToAsync(page, "return");
-        await Looks.AreRightInBothThemesAsync(page, $"story-{width}", width);
+        await PageChecks.AreRightInBothThemesAsync(page, $"story-{width}", width);
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await using var page = await console.OpenAsync("?w=1&r=1", ConsoleInBrowser.PhoneWidth);
         await page.Page.SetViewportSizeAsync(375, 667);
         Assert.InRange(await page.Page.Locator(".story-actions").EvaluateAsync<double>("buttons => buttons.getBoundingClientRect().bottom"), 0, 667);
-        await Looks.AreRightAsync(page, "story-small-phone");
+        await PageChecks.AreRightAsync(page, "story-small-phone");
     }
 
     private static Task PressAsync(ConsolePage page, string name) => page.Page.GetByRole(AriaRole.Button, new() { Name = name }).PressAsync("Enter");

@@ -25,9 +25,9 @@ public sealed class TrialFaultTests : IAsyncLifetime
         await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^All [0-9,]+ reads saw the preceding write\\."));
         await Expect(page.Page.Locator("#trial-problem")).ToContainTextAsync("node3");
         await Expect(page.Page.Locator(".trial-charts svg[role=img] .curve.measured")).ToHaveCountAsync(3);
-        await Looks.AreRightAsync(page);
+        await PageChecks.AreRightAsync(page);
         await page.PictureAsync("trial-killed-laptop-light");
 
-        Assert.Empty(page.Complaints);
+        Assert.Empty(page.BrowserErrors);
     }
 }

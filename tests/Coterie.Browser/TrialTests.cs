@@ -29,7 +29,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator(".trial-charts svg[role=img] .curve.predicted")).ToHaveCountAsync(3);
         await Expect(page.Page.Locator(".trial-charts svg[role=img] .curve.measured")).ToHaveCountAsync(3);
         await Expect(page.Page.Locator("#trial-figures tbody tr")).ToHaveCountAsync(6);
-        await Looks.AreRightAsync(page);
+        await PageChecks.AreRightAsync(page);
         await page.PictureAsync("trial-laptop-light");
 
         await page.Page.Locator("#trial-predict").ClickAsync();
@@ -39,9 +39,9 @@ public sealed class TrialTests(ConsoleInBrowser console)
         // A second page, on a phone in the dark theme, shows the same trial and also looks right.
         await using var other = await console.OpenAsync(new Uri(page.Page.Url).Query, ConsoleInBrowser.PhoneWidth, ColorScheme.Dark);
         await Expect(other.Page.Locator("#model")).ToHaveValueAsync("cluster");
-        await Looks.AreRightAsync(other);
+        await PageChecks.AreRightAsync(other);
         await Expect(other.Page.Locator("#trial-figures")).ToBeVisibleAsync();
-        await Looks.NothingScrollsSidewaysAsync(other);
+        await PageChecks.NothingScrollsSidewaysAsync(other);
         await other.PictureAsync("trial-phone-dark");
 
         var trial = await page.Page.APIRequest.GetAsync(page.Address + "api/quorum/trial");
@@ -72,7 +72,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
         await using var page = await console.OpenAsync(query);
         await page.Page.Locator("#trial-start").ClickAsync();
         await Expect(page.Page.Locator("#trial-problem")).ToHaveTextAsync(why);
-        await Looks.AreRightAsync(page);
+        await PageChecks.AreRightAsync(page);
         await page.Page.Locator("#r-count").FocusAsync();
         await page.Page.Keyboard.PressAsync("Home");
         await Expect(page.Promise).ToHaveTextAsync("Eventual");

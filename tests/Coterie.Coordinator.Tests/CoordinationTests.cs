@@ -24,7 +24,7 @@ public sealed class CoordinationTests
 
         // Two of three hold it; the read must meet one of them and the stale one.
         cluster.Troubles[1] = Trouble.Dead;
-        var read = await cluster.ReadAsync(ConsistencyLevel.Quorum, "a", wantVote: true);
+        var read = await cluster.ReadAsync(ConsistencyLevel.Quorum, "a", wantReport: true);
         cluster.Troubles.Clear();
         Assert.Equal(Value(10, "x"), Assert.Single(Assert.Single(read.Partitions).Rows).Row.ToArray());
         Assert.True(read.Exhausted);
@@ -37,7 +37,7 @@ public sealed class CoordinationTests
             cluster.Troubles.Clear();
         }
 
-        var stale = Assert.Single(read.Vote!.Replicas, entry => entry.Stale);
+        var stale = Assert.Single(read.Report!.Replicas, entry => entry.Stale);
         Assert.Equal((TestReplicas.Node(2), true), (stale.Node, stale.Repaired));
     }
 
@@ -46,8 +46,8 @@ public sealed class CoordinationTests
     {
         var cluster = new TestCluster();
         cluster.Troubles[2] = Trouble.Slow;
-        var write = await cluster.WriteWithVoteAsync(ConsistencyLevel.Quorum, "a", (RowKey(1), Value(10, "x")), (RowKey(2), Value(30, "y")), (RowKey(3), Value(20, "z")));
-        Assert.All(write.Vote!.Replicas, static entry => Assert.Equal(entry.Node == TestReplicas.Node(2) ? null : 30, entry.Newest?.Microseconds));
+        var write = await cluster.WriteWithReportAsync(ConsistencyLevel.Quorum, "a", (RowKey(1), Value(10, "x")), (RowKey(2), Value(30, "y")), (RowKey(3), Value(20, "z")));
+        Assert.All(write.Report!.Replicas, static entry => Assert.Equal(entry.Node == TestReplicas.Node(2) ? null : 30, entry.Newest?.Microseconds));
         cluster.Release();
     }
 

@@ -71,7 +71,7 @@ public sealed class ReadCoreTests
         core.AddKnownResponse(0);
         core.Start(oneMore: false);
         Assert.True(core.TryTake(out var ask));
-        Assert.Equal(new Ask(1, true), ask);
+        Assert.Equal(new ReplicaQuery(1, true), ask);
         Assert.False(core.TryTake(out _));
         core.OnAnswer(1, true, default);
         Assert.Equal(ReadVerdict.Complete, core.Verdict);

@@ -67,7 +67,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
             Time = Time,
             Ids = new TestIds(),
         };
-        Hints = new HintKeeper(this, this, Time, TestReplicas.Node(0), hints ?? HintOptions.Default, HintCounters);
+        Hints = new HintStore(this, this, Time, TestReplicas.Node(0), hints ?? HintOptions.Default, HintCounters);
         Writes = new WriteCoordinator(Context, Hints, Counters, options);
         Reads = new ReadCoordinator(Context, Counters, options, NullLogger<ReadCoordinator>.Instance);
     }
@@ -117,7 +117,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
 
     public HintCounters HintCounters { get; } = new();
 
-    public HintKeeper Hints { get; }
+    public HintStore Hints { get; }
 
     public WriteCoordinator Writes { get; }
 
@@ -131,8 +131,8 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     public static byte[] Mutation(TimeSpan ago, string key, params (byte[] Key, byte[] Row)[] entries)
     {
         var destination = new ArrayBufferWriter<byte>();
-        var formed = new FormationTime((new FakeTimeProvider().GetUtcNow() - ago).ToUnixTimeMilliseconds());
-        var writer = new MutationWriter(destination, TableId, Partitioner.TokenOf(Key(key)), formed, Key(key));
+        var created = new CreationTime((new FakeTimeProvider().GetUtcNow() - ago).ToUnixTimeMilliseconds());
+        var writer = new MutationWriter(destination, TableId, Partitioner.TokenOf(Key(key)), created, Key(key));
         foreach (var (entryKey, row) in entries)
         {
             writer.Entry(entryKey, row);
@@ -173,7 +173,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     public HintReplayer CreateReplayer() => new(Context, Hints, NullLogger<HintReplayer>.Instance);
 
     /// <summary>Another keeper over the same store: the node after a restart.</summary>
-    public HintKeeper KeeperAfterRestart(HintOptions options, HintCounters counters) => new(this, this, Time, TestReplicas.Node(0), options, counters);
+    public HintStore KeeperAfterRestart(HintOptions options, HintCounters counters) => new(this, this, Time, TestReplicas.Node(0), options, counters);
 
     public BatchCoordinator CreateBatches(IdSource ids) => new(Context with { Ids = ids }, Writes, Hints);
 
@@ -181,7 +181,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         new(Context with { Self = TestReplicas.Node(node) }, Hints, Timeout, NullLogger<BatchReplayer>.Instance);
 
     public WriteRequest Request(ConsistencyLevel level, string key, params (byte[] Key, byte[] Row)[] entries) =>
-        new(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantVote: false);
+        new(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantReport: false);
 
     /// <summary>Writes to one replica behind the coordinator's back.</summary>
     public void Plant(int node, string key, params (byte[] Key, byte[] Row)[] entries)
@@ -202,23 +202,23 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     }
 
     public ValueTask<WriteOutcome> WriteAsync(ConsistencyLevel level, string key, params (byte[] Key, byte[] Row)[] entries) =>
-        Writes.WriteAsync(new WriteRequest(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantVote: false));
+        Writes.WriteAsync(new WriteRequest(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantReport: false));
 
     /// <summary>A row at QUORUM, stamped by a node's clock.</summary>
     public ValueTask<WriteOutcome> WriteStampedAsync(string key, byte[] row) => Writes.WriteAsync(
-        new WriteRequest(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, (TestRows.RowKey(1), row)), Requirement(ConsistencyLevel.Quorum), Timeout, WantVote: false)
+        new WriteRequest(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, (TestRows.RowKey(1), row)), Requirement(ConsistencyLevel.Quorum), Timeout, WantReport: false)
         {
             IsStampedByClock = true,
         });
 
-    public ValueTask<WriteOutcome> WriteWithVoteAsync(ConsistencyLevel level, string key, params (byte[] Key, byte[] Row)[] entries) =>
-        Writes.WriteAsync(new WriteRequest(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantVote: true));
+    public ValueTask<WriteOutcome> WriteWithReportAsync(ConsistencyLevel level, string key, params (byte[] Key, byte[] Row)[] entries) =>
+        Writes.WriteAsync(new WriteRequest(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantReport: true));
 
-    public ValueTask<ReadOutcome> ReadAsync(ConsistencyLevel level, string key, int limit = 1_000, bool wantVote = false, bool reversed = false) =>
-        ReadAsync(level, Command(key, limit, reversed), wantVote);
+    public ValueTask<ReadOutcome> ReadAsync(ConsistencyLevel level, string key, int limit = 1_000, bool wantReport = false, bool reversed = false) =>
+        ReadAsync(level, Command(key, limit, reversed), wantReport);
 
-    public ValueTask<ReadOutcome> ReadAsync(ConsistencyLevel level, ReadCommand command, bool wantVote = false) =>
-        Reads.ReadAsync(new ReadRequest(Keyspace, Table, command, Requirement(level), Timeout, wantVote));
+    public ValueTask<ReadOutcome> ReadAsync(ConsistencyLevel level, ReadCommand command, bool wantReport = false) =>
+        Reads.ReadAsync(new ReadRequest(Keyspace, Table, command, Requirement(level), Timeout, wantReport));
 
     public static ReadCommand Command(string key, int limit = 1_000, bool reversed = false) => new()
     {

@@ -45,10 +45,10 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
         Context = new ReplicaContext(tables, horizons.Index, outliers, counters, TimeProviderOfTests);
         Guards = new ReadGuards(
             new ClosedGroups(new GroupTables(new Late(metadata), new ReplicaMaps(new Late(metadata), "a"))),
-            new IndexKeeper(Engine, this, tables, new IndexWrites(Engine, tables), TimeProviderOfTests, new IndexOptions(), NullLogger<IndexKeeper>.Instance),
-            new Doubts(TimeProviderOfTests));
+            new IndexMaintainer(Engine, this, tables, new IndexWrites(Engine, tables), TimeProviderOfTests, new IndexOptions(), NullLogger<IndexMaintainer>.Instance),
+            new PendingProposals(TimeProviderOfTests));
         _mutations = new MutationHandler(Context, this, stamps, NullLogger<MutationHandler>.Instance);
-        _reads = new ReadHandler(Context, Guards, Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new PartitionNotes(), NullLogger<ReadHandler>.Instance);
+        _reads = new ReadHandler(Context, Guards, Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new TombstoneCache(), NullLogger<ReadHandler>.Instance);
         _horizons = new HorizonHandler(horizons.Exchanges);
         _hints = new HintHandler(Engine, this, self, counters, NullLogger<HintHandler>.Instance);
         _batches = new BatchHandler(Engine, this, self, time, counters, NullLogger<BatchHandler>.Instance);

@@ -57,7 +57,7 @@ public sealed class CounterTests
     {
         _db.Write("UPDATE c SET n += 5 WHERE k = 1 AND r = 1");
         var plan = _db.Compile<SelectPlan>("SELECT n FROM c WHERE n = 5 ALLOW FILTERING");
-        Assert.Empty(Assert.Single(plan.Reads(Values.Bind(), 0)).Tests);
+        Assert.Empty(Assert.Single(plan.Reads(Values.Bind(), 0)).Filters);
         Assert.Equal(["5"], _db.Read("SELECT n FROM c WHERE k = 1 AND n > 4 ALLOW FILTERING"));
         Assert.Empty(_db.Read("SELECT n FROM c WHERE k = 1 AND n > 5 ALLOW FILTERING"));
     }

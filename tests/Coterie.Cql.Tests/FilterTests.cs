@@ -25,8 +25,8 @@ public sealed class FilterTests
     public void Restrictions_of_one_value_are_one_test(string where, string expected)
     {
         var command = Assert.Single(Reads(where));
-        Assert.True(command.TestsSuffice);
-        Assert.Equal(expected, string.Join(' ', command.Tests.Select(test => Assert.Single(test.Ranges)).Select(Show)));
+        Assert.True(command.FiltersSuffice);
+        Assert.Equal(expected, string.Join(' ', command.Filters.Select(test => Assert.Single(test.Ranges)).Select(Show)));
     }
 
     [Theory]

@@ -117,7 +117,7 @@ public sealed class FuzzTests
             case ModificationPlan modification:
                 var set = new MutationSet();
                 modification.PriorReads(bound, 5);
-                modification.AppendTo(set, bound, new StampContext(new WriteTimestamp(5), new FormationTime(6)), []);
+                modification.AppendTo(set, bound, new StampContext(new WriteTimestamp(5), new CreationTime(6)), []);
                 for (var i = 0; i < set.Count; i++)
                 {
                     Model.Mutations.MutationReader.Validate(set.Encoded(i).Span);

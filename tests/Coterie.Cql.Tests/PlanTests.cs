@@ -114,7 +114,7 @@ public sealed class PlanTests
     public void A_statement_writes_these_entries(string text, string expected)
     {
         var set = new MutationSet();
-        _db.Compile<ModificationPlan>(text).AppendTo(set, Values.Bind(), new StampContext(new WriteTimestamp(5), new FormationTime(6)), []);
+        _db.Compile<ModificationPlan>(text).AppendTo(set, Values.Bind(), new StampContext(new WriteTimestamp(5), new CreationTime(6)), []);
         Assert.Equal(expected.Length == 0 ? 0 : 1, set.Count);
         Assert.Equal(expected, set.Count == 0 ? "" : Describe(set.Encoded(0).Span));
     }
@@ -124,12 +124,12 @@ public sealed class PlanTests
     {
         var set = new MutationSet();
         _db.Compile<ModificationPlan>("UPDATE t USING TIMESTAMP 100 SET s = {'a'} WHERE a = 1 AND b = '' AND c = 1").AppendTo(
-            set, Values.Bind(), new StampContext(new WriteTimestamp(5), new FormationTime(6)), []);
+            set, Values.Bind(), new StampContext(new WriteTimestamp(5), new CreationTime(6)), []);
         var mutation = new MutationReader(set.Encoded(0).Span);
         Assert.True(mutation.MoveNext());
         var row = new RowReader(mutation.Row);
         Assert.True(row.MoveNext());
-        Assert.Equal(new Deletion(new WriteTimestamp(99), new FormationTime(6)), row.CollectionDeletion);
+        Assert.Equal(new Deletion(new WriteTimestamp(99), new CreationTime(6)), row.CollectionDeletion);
         Assert.True(row.MoveNext());
         Assert.Equal(100, row.Cell.Timestamp.Microseconds);
     }
@@ -156,7 +156,7 @@ public sealed class PlanTests
             set.Clear();
             for (var i = 0; i < 100; i++)
             {
-                plan.AppendTo(set, Values.Bind(i % 50), new StampContext(new WriteTimestamp(i), new FormationTime(6)), []);
+                plan.AppendTo(set, Values.Bind(i % 50), new StampContext(new WriteTimestamp(i), new CreationTime(6)), []);
             }
 
             Assert.Equal(50, set.Count);
@@ -232,7 +232,7 @@ public sealed class PlanTests
     private static void Append(ModificationPlan plan, BoundValues values, MutationSet set)
     {
         set.Clear();
-        plan.AppendTo(set, values, new StampContext(new WriteTimestamp(5), new FormationTime(6)), []);
+        plan.AppendTo(set, values, new StampContext(new WriteTimestamp(5), new CreationTime(6)), []);
         _ = set.Encoded(0);
     }
 

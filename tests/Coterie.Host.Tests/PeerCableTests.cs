@@ -72,10 +72,10 @@ public sealed class PeerCableTests : IAsyncDisposable
     {
         await ListenAsync();
         _cable.Set(isOut: true);
-        using var patience = new CancellationTokenSource();
-        var given = _cable.ConnectAsync(Anywhere, _peers, patience.Token).AsTask();
+        using var maxWait = new CancellationTokenSource();
+        var given = _cable.ConnectAsync(Anywhere, _peers, maxWait.Token).AsTask();
         var patient = _cable.ConnectAsync(Anywhere, _peers, TestContext.Current.CancellationToken).AsTask();
-        patience.Cancel();
+        maxWait.Cancel();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
         Assert.False(patient.IsCompleted);
 

@@ -112,10 +112,10 @@ public sealed class RemoteServerTests : IDisposable
             ["/healthz"] = static (_, _) => new(new AdminAnswer(200, AdminAnswer.PlainText, "ok\n")),
             ["/api/status"] = static (_, _) => new(new AdminAnswer(200, AdminAnswer.Json, "{}")),
         };
-        var desk = new AdminDesk(routes, new Dictionary<string, AdminJob>()).ForWatching();
+        var service = new AdminEndpoints(routes, new Dictionary<string, AdminJob>()).ForMonitoring();
         var gate = new AdminGate(static () => null, static () => ClusterMetadata.Empty, needsLogin: false, isLocal: false, file: null, token);
-        var requests = new AdminRequests(desk, peers: null, gate, takesNames: true);
-        var server = new HttpServer(_address, requests.AnswerAsync, listen => certificates?.Serve(listen, takesUsers: true), AdminBody.DroppedBytesMax, connectionsMax: 10, NullLoggerFactory.Instance);
+        var requests = new AdminRequests(service, peers: null, gate, allowsAnyHost: true);
+        var server = new HttpServer(_address, requests.AnswerAsync, listen => certificates?.Serve(listen, acceptsUserCertificates: true), AdminBody.DroppedBytesMax, connectionsMax: 10, NullLoggerFactory.Instance);
         await server.StartAsync(CancellationToken.None);
         return server;
     }

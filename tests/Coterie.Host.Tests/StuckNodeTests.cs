@@ -42,8 +42,8 @@ public sealed class StuckNodeTests : IDisposable
         {
             await Until.TrueAsync("the watchdog gives up", () =>
             {
-                running.Node.Watchdog.Look();
-                return running.Node.Watchdog.IsHopeless;
+                running.Node.Watchdog.CheckProgress();
+                return running.Node.Watchdog.NeedsRestart;
             });
             foreach (var route in new[] { "healthz", "readyz" })
             {

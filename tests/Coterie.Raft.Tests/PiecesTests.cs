@@ -63,12 +63,12 @@ public sealed class PiecesTests
         follower.Sent(3);
         Assert.False(follower.CanSend(4));
         Assert.Equal(10, follower.Next);
-        Assert.True(follower.Refused(refused: 9, tryBehind: 4));
+        Assert.True(follower.OnRejected(refused: 9, lastPossibleMatch: 4));
         Assert.Equal(5, follower.Next);
         follower.Sent(3);
         follower.Accepted(7);
         Assert.Equal((ProgressState.Stream, 7, 8), (follower.State, follower.Match, follower.Next));
-        Assert.False(follower.Refused(refused: 7, tryBehind: 2), "an old refusal");
+        Assert.False(follower.OnRejected(refused: 7, lastPossibleMatch: 2), "an old refusal");
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class PiecesTests
         for (var i = 0; i < 4; i++)
         {
             Assert.Equal(ProgressState.Stream, follower.State);
-            follower.HeardHeartbeat();
+            follower.OnHeartbeatReply();
         }
 
         Assert.Equal((ProgressState.Probe, 10), (follower.State, follower.Next));

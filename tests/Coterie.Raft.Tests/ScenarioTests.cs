@@ -16,16 +16,16 @@ public sealed class ScenarioTests
     public static TheoryData<string, string> Rules => new()
     {
         { "figure-8", nameof(RaftRules.CountsCopiesOfItsOwnTermOnly) },
-        { "a-promise-is-taken-back", nameof(RaftRules.TakesBackUnsaidPromises) },
+        { "a-promise-is-taken-back", nameof(RaftRules.DropsQueuedRepliesOnNewTerm) },
         { "a-late-answer-confirms-no-read", nameof(RaftRules.ReadsCountTheirRoundOnly) },
         { "a-lost-disk-and-a-late-answer", nameof(HarnessRules.ClosesOldConnections) },
-        { "a-lost-disk-and-what-it-had", nameof(RaftRules.ForgetsWhatWasLost) },
-        { "an-isolated-member-returns", nameof(RaftRules.AsksBeforeCampaigning) },
+        { "a-lost-disk-and-what-it-had", nameof(RaftRules.ResetsProgressAfterDiskLoss) },
+        { "an-isolated-member-returns", nameof(RaftRules.UsesPreVote) },
         { "a-change-of-an-earlier-term", nameof(RaftRules.ChangesAwaitAnEntryOfTheTerm) },
         { "a-change-gives-way", nameof(RaftRules.ForgetsReplacedMemberships) },
         { "two-changes-at-once", nameof(RaftRules.ChangesOneByOne) },
         { "a-leader-removes-itself", nameof(RaftRules.RemovedLeadersStop) },
-        { "a-state-brings-the-members", nameof(RaftRules.StatesBringTheMembership) },
+        { "a-state-brings-the-members", nameof(RaftRules.SnapshotsCarryMembership) },
         { "a-learner-does-not-count", nameof(RaftRules.LearnersCountForNothing) },
     };
 

@@ -138,7 +138,7 @@ public sealed class RepairScheduleTests
     public void Who_is_new_waits_for_another_that_fetches_the_rows_for_both()
     {
         var group = new ReplicaGroup([.. new[] { 1, 2, 3, 5 }.Select(Node)], [new TokenSpan(Token.Minimum, new Token(0))]) { Joining = [Node(1), Node(5)], Leaving = [Node(3)] };
-        var forerunner = Of(9, group, 5) with { IsForerunner = true };
+        var forerunner = Of(9, group, 5) with { IsRelay = true };
         RepairTarget[] targets = [forerunner, Of(9, group, 2), Of(9, group, 3)];
         Update(At(0), targets);
         Assert.Equal(forerunner, Next(At(0)));
@@ -149,7 +149,7 @@ public sealed class RepairScheduleTests
 
         Update(At(3));
         Update(At(3), targets);
-        _schedule.Forsake(forerunner);
+        _schedule.AbandonRelay(forerunner);
         Assert.Equal([Node(3), Node(2)], ComparedAt(At(3)));
     }
 

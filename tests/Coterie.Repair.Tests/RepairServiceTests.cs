@@ -11,7 +11,7 @@ namespace Coterie.Repair.Tests;
 
 public sealed class RepairServiceTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task What_breaks_one_comparison_is_its_failure_and_stops_neither_the_others_nor_the_node()
@@ -39,7 +39,7 @@ public sealed class RepairServiceTests
     {
         var run = new RepairRun(null, null, dryRun: false);
         Assert.True(service.Begin(run));
-        using var deadline = new CancellationTokenSource(Patience);
+        using var deadline = new CancellationTokenSource(MaxWait);
         while (!run.IsDone)
         {
             deadline.Token.ThrowIfCancellationRequested();

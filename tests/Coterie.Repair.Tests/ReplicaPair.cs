@@ -17,7 +17,7 @@ namespace Coterie.Repair.Tests;
 /// <summary>Two replicas of one table and the messages between them, which a test can bend.</summary>
 internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
     private static readonly NodeId LocalId = new(new Guid(1, 0, 0, new byte[8]));
     private static readonly NodeId PeerId = new(new Guid(2, 0, 0, new byte[8]));
 
@@ -82,10 +82,10 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
         var group = new ReplicaGroup([LocalId, PeerId], [new TokenSpan(Token.Minimum, new Token(long.MaxValue))]);
         var topic = new ExchangeTopic(TestRows.Table, group, LocalId, PeerId, cut, Horizon: 0, Incarnations: [0, 0], withRecent, dryRun, DigestForm.Meaning);
         var requests = new ReplicaRequests(this, LocalId, TimeSpan.FromSeconds(30), Figures, CancellationToken.None);
-        return new Exchange(topic, requests, Figures, salt: 42, static () => Task.CompletedTask, new ExchangeClock(() => _waited, PassAsync)).RunAsync().WaitAsync(Patience);
+        return new Exchange(topic, requests, Figures, salt: 42, static () => Task.CompletedTask, new ExchangeClock(() => _waited, PassAsync)).RunAsync().WaitAsync(MaxWait);
     }
 
-    public TreeInspection Inspect() =>
+    public MerkleInspection Inspect() =>
         new(this, LocalId, TestRows.Table, [new TokenSpan(Token.Minimum, new Token(long.MaxValue))], LocalId, PeerId, salt: 42, DigestForm.Meaning);
 
     public void Settle()

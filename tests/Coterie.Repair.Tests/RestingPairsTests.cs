@@ -10,7 +10,7 @@ public sealed class RestingPairsTests
     private static readonly PairMarks Marks = new(1, 10, 2, 20);
     private static readonly TimeSpan Now = TimeSpan.FromHours(1);
 
-    private readonly RestingPairs _pairs = new();
+    private readonly IdlePairs _pairs = new();
     private readonly RepairTarget _target;
 
     public RestingPairsTests()

@@ -18,34 +18,34 @@ namespace Coterie.Repair.Tests;
 /// <summary>What one node has of what an exchange asks: engine, writer, leaves and handlers, all real but for the disk.</summary>
 internal sealed class TestReplica : IAsyncDisposable
 {
-    private readonly TreeHandler _trees;
-    private readonly TreeRepairHandler _repairs;
+    private readonly MerkleHandler _trees;
+    private readonly MerkleRepairHandler _repairs;
     private readonly StorageWriter _writer;
     private readonly FakeTimeProvider _time;
     private readonly LiveTables _tables;
     private readonly Horizons _horizons;
-    private readonly TreeLeavesOptions _options = new();
+    private readonly MerkleLeavesOptions _options = new();
 
     public TestReplica(IMetadataView metadata, FakeTimeProvider time)
     {
         _time = time;
         Engine = new MemoryEngine(new MemoryDisk(), time, () => TimeSpan.Zero, RowMerge.Merge);
-        Leaves = new TreeLeaves(Engine, time, _options, NullLogger<TreeLeaves>.Instance);
+        Leaves = new MerkleLeaves(Engine, time, _options, NullLogger<MerkleLeaves>.Instance);
         Leaves.Load();
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(metadata);
-        _trees = new TreeHandler(Engine, Leaves, _tables, time, new ClientsFirst(time, static () => 0), Counters, NullLogger<TreeHandler>.Instance);
+        _trees = new MerkleHandler(Engine, Leaves, _tables, time, new ClientsFirst(time, static () => 0), Counters, NullLogger<MerkleHandler>.Instance);
         _horizons = new Horizons(
             default, Engine, _writer, metadata, new ReplicaMaps(metadata, "dc1"), time, new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
-        _repairs = new TreeRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<TreeRepairHandler>.Instance);
+        _repairs = new MerkleRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<MerkleRepairHandler>.Instance);
     }
 
     public MemoryEngine Engine { get; }
 
-    public TreeLeaves Leaves { get; }
+    public MerkleLeaves Leaves { get; }
 
-    public TreeCounters Counters { get; } = new();
+    public MerkleCounters Counters { get; } = new();
 
     public async ValueTask DisposeAsync()
     {
@@ -85,8 +85,8 @@ internal sealed class TestReplica : IAsyncDisposable
     /// <summary>Lets the keeper read leaves, in its own time, until all are clean.</summary>
     public async Task ReadLeavesAsync()
     {
-        await using var keeper = new TreeKeeper(
-            Engine, _writer, Leaves, _tables, _horizons, _time, new TreeOptions(), Counters, NullLogger<TreeKeeper>.Instance);
+        await using var keeper = new MerkleTreeBuilder(
+            Engine, _writer, Leaves, _tables, _horizons, _time, new MerkleOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(_time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; Leaves.Survey.Tables().Any(table => Leaves.Survey.Describe(table).Dirty > 0); turn++)
         {

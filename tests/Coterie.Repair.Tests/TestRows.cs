@@ -48,7 +48,7 @@ internal static class TestRows
     {
         var destination = new ArrayBufferWriter<byte>();
         var writer = new RowWriter(destination);
-        writer.RowDeletion(new Deletion(new WriteTimestamp(timestamp), new FormationTime(deletedAt)));
+        writer.RowDeletion(new Deletion(new WriteTimestamp(timestamp), new CreationTime(deletedAt)));
         writer.Finish();
         return destination.WrittenSpan.ToArray();
     }

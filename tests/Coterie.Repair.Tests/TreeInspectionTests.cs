@@ -28,7 +28,7 @@ public sealed class TreeInspectionTests : IAsyncDisposable
         var steps = 0;
         while (look.Leaf is null)
         {
-            Assert.InRange(look.Parts.Count, 2, TreeInspection.PartsMax);
+            Assert.InRange(look.Parts.Count, 2, MerkleInspection.PartsMax);
             Assert.Equal(rows, look.Parts.Count == 0 || steps > 0 ? rows : look.Left.Count);
             look = await inspection.LookAsync(Assert.Single(look.Parts, static part => !part.IsEqual).Range, Cancel);
             steps++;

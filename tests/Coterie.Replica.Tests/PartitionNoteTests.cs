@@ -9,7 +9,7 @@ namespace Coterie.Replica.Tests;
 /// <summary>What reads find out, and the next ones rely on. The fixture compares each answer with that of a reader that remembers nothing.</summary>
 public sealed class PartitionNoteTests
 {
-    private readonly ReplicaFixture _replica = new() { IsFormed = true };
+    private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };
     private long _timestamp = 1;
     private long _nowSeconds = 1_000;
 
@@ -98,14 +98,14 @@ public sealed class PartitionNoteTests
             _nowSeconds += random.Next(2);
             if (round % 50 == 49)
             {
-                await _replica.RaiseHorizonAsync(new FormationTime(ReplicaFixture.Now.Milliseconds + (round * 1_000)));
+                await _replica.RaiseHorizonAsync(new CreationTime(ReplicaFixture.Now.Milliseconds + (round * 1_000)));
             }
 
             switch (random.Next(12))
             {
                 case 10:
                     var first = random.Next(250);
-                    Take(first, random.Next(first + 1, 256), new FormationTime(Math.Max(1, _replica.Horizon.Milliseconds + random.Next(-5_000, 50_000))));
+                    Take(first, random.Next(first + 1, 256), new CreationTime(Math.Max(1, _replica.Horizon.Milliseconds + random.Next(-5_000, 50_000))));
                     break;
                 case 11:
                     var until = _nowSeconds + random.Next(40);
@@ -147,11 +147,11 @@ public sealed class PartitionNoteTests
     }
 
     /// <summary>Deletes them one by one, as those do who take from a queue.</summary>
-    private void Take(int from, int to, FormationTime formed = default)
+    private void Take(int from, int to, CreationTime created = default)
     {
         for (var clustering = from; clustering < to; clustering++)
         {
-            _replica.Apply("p", (RowKey((byte)clustering), Deletion(++_timestamp, formed == default ? ReplicaFixture.Now : formed)));
+            _replica.Apply("p", (RowKey((byte)clustering), Deletion(++_timestamp, created == default ? ReplicaFixture.Now : created)));
         }
     }
 
@@ -173,7 +173,7 @@ public sealed class PartitionNoteTests
     {
         var watch = _replica.Notes.Watch(Prefix());
         _replica.Notes.End(watch);
-        return [.. watch.Stretches.Select(static stretch => $"{Convert.ToHexString(stretch.From[1..])}-{Convert.ToHexString(stretch.To[1..])}")];
+        return [.. watch.DeadRanges.Select(static deadRange => $"{Convert.ToHexString(deadRange.From[1..])}-{Convert.ToHexString(deadRange.To[1..])}")];
     }
 
     private ReadCommand Command(bool reversed, int limit, RowSlice slice) => new()

@@ -42,7 +42,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     public static readonly NodeId Third = new(new Guid(3, 0, 0, new byte[8]));
 
     /// <summary>The moment at which the fake clock starts.</summary>
-    public static readonly FormationTime Now = new(new FakeTimeProvider().GetUtcNow().ToUnixTimeMilliseconds());
+    public static readonly CreationTime Now = new(new FakeTimeProvider().GetUtcNow().ToUnixTimeMilliseconds());
     private static readonly NodeId Peer = new(new Guid(1, 2, 3, new byte[8]));
     private readonly StorageBatch _batch = new();
     private readonly MutationHandler _mutations;
@@ -67,14 +67,14 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         Context = new ReplicaContext(tables, Horizons.Index, outliers, Counters, Time);
         Guards = new ReadGuards(
             new ClosedGroups(new GroupTables(this, new ReplicaMaps(this, "dc1"))),
-            new IndexKeeper(Engine, this, tables, new IndexWrites(Engine, tables), Time, new IndexOptions(), NullLogger<IndexKeeper>.Instance),
-            new Doubts(Time));
+            new IndexMaintainer(Engine, this, tables, new IndexWrites(Engine, tables), Time, new IndexOptions(), NullLogger<IndexMaintainer>.Instance),
+            new PendingProposals(Time));
         _mutations = new MutationHandler(Context, this, Stamps, NullLogger<MutationHandler>.Instance);
         Rows = new RowCache(Engine, RowMerge.Merge, rowCacheBytes);
         _listeners = [Rows, Notes];
         _reads = new ReadHandler(Context, Guards, Engine, Rows, Notes, NullLogger<ReadHandler>.Instance);
         _newReads = () => new ReadHandler(
-            Context with { Counters = new ReplicaCounters() }, Guards, Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new PartitionNotes(), NullLogger<ReadHandler>.Instance);
+            Context with { Counters = new ReplicaCounters() }, Guards, Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new TombstoneCache(), NullLogger<ReadHandler>.Instance);
     }
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
@@ -102,7 +102,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     public RowCache Rows { get; }
 
     /// <summary>What reads have found out.</summary>
-    public PartitionNotes Notes { get; } = new();
+    public TombstoneCache Notes { get; } = new();
 
     public ClusterMetadata Current { get; private set; }
 
@@ -117,7 +117,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     public bool Hold { get; set; }
 
     /// <summary>Three nodes keep the table, this one the first of them. Otherwise there are none.</summary>
-    public bool IsFormed
+    public bool IsBootstrapped
     {
         get;
         init
@@ -132,10 +132,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public ReplicaGroup Group => new ReplicaMaps(this, "dc1").For("ks")!.Groups.Single();
 
-    public FormationTime Horizon => Horizons.Index.HorizonOf(Table, new Token(5));
+    public CreationTime Horizon => Horizons.Index.HorizonOf(Table, new Token(5));
 
     /// <summary>Exchanges with both others, when it is so late by this node's clock.</summary>
-    public async Task RaiseHorizonAsync(FormationTime now)
+    public async Task RaiseHorizonAsync(CreationTime now)
     {
         foreach (var peer in new[] { Second, Third })
         {
@@ -165,10 +165,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public static byte[] Mutation(string key, params (byte[] Key, byte[] Row)[] entries) => Mutation(key, Now, entries);
 
-    public static byte[] Mutation(string key, FormationTime formed, params (byte[] Key, byte[] Row)[] entries)
+    public static byte[] Mutation(string key, CreationTime created, params (byte[] Key, byte[] Row)[] entries)
     {
         var destination = new ArrayBufferWriter<byte>();
-        var writer = new MutationWriter(destination, Table, Partitioner.TokenOf(Key(key)), formed, Key(key));
+        var writer = new MutationWriter(destination, Table, Partitioner.TokenOf(Key(key)), created, Key(key));
         foreach (var (entryKey, row) in entries)
         {
             writer.Entry(entryKey, row);
@@ -187,7 +187,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     }
 
     /// <summary>A read repair with a horizon in front.</summary>
-    public ReplyStatus? Repair(FormationTime horizon, byte[] mutation)
+    public ReplyStatus? Repair(CreationTime horizon, byte[] mutation)
     {
         var body = new ArrayBufferWriter<byte>();
         ReadReply.Begin(horizon, body);
@@ -324,7 +324,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         var keyspace = new KeyspaceSchema("ks", new SimpleStrategy(3));
         return ClusterMetadata.Empty with
         {
-            Nodes = !IsFormed ? ClusterMetadata.Empty.Nodes : ClusterMetadata.Empty.Nodes.AddRange(
+            Nodes = !IsBootstrapped ? ClusterMetadata.Empty.Nodes : ClusterMetadata.Empty.Nodes.AddRange(
                 new[] { Self, Second, Third }.Select((id, i) => KeyValuePair.Create(id, NodeOf(id, i)))),
             NextStorageId = storageId.Value + 1,
             Keyspaces = ClusterMetadata.Empty.Keyspaces.Add("ks", keyspace with { Tables = keyspace.Tables.Add("t", table) }),

@@ -24,19 +24,19 @@ internal static class TestData
 
     public static byte[] Tombstone(long timestamp) => Tombstone(timestamp, default);
 
-    public static byte[] Tombstone(long timestamp, FormationTime formed) => Row((ref RowWriter writer) => writer.SimpleColumn(
-        new ColumnId(1), new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(timestamp), Formed = formed }));
+    public static byte[] Tombstone(long timestamp, CreationTime created) => Row((ref RowWriter writer) => writer.SimpleColumn(
+        new ColumnId(1), new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(timestamp), Created = created }));
 
     public static byte[] Deletion(long timestamp, bool hasRanges = false) => Deletion(timestamp, default, hasRanges);
 
-    public static byte[] Deletion(long timestamp, FormationTime formed, bool hasRanges = false) => Row((ref RowWriter writer) =>
+    public static byte[] Deletion(long timestamp, CreationTime created, bool hasRanges = false) => Row((ref RowWriter writer) =>
     {
         if (hasRanges)
         {
             writer.HasRanges();
         }
 
-        writer.RowDeletion(timestamp == 0 ? Model.Rows.Deletion.None : new Deletion(new WriteTimestamp(timestamp), formed));
+        writer.RowDeletion(timestamp == 0 ? Model.Rows.Deletion.None : new Deletion(new WriteTimestamp(timestamp), created));
     });
 
     public static byte[] HasRanges() => Row((ref RowWriter writer) => writer.HasRanges());

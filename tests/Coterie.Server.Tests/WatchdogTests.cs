@@ -17,19 +17,19 @@ public sealed class WatchdogTests
         LookFor(seconds: 60);
         Assert.Null(watchdog.Problem);
         LookFor(seconds: 5);
-        Assert.Equal(("no progress for over a minute in: the stuck loop", false), (watchdog.Problem, watchdog.IsHopeless));
+        Assert.Equal(("no progress for over a minute in: the stuck loop", false), (watchdog.Problem, watchdog.NeedsRestart));
         LookFor(seconds: 120);
-        Assert.True(watchdog.IsHopeless);
+        Assert.True(watchdog.NeedsRestart);
         stuck.Step();
         LookFor(seconds: 5);
-        Assert.Equal((null, false), (watchdog.Problem, watchdog.IsHopeless));
+        Assert.Equal((null, false), (watchdog.Problem, watchdog.NeedsRestart));
 
         void LookFor(int seconds)
         {
             for (var i = 0; i < seconds / Watchdog.Interval.TotalSeconds; i++)
             {
                 busy.Step();
-                watchdog.Look();
+                watchdog.CheckProgress();
             }
         }
     }
@@ -46,7 +46,7 @@ public sealed class WatchdogTests
             Assert.True(SpinWait.SpinUntil(
                 () =>
                 {
-                    watchdog.Look();
+                    watchdog.CheckProgress();
                     return watchdog.Problem?.Contains("waits for the lock Forgetful._gate", StringComparison.Ordinal) == true;
                 },
                 TimeSpan.FromMinutes(1)));

@@ -69,7 +69,7 @@ public sealed class StoreCopyTests : IAsyncDisposable
     public async Task A_copy_leaves_others_the_space_that_they_need()
     {
         await PutAsync("a");
-        using var lent = await _engine.LendAsync();
+        using var lent = await _engine.TemporarySnapshotAsync();
         var copy = new StoreCopy(null, long.MaxValue);
         Assert.Throws<StorageFullException>(() => copy.Make(lent.Path, Path.Combine(_root, "one"), CancellationToken.None));
     }
@@ -106,7 +106,7 @@ public sealed class StoreCopyTests : IAsyncDisposable
     public async Task What_is_lent_goes_when_it_is_given_back_and_no_snapshot_minds()
     {
         await PutAsync("a");
-        using (var lent = await _engine.LendAsync())
+        using (var lent = await _engine.TemporarySnapshotAsync())
         {
             Assert.Equal(SnapshotResult.Made, await _engine.SnapshotAsync("monday"));
             Assert.Equal(["a"], await KeysAsync(lent.Path));
@@ -141,7 +141,7 @@ public sealed class StoreCopyTests : IAsyncDisposable
 
     private async Task<StoreCopy> CopyAsync(string root, string name, string? earlier)
     {
-        using var lent = await _engine.LendAsync();
+        using var lent = await _engine.TemporarySnapshotAsync();
         var copy = new StoreCopy(earlier, freeBytesMin: 0);
         copy.Make(lent.Path, Path.Combine(root, name), TestContext.Current.CancellationToken);
         return copy;

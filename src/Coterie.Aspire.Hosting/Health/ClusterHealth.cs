@@ -17,31 +17,31 @@ internal sealed class ClusterHealth(CoterieResource cluster) : IDisposable
 
     public IHealthCheck CheckOf(IResource resource) => new Check(this, resource);
 
-    public Task<NodeAnswer[]> AskAllAsync(CancellationToken cancellationToken) => Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node, cancellationToken)));
+    public Task<NodeHealth[]> AskAllAsync(CancellationToken cancellationToken) => Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node, cancellationToken)));
 
     public void Dispose() => _admin.Dispose();
 
-    private async Task<NodeAnswer> AskAsync(NodeResource node, CancellationToken cancellationToken)
+    private async Task<NodeHealth> AskAsync(NodeResource node, CancellationToken cancellationToken)
     {
         if (AdminAddresses.Count == 0)
         {
-            return new NodeAnswer(node.Name, "has not started");
+            return new NodeHealth(node.Name, "has not started");
         }
 
         try
         {
-            return NodeAnswer.Of(node.Name, await _admin.GetAsync(AdminAddresses[node.Index], "/api/status", AdminJson.Default.StatusReport, cancellationToken));
+            return NodeHealth.Of(node.Name, await _admin.GetAsync(AdminAddresses[node.Index], "/api/status", AdminJson.Default.StatusReport, cancellationToken));
         }
         catch (IOException)
         {
-            return new NodeAnswer(node.Name, "does not answer");
+            return new NodeHealth(node.Name, "does not answer");
         }
     }
 
     private sealed class Check(ClusterHealth health, IResource resource) : IHealthCheck
     {
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => resource is NodeResource node
-            ? Verdicts.OfNode(await health.AskAsync(node, cancellationToken))
-            : Verdicts.OfCluster(await health.AskAllAsync(cancellationToken));
+            ? HealthResults.OfNode(await health.AskAsync(node, cancellationToken))
+            : HealthResults.OfCluster(await health.AskAllAsync(cancellationToken));
     }
 }

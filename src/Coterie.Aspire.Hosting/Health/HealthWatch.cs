@@ -17,10 +17,10 @@ internal sealed class HealthWatch(CoterieResource cluster, ClusterHealth health,
             var answers = await health.AskAllAsync(stop);
             foreach (var node in cluster.Nodes)
             {
-                await ShowAsync(node, Verdicts.OfNode(answers[node.Index]));
+                await ShowAsync(node, HealthResults.OfNode(answers[node.Index]));
             }
 
-            await ShowAsync(cluster, Verdicts.OfCluster(answers));
+            await ShowAsync(cluster, HealthResults.OfCluster(answers));
         }
     }
 

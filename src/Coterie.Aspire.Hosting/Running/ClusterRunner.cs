@@ -19,7 +19,7 @@ internal sealed class ClusterRunner(
     ResourceLoggerService logs,
     ILogger<ClusterRunner> hostLog) : IHostedLifecycleService, IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ILogger _log = logs.GetLogger(resource);
@@ -34,7 +34,7 @@ internal sealed class ClusterRunner(
     public static ClusterRunner Of(CoterieResource resource, IServiceProvider services) => services.GetRequiredKeyedService<ClusterRunner>(resource);
 
     /// <summary>Starts the cluster in the background, so that other resources can start meanwhile.</summary>
-    public void Begin() => _life = Task.Run(LiveAsync);
+    public void Begin() => _life = Task.Run(RunAsync);
 
     /// <summary>Applies a dashboard command to a node.</summary>
     /// <exception cref="InvalidOperationException">The cluster is not running.</exception>
@@ -72,7 +72,7 @@ internal sealed class ClusterRunner(
         Health.Dispose();
     }
 
-    private async Task LiveAsync()
+    private async Task RunAsync()
     {
         var end = KnownResourceStates.Exited;
         try
@@ -135,7 +135,7 @@ internal sealed class ClusterRunner(
     {
         if (resource.DataDirectory is { } directory)
         {
-            KeptData.EnsureFits(directory, resource.Nodes.Count);
+            PersistentData.EnsureFits(directory, resource.Nodes.Count);
         }
 
         return new CoterieCluster(
@@ -146,27 +146,27 @@ internal sealed class ClusterRunner(
 
     private async Task StartNodesAsync(CancellationToken stop)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        patience.CancelAfter(Patience);
+        using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        maxWait.CancelAfter(MaxWait);
         try
         {
             await Task.WhenAll(_nodes.Select(async node =>
             {
                 try
                 {
-                    await node.StartAsync(patience.Token);
+                    await node.StartAsync(maxWait.Token);
                 }
                 catch
                 {
                     // Cancel the other nodes, which would otherwise wait for this one.
-                    await patience.CancelAsync();
+                    await maxWait.CancelAsync();
                     throw;
                 }
             }));
         }
         catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
         {
-            throw new TimeoutException($"The nodes were not ready within {Patience.TotalSeconds} s; their logs say why", e);
+            throw new TimeoutException($"The nodes were not ready within {MaxWait.TotalSeconds} s; their logs say why", e);
         }
     }
 

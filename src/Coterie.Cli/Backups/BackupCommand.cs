@@ -31,7 +31,7 @@ internal static class BackupCommand
         {
             var request = new BackupRequest(
                 Path.GetFullPath(result.GetValue(to)!),
-                result.GetValue(name) ?? SnapshotCommand.NameOfNow(),
+                result.GetValue(name) ?? SnapshotCommand.DefaultName(),
                 result.GetValue(keep));
             return contact.RunAsync(result, (client, admin) => RunAsync(client, admin, request, result.GetValue(json), cancellationToken), cancellationToken);
         });
@@ -40,7 +40,7 @@ internal static class BackupCommand
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, BackupRequest request, bool json, CancellationToken cancellationToken)
     {
-        var run = new FollowedRun(client, contact);
+        var run = new RemoteOperation(client, contact);
         if (await run.BeginAsync("/backup", request, BackupJson.Default.BackupRequest, cancellationToken) is not { } id)
         {
             return ExitCodes.Failure;

@@ -38,7 +38,7 @@ internal static class RestoreCommand
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, RestoreRequest request, bool json, CancellationToken cancellationToken)
     {
-        var run = new FollowedRun(client, contact);
+        var run = new RemoteOperation(client, contact);
         if (await run.BeginAsync("/restore", request, BackupJson.Default.RestoreRequest, cancellationToken) is not { } id)
         {
             return ExitCodes.Failure;

@@ -31,7 +31,7 @@ internal sealed record BenchTarget(IReadOnlyList<IPEndPoint> Servers, CqlCredent
         CqlClientConnection.ConnectAsync(new CqlServer(server) { Credentials = Credentials }, cancellationToken);
 
     /// <summary>Runs one unprepared statement, such as DDL, at QUORUM on a new connection.</summary>
-    public async Task DoAsync(string statement, CancellationToken cancellationToken)
+    public async Task ExecuteAsync(string statement, CancellationToken cancellationToken)
     {
         await using var client = await ConnectAsync(Servers[0], cancellationToken);
         await client.QueryAsync(statement, ConsistencyLevel.Quorum, cancellationToken);

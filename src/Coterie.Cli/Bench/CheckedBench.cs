@@ -19,7 +19,7 @@ internal static class CheckedBench
             var target = await BenchTarget.FindAsync(settings, cancellationToken);
             var table = $"{target.Keyspace}.{kind}_{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}".ToLowerInvariant();
             var workload = Workload.Create(kind, table, target.Servers.Count);
-            await target.DoAsync(workload.TableDefinition, cancellationToken);
+            await target.ExecuteAsync(workload.TableDefinition, cancellationToken);
             var (writes, findings) = await RunAsync(settings, workload, target, output, cancellationToken);
             output.Show(BenchOutput.Describe(settings, Report(settings, writes)) with
             {
@@ -38,7 +38,7 @@ internal static class CheckedBench
                 return ExitCodes.Failure;
             }
 
-            await target.DoAsync($"DROP TABLE {table}", cancellationToken);
+            await target.ExecuteAsync($"DROP TABLE {table}", cancellationToken);
             return writes.Any(static write => write.Outcome == LabOutcome.Acknowledged) ? ExitCodes.Success : ExitCodes.Failure;
         }
         catch (Exception e) when (e is IOException or CqlErrorException or FormatException)

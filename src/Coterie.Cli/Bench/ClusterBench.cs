@@ -42,7 +42,7 @@ internal static class ClusterBench
         var target = await BenchTarget.FindAsync(settings, cancellationToken);
         var counts = settings.Workload == BenchWorkload.Count;
         var table = $"{target.Keyspace}.{(counts ? "counts" : "data")}";
-        await target.DoAsync($"CREATE TABLE IF NOT EXISTS {table} (id bigint PRIMARY KEY, value {(counts ? "counter" : "blob")})", cancellationToken);
+        await target.ExecuteAsync($"CREATE TABLE IF NOT EXISTS {table} (id bigint PRIMARY KEY, value {(counts ? "counter" : "blob")})", cancellationToken);
         ReadOnlyMemory<byte> write = default, read = default;
         foreach (var server in target.Servers)
         {

@@ -7,7 +7,7 @@ namespace Coterie.Cli.Bench;
 /// <summary>A child process of <c>bench --limit</c> that has started and is ready. Disposing it stops the process.</summary>
 internal sealed class LimitProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
     private readonly Process _process;
 
@@ -44,7 +44,7 @@ internal sealed class LimitProcess : IAsyncDisposable
             _process.StandardInput.Close();
             try
             {
-                await _process.WaitForExitAsync().WaitAsync(Patience);
+                await _process.WaitForExitAsync().WaitAsync(MaxWait);
             }
             catch (TimeoutException)
             {
@@ -55,7 +55,7 @@ internal sealed class LimitProcess : IAsyncDisposable
         _process.Dispose();
     }
 
-    private Task<string?> ReadLineAsync() => _process.StandardOutput.ReadLineAsync().WaitAsync(Patience);
+    private Task<string?> ReadLineAsync() => _process.StandardOutput.ReadLineAsync().WaitAsync(MaxWait);
 }
 
 /// <param name="Frames">All frames sent.</param>

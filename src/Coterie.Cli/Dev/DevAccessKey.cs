@@ -14,13 +14,13 @@ internal static class DevAccessKey
         var file = Path.Combine(Path.GetDirectoryName(node.Directory)!, "access-key");
         try
         {
-            using var client = new AdminClient(AccessKeyDesk.Patience);
-            var desk = AccessKeyDesk.Of(node.Directory, client, stop);
+            using var client = new AdminClient(AccessKeyClient.MaxWait);
+            var service = AccessKeyClient.Of(node.Directory, client, stop);
             var variables = File.Exists(file) ? await File.ReadAllLinesAsync(file, stop) : [];
-            var known = (await desk.ListAsync(role)).Keys;
+            var known = (await service.ListAsync(role)).Keys;
             if (variables is not [var id, _] || !known.Any(key => key.Problem is null && id.EndsWith($"={key.Id}", StringComparison.Ordinal)))
             {
-                variables = AccessKeyDesk.Variables(await desk.CreateAsync(role));
+                variables = AccessKeyClient.Variables(await service.CreateAsync(role));
                 File.Delete(file);
                 await using var writer = new StreamWriter(PrivateFile.Create(file));
                 await writer.WriteAsync($"{string.Join('\n', variables)}\n");

@@ -48,12 +48,12 @@ internal sealed class DevLab(DevSupervisor supervisor, ImmutableArray<DevNode> p
                 break;
             case LabAction.CutOff:
                 var process = supervisor.ProcessOf(node) ?? throw new IOException($"{name} is not running");
-                await SetCableAsync(node, isOut: true);
+                await InjectFaultsAsync(node, isOut: true);
                 _cutOff[node.Index] = process;
                 supervisor.Say($"{name} is cut off from the others");
                 break;
             case LabAction.Join:
-                await SetCableAsync(node, isOut: false);
+                await InjectFaultsAsync(node, isOut: false);
                 _cutOff.TryRemove(node.Index, out _);
                 supervisor.Say($"{name} is reconnected to the others");
                 break;
@@ -62,7 +62,7 @@ internal sealed class DevLab(DevSupervisor supervisor, ImmutableArray<DevNode> p
 
     public void Dispose() => _admin.Dispose();
 
-    private Task<CableState> SetCableAsync(DevNode node, bool isOut) => _admin.PostAsync(
+    private Task<CableState> InjectFaultsAsync(DevNode node, bool isOut) => _admin.PostAsync(
         node.Admin, "/lab/cable", new CableState(isOut), RepairJson.Default.CableState, RepairJson.Default.CableState,
         CancellationToken.None);
 

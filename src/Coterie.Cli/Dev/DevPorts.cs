@@ -11,7 +11,7 @@ namespace Coterie.Cli.Dev;
 /// </summary>
 internal static class DevPorts
 {
-    private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Returns a message for each node whose ports are unavailable.</summary>
     public static async Task<List<string>> ProblemsAsync(ImmutableArray<DevNode> plan, CancellationToken cancellationToken)
@@ -43,11 +43,11 @@ internal static class DevPorts
         }
 
         using var client = new AdminClient();
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(AskPatience);
+        using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        maxWait.CancelAfter(AskTimeout);
         try
         {
-            var report = await client.GetAsync(node.Admin, "/api/status", AdminJson.Default.StatusReport, patience.Token);
+            var report = await client.GetAsync(node.Admin, "/api/status", AdminJson.Default.StatusReport, maxWait.Token);
             return $"taken by process {report.ProcessId}, a node of another Coterie cluster{(report.Cluster.Length == 0 ? "" : $" ('{report.Cluster}')")}";
         }
         catch (Exception e) when (e is IOException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

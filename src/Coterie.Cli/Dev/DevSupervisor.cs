@@ -16,7 +16,7 @@ namespace Coterie.Cli.Dev;
 internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, CqlCredentials? credentials, DevConsole console, TextWriter output) : IAsyncDisposable
 {
     /// <summary>How long a node gets to stop before it is killed. Longer than the node's own drain timeout.</summary>
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The delay before a restart, so that a node that crashes at startup does not restart in a tight loop.</summary>
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);
@@ -53,7 +53,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
             var waitingFor = _running.Values.Select(process => process.Ended).Append(stopped).Append(started);
             if (_running.IsEmpty)
             {
-                waitingFor = waitingFor.Concat(ByHand().Select(static one => HandStarted.EndAsync(one.Process)));
+                waitingFor = waitingFor.Concat(ByHand().Select(static one => HandStarted.WaitForExitAsync(one.Process)));
             }
 
             await Task.WhenAny(readySaid ? waitingFor : waitingFor.Append(ready));
@@ -113,7 +113,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         }
 
         NodeSignals.Send(process, NodeSignal.Kill);
-        return HandStarted.EndAsync(process);
+        return HandStarted.WaitForExitAsync(process);
     }
 
     /// <exception cref="IOException">The node is not running.</exception>
@@ -143,7 +143,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
 
         if (_running.TryGetValue(node.Index, out var before))
         {
-            await BuryAsync(before);
+            await ReapAsync(before);
         }
 
         Start(node);
@@ -220,7 +220,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         {
             if (_killed.ContainsKey(process.Node.Index))
             {
-                await BuryAsync(process);
+                await ReapAsync(process);
                 continue;
             }
 
@@ -233,7 +233,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
                 refused |= hasRefused && !hasLeft;
             }
 
-            if (await BuryAsync(process) && restart && !hasRefused && !hasLeft)
+            if (await ReapAsync(process) && restart && !hasRefused && !hasLeft)
             {
                 await RestartAsync(process.Node, stop);
             }
@@ -261,7 +261,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
     }
 
     /// <returns>False if another caller has already cleaned up this process.</returns>
-    private async Task<bool> BuryAsync(NodeProcess process)
+    private async Task<bool> ReapAsync(NodeProcess process)
     {
         if (!_running.TryRemove(new KeyValuePair<int, NodeProcess>(process.Node.Index, process)))
         {
@@ -307,8 +307,8 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         try
         {
             NodeSignals.Send(process, NodeSignal.Terminate);
-            var ended = HandStarted.EndAsync(process);
-            if (await Task.WhenAny(ended, Task.Delay(StopPatience)) != ended)
+            var ended = HandStarted.WaitForExitAsync(process);
+            if (await Task.WhenAny(ended, Task.Delay(StopTimeout)) != ended)
             {
                 NodeSignals.Send(process, NodeSignal.Kill);
             }
@@ -323,9 +323,9 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
     {
         foreach (var process in _running.Values.ToList())
         {
-            if (await Task.WhenAny(process.Ended, Task.Delay(StopPatience)) != process.Ended)
+            if (await Task.WhenAny(process.Ended, Task.Delay(StopTimeout)) != process.Ended)
             {
-                Say($"{process.Node.Name} did not stop within {StopPatience.TotalSeconds} s and is being killed");
+                Say($"{process.Node.Name} did not stop within {StopTimeout.TotalSeconds} s and is being killed");
                 process.Kill();
             }
 

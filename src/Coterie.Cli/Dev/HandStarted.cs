@@ -37,7 +37,7 @@ internal static class HandStarted
         }
     }
 
-    public static async Task EndAsync(int id)
+    public static async Task WaitForExitAsync(int id)
     {
         try
         {

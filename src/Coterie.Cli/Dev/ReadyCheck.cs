@@ -22,7 +22,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(30);
 
     /// <summary>How long to wait for the cluster before assuming that something is wrong.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     private readonly long _started = Stopwatch.GetTimestamp();
     private int _writes;
@@ -119,9 +119,9 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
     private async Task PauseAsync(Exception problem, CancellationToken stop)
     {
         _lastProblem = problem.Message;
-        if (Stopwatch.GetElapsedTime(_started) > Patience)
+        if (Stopwatch.GetElapsedTime(_started) > MaxWait)
         {
-            throw new TimeoutException($"still waiting after {Patience.TotalSeconds} s: {_lastProblem}", problem);
+            throw new TimeoutException($"still waiting after {MaxWait.TotalSeconds} s: {_lastProblem}", problem);
         }
 
         await Task.Delay(Pause, stop);

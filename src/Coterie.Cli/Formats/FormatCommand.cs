@@ -14,7 +14,7 @@ internal static class FormatCommand
     private const string NoWayBack = "After that, the only way back is the snapshots that are taken first";
 
     /// <summary>The timeout of a raise. It is long because every member first takes a snapshot of its store.</summary>
-    private static readonly TimeSpan RaisePatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RaiseTimeout = TimeSpan.FromMinutes(2);
 
     public static Command Create()
     {
@@ -36,7 +36,7 @@ internal static class FormatCommand
         var command = new Command("raise", "Switch to the next format level. The only way back is the snapshots that are taken first") { withoutAbsent };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
-            result, (client, admin) => RaiseAsync(client, admin, result.GetValue(withoutAbsent), cancellationToken), cancellationToken, RaisePatience));
+            result, (client, admin) => RaiseAsync(client, admin, result.GetValue(withoutAbsent), cancellationToken), cancellationToken, RaiseTimeout));
         return command;
     }
 

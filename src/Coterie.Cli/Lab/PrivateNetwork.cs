@@ -51,7 +51,7 @@ internal static class PrivateNetwork
         string[] command = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
             ? [Environment.ProcessPath!, Assembly.GetEntryAssembly()!.Location, .. arguments]
             : [Environment.ProcessPath!, .. arguments];
-        return Become([.. unshare, "--", Find("sh")!, "-c", $"{SetUp} && export {Mark}='{Current()}' && exec \"$@\"", "sh", .. command]);
+        return ReplaceProcess([.. unshare, "--", Find("sh")!, "-c", $"{SetUp} && export {Mark}='{Current()}' && exec \"$@\"", "sh", .. command]);
     }
 
     /// <summary>Drops all packets between the two addresses, in both directions.</summary>
@@ -100,7 +100,7 @@ internal static class PrivateNetwork
     }
 
     /// <returns>The error message if execv fails. On success it does not return.</returns>
-    private static string Become(string[] command)
+    private static string ReplaceProcess(string[] command)
     {
         return Execute(command[0], [.. command, null]) == 0 ? "" : $"{command[0]} cannot be run: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}";
     }

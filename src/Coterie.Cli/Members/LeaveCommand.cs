@@ -29,7 +29,7 @@ internal static class LeaveCommand
                 ? LeaveAsync(client, admin, !result.GetValue(noWait), cancellationToken)
                 : StayAsync(client, admin, result.GetValue(cancel), cancellationToken)),
             cancellationToken,
-            Departure.Patience));
+            Departure.MaxWait));
         return command;
     }
 

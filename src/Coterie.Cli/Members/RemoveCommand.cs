@@ -18,7 +18,7 @@ internal static class RemoveCommand
         var command = new Command("remove", "Remove a dead node that will not come back; the other nodes rebuild its copies") { named, yes, noWait };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
-            result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), !result.GetValue(noWait), cancellationToken), cancellationToken, Departure.Patience));
+            result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), !result.GetValue(noWait), cancellationToken), cancellationToken, Departure.MaxWait));
         return command;
     }
 
@@ -35,7 +35,7 @@ internal static class RemoveCommand
             var asked = await AskAsync(client, contact, gone, isConfirmed: false, cancellationToken);
             Console.WriteLine($"{NamedNode.Describe(gone)} will be removed for good. Data that only it may have will be lost:");
             var views = await NodeView.AllAsync(client, contact, status, cancellationToken);
-            foreach (var line in GivenUp.Describe(asked, views.Where(view => view.Node.Id != gone.Id)))
+            foreach (var line in RemovalLosses.Describe(asked, views.Where(view => view.Node.Id != gone.Id)))
             {
                 Console.WriteLine($"- {line}");
             }

@@ -56,10 +56,10 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
 
     private async Task<TableCopy> PrepareAsync(TableDefinition table, Guid targetId, MigrationState? state, CancellationToken cancellationToken)
     {
-        var columns = new TableShape(table, sourceTellsMany: false).Values;
-        var shape = new TableShape(table, await TellsTimeAsync(table, columns.FirstOrDefault(static column => column.Kind == CellKind.Whole), cancellationToken))
+        var columns = new TableShape(table, sourceReportsMultiCell: false).Values;
+        var shape = new TableShape(table, await ReportsWriteTimeAsync(table, columns.FirstOrDefault(static column => column.Kind == CellKind.Whole), cancellationToken))
         {
-            SourceTellsFrozen = await TellsTimeAsync(table, columns.FirstOrDefault(static column => column.IsFrozenCollection), cancellationToken),
+            SourceReportsFrozen = await ReportsWriteTimeAsync(table, columns.FirstOrDefault(static column => column.IsFrozenCollection), cancellationToken),
         };
         var any = await _target.ExecuteAsync(shape.SelectKeys(1), cancellationToken);
         var known = state?.Tables.GetValueOrDefault(table.FullName);
@@ -74,7 +74,7 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
     }
 
     /// <summary>Whether the source gives the write time of a column, if the table has one of its kind. Older versions refuse it for collections.</summary>
-    private async Task<bool> TellsTimeAsync(TableDefinition table, ValueColumn? column, CancellationToken cancellationToken)
+    private async Task<bool> ReportsWriteTimeAsync(TableDefinition table, ValueColumn? column, CancellationToken cancellationToken)
     {
         try
         {
@@ -107,7 +107,7 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
         {
             await output.WatchAsync("copying", tally, links.Retries, () => RangeLoop.RunAsync(ranges, settings.Parallel, tally, async (table, range, token) =>
             {
-                await new RangeCopy(links, writer, table, progress.State.CopiedUpTo, tally).RunAsync(range, progress.NotesOf(table.Progress, range), token);
+                await new RangeCopy(links, writer, table, progress.State.CopiedUpTo, tally).RunAsync(range, progress.CopiedRowsPath(table.Progress, range), token);
                 progress.Finish(table.Progress, range);
             }, cancellationToken));
 

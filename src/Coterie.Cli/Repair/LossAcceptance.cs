@@ -30,7 +30,7 @@ internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
         var complete = true;
         foreach (var node in others)
         {
-            complete &= await TellAsync(node, gone, cancellationToken);
+            complete &= await NotifyAsync(node, gone, cancellationToken);
         }
 
         return complete ? ExitCodes.Success : ExitCodes.Failure;
@@ -64,7 +64,7 @@ internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
         return null;
     }
 
-    private async Task<bool> TellAsync(PeerReport node, PeerReport gone, CancellationToken cancellationToken)
+    private async Task<bool> NotifyAsync(PeerReport node, PeerReport gone, CancellationToken cancellationToken)
     {
         try
         {

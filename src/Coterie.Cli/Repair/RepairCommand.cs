@@ -68,7 +68,7 @@ internal static class RepairCommand
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync(WhatGoesOn(repair.State));
+            await Console.Error.WriteLineAsync(DescribeInterruption(repair.State));
             return ExitCodes.Failure;
         }
 
@@ -83,7 +83,7 @@ internal static class RepairCommand
                 ? $"there is no table {request.Keyspace}.{request.Table}"
                 : $"there is no keyspace {request.Keyspace}, or it has no tables";
 
-    private static string WhatGoesOn((PeerReport? Current, IReadOnlyList<PeerReport> Waiting) state)
+    private static string DescribeInterruption((PeerReport? Current, IReadOnlyList<PeerReport> Waiting) state)
     {
         var current = state.Current is { } node ? $"the run on {node.CqlAddress} continues in the background" : "no run is under way";
         return state.Waiting.Count == 0

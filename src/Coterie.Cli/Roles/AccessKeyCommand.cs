@@ -12,16 +12,16 @@ internal static class AccessKeyCommand
 {
     public static Command Create() => new("access-key", "Create, list and revoke the keys that sign requests of DynamoDB's API")
     {
-        Asking(
+        CreateSubcommand(
             "create", "Create a key for a role and show its secret, this once",
             new Argument<string?>("ROLE") { Description = "The role whose permissions it has", Arity = ArgumentArity.ExactlyOne },
             CreateAsync),
-        Asking("list", "List keys, without their secrets", new Argument<string?>("ROLE") { Description = "Only this role's keys", Arity = ArgumentArity.ZeroOrOne }, ListAsync),
-        Asking("revoke", "Revoke a key for good", new Argument<string?>("ID") { Description = "The key's id", Arity = ArgumentArity.ExactlyOne }, RevokeAsync),
+        CreateSubcommand("list", "List keys, without their secrets", new Argument<string?>("ROLE") { Description = "Only this role's keys", Arity = ArgumentArity.ZeroOrOne }, ListAsync),
+        CreateSubcommand("revoke", "Revoke a key for good", new Argument<string?>("ID") { Description = "The key's id", Arity = ArgumentArity.ExactlyOne }, RevokeAsync),
         CreateKeyFile(),
     };
 
-    private static Command Asking(string verb, string description, Argument<string?> argument, Func<AccessKeyDesk, string?, Task> run)
+    private static Command CreateSubcommand(string verb, string description, Argument<string?> argument, Func<AccessKeyClient, string?, Task> run)
     {
         var contact = new AdminContact();
         var data = new Option<string>("--data")
@@ -40,7 +40,7 @@ internal static class AccessKeyCommand
             }
         });
         command.SetAction((result, cancellationToken) => contact.IsGiven(result.CommandResult)
-            ? contact.RunAsync(result, (client, admin) => AskAsync(new AccessKeyDesk(client, admin, null, cancellationToken), result), cancellationToken, AccessKeyDesk.Patience)
+            ? contact.RunAsync(result, (client, admin) => AskAsync(new AccessKeyClient(client, admin, null, cancellationToken), result), cancellationToken, AccessKeyClient.MaxWait)
             : AskHereAsync(result, cancellationToken));
         return command;
 
@@ -48,8 +48,8 @@ internal static class AccessKeyCommand
         {
             try
             {
-                using var client = new AdminClient(AccessKeyDesk.Patience);
-                return await AskAsync(AccessKeyDesk.Of(result.GetValue(data)!, client, cancellationToken), result);
+                using var client = new AdminClient(AccessKeyClient.MaxWait);
+                return await AskAsync(AccessKeyClient.Of(result.GetValue(data)!, client, cancellationToken), result);
             }
             catch (IOException e)
             {
@@ -59,11 +59,11 @@ internal static class AccessKeyCommand
             }
         }
 
-        async Task<int> AskAsync(AccessKeyDesk desk, ParseResult result)
+        async Task<int> AskAsync(AccessKeyClient service, ParseResult result)
         {
             try
             {
-                await run(desk, result.GetValue(argument));
+                await run(service, result.GetValue(argument));
                 return ExitCodes.Success;
             }
             catch (AdminRefusedException refusal)
@@ -75,17 +75,17 @@ internal static class AccessKeyCommand
     }
 
     /// <summary>Creates a key. Only the two environment variables go to standard output, so it can be redirected to an env file.</summary>
-    private static async Task CreateAsync(AccessKeyDesk desk, string? role)
+    private static async Task CreateAsync(AccessKeyClient service, string? role)
     {
-        var key = await desk.CreateAsync(role!);
-        Array.ForEach(AccessKeyDesk.Variables(key), Console.WriteLine);
+        var key = await service.CreateAsync(role!);
+        Array.ForEach(AccessKeyClient.Variables(key), Console.WriteLine);
         await WarnAsync("keep the secret now: it is not shown again");
         await WarnAsync(key.Warning);
     }
 
-    private static async Task ListAsync(AccessKeyDesk desk, string? role)
+    private static async Task ListAsync(AccessKeyClient service, string? role)
     {
-        var keys = (await desk.ListAsync(role)).Keys;
+        var keys = (await service.ListAsync(role)).Keys;
         if (keys.Count == 0)
         {
             Console.WriteLine("There are no access keys.");
@@ -99,9 +99,9 @@ internal static class AccessKeyCommand
         }
     }
 
-    private static async Task RevokeAsync(AccessKeyDesk desk, string? id)
+    private static async Task RevokeAsync(AccessKeyClient service, string? id)
     {
-        var revoked = await desk.RevokeAsync(id!);
+        var revoked = await service.RevokeAsync(id!);
         Console.WriteLine($"The key {id} of {revoked.Role} is revoked.");
         await WarnAsync(revoked.Warning);
     }

@@ -11,7 +11,7 @@ namespace Coterie.Cli.Snapshots;
 internal static class SnapshotCommand
 {
     // Long, because a node first flushes its in-memory data to disk.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(5);
 
     public static Command Create()
     {
@@ -34,15 +34,15 @@ internal static class SnapshotCommand
         {
             var task = result.GetValue(list) ? SnapshotTask.List
                 : result.GetValue(clear) is { } gone ? SnapshotTask.Clear(gone)
-                : SnapshotTask.Take(result.GetValue(name) ?? NameOfNow());
+                : SnapshotTask.Take(result.GetValue(name) ?? DefaultName());
             return contact.RunAsync(
-                result, (client, admin) => RunAsync(client, admin, result.GetValue(node), task, result.GetValue(json), cancellationToken), cancellationToken, Patience);
+                result, (client, admin) => RunAsync(client, admin, result.GetValue(node), task, result.GetValue(json), cancellationToken), cancellationToken, MaxWait);
         });
         return command;
     }
 
     /// <summary>Returns the default name of a snapshot or backup: the current UTC time, so that names sort chronologically.</summary>
-    public static string NameOfNow() => TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+    public static string DefaultName() => TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, string? named, SnapshotTask task, bool json, CancellationToken cancellationToken)
     {

@@ -11,7 +11,7 @@ namespace Coterie.Cli.Status;
 /// <summary>Shared by the commands that use a node's admin API: the address, login and TLS options, and error reporting.</summary>
 internal sealed class AdminContact
 {
-    private readonly ServerOptions _shown = new();
+    private readonly ServerOptions _serverOptions = new();
 
     private Option<string> Contact { get; } = new("--contact")
     {
@@ -29,21 +29,21 @@ internal sealed class AdminContact
         }
 
         command.Add(Contact);
-        _shown.AddLoginTo(command);
-        _shown.AddAuthorityTo(command);
+        _serverOptions.AddLoginTo(command);
+        _serverOptions.AddAuthorityTo(command);
     }
 
     /// <summary>Whether the command line names a node or a role.</summary>
-    public bool IsGiven(CommandResult result) => result.GetResult(Contact) is { Implicit: false } || _shown.HasUser(result);
+    public bool IsGiven(CommandResult result) => result.GetResult(Contact) is { Implicit: false } || _serverOptions.HasUser(result);
 
     /// <param name="run">The body of the command, given the client and the node's admin address.</param>
-    /// <param name="patience">The timeout for each request, or null for the default, which is enough for a report.</param>
-    public async Task<int> RunAsync(ParseResult result, Func<AdminClient, IPEndPoint, Task<int>> run, CancellationToken cancellationToken, TimeSpan? patience = null)
+    /// <param name="maxWait">The timeout for each request, or null for the default, which is enough for a report.</param>
+    public async Task<int> RunAsync(ParseResult result, Func<AdminClient, IPEndPoint, Task<int>> run, CancellationToken cancellationToken, TimeSpan? maxWait = null)
     {
         try
         {
-            var (login, trust) = (_shown.ReadLogin(result), _shown.ReadAuthority(result));
-            using var client = new AdminClient(patience ?? AdminClient.UsualPatience, login, trust);
+            var (login, trust) = (_serverOptions.ReadLogin(result), _serverOptions.ReadAuthority(result));
+            using var client = new AdminClient(maxWait ?? AdminClient.UsualPatience, login, trust);
             var admin = await Cql.Contact.ResolveAsync(result.GetValue(Contact)!, DevPlan.AdminPort, cancellationToken);
             if (login is not null && trust is null)
             {

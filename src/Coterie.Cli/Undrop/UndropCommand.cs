@@ -14,7 +14,7 @@ namespace Coterie.Cli.Undrop;
 internal static class UndropCommand
 {
     /// <summary>The timeout for requests that wait until the members have committed a metadata change.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     public static Command Create()
     {
@@ -45,7 +45,7 @@ internal static class UndropCommand
                 ? UndropAsync(client, admin, new UndropRequest(named, result.GetValue(to), result.GetValue(forget)), cancellationToken)
                 : ListAsync(client, admin, cancellationToken),
             cancellationToken,
-            Patience));
+            MaxWait));
         return command;
     }
 

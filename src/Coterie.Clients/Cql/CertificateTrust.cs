@@ -9,9 +9,9 @@ namespace Coterie.Clients.Cql;
 public sealed class CertificateTrust(X509Certificate2Collection authorities, RevokedCertificates? revoked = null)
 {
     /// <summary>Extended key usages (RFC 5280, 4.2.1.12). A node's certificate needs both, a user's only the client usage.</summary>
-    public const string OfServers = "1.3.6.1.5.5.7.3.1";
+    public const string ServerAuthOid = "1.3.6.1.5.5.7.3.1";
 
-    public const string OfClients = "1.3.6.1.5.5.7.3.2";
+    public const string ClientAuthOid = "1.3.6.1.5.5.7.3.2";
 
     /// <summary>The policy for all chain validation, including the system's own first pass. It never uses the network.</summary>
     public static X509ChainPolicy SystemPolicy => new() { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
@@ -77,7 +77,7 @@ public sealed class CertificateTrust(X509Certificate2Collection authorities, Rev
 
     /// <summary>The certificate in the chain that expires first, and its expiry time. After that the chain is not trusted.</summary>
     /// <param name="sent">The intermediate certificates that are sent with it.</param>
-    public (string Subject, DateTimeOffset At) FirstEnd(X509Certificate2 certificate, IEnumerable<X509Certificate2> sent)
+    public (string Subject, DateTimeOffset At) FirstExpiry(X509Certificate2 certificate, IEnumerable<X509Certificate2> sent)
     {
         // If an authority was renewed with the same key, use its certificate that expires last.
         using var chain = Chain(sent, authorities.GroupBy(static one => (one.Subject, one.GetPublicKeyString())).Select(static same => same.MaxBy(static one => one.NotAfter)!));

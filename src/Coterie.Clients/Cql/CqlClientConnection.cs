@@ -69,16 +69,16 @@ public sealed class CqlClientConnection : IAsyncDisposable
     /// <summary>Executes a statement and requests a replica report (<see cref="CqlResult.Vote"/>).</summary>
     /// <exception cref="CqlErrorException">The server rejected the statement or failed to execute it.</exception>
     /// <exception cref="IOException">The connection broke (outcome unknown), or the response is malformed.</exception>
-    public Task<CqlResult> QueryWithVoteAsync(
+    public Task<CqlResult> QueryWithReportAsync(
         string statement, ConsistencyLevel level, int pageSize, ReadOnlyMemory<byte>? pagingState, CancellationToken cancellationToken) =>
-        QueryAsync(statement, level, pageSize, pagingState, new PayloadRequest(0, WantsVote: true), cancellationToken);
+        QueryAsync(statement, level, pageSize, pagingState, new PayloadRequest(0, WantsReport: true), cancellationToken);
 
     /// <summary>Executes a statement, without paging, on a given number of replicas and requests a replica report.</summary>
     /// <param name="required">How many replicas must reply; 0 to use the consistency level.</param>
     /// <exception cref="CqlErrorException">The server rejected the statement or failed to execute it.</exception>
     /// <exception cref="IOException">The connection broke; the statement's outcome is unknown.</exception>
-    public Task<CqlResult> QueryWithVoteAsync(string statement, ConsistencyLevel level, int required, CancellationToken cancellationToken) =>
-        QueryAsync(statement, level, pageSize: 0, pagingState: null, new PayloadRequest(required, WantsVote: true), cancellationToken);
+    public Task<CqlResult> QueryWithReportAsync(string statement, ConsistencyLevel level, int required, CancellationToken cancellationToken) =>
+        QueryAsync(statement, level, pageSize: 0, pagingState: null, new PayloadRequest(required, WantsReport: true), cancellationToken);
 
     public async Task<ReadOnlyMemory<byte>> PrepareAsync(string statement, CancellationToken cancellationToken)
     {

@@ -62,7 +62,7 @@ public sealed record CqlServer(IPEndPoint Address)
                     TargetHost = Address.Address.ToString(),
                     ClientCertificates = Certificate is null ? null : [Certificate],
                     CertificateChainPolicy = CertificateTrust.SystemPolicy,
-                    RemoteCertificateValidationCallback = (_, certificate, chain, errors) => (problem = trust.Problem(certificate, chain, errors, CertificateTrust.OfServers)) is null,
+                    RemoteCertificateValidationCallback = (_, certificate, chain, errors) => (problem = trust.Problem(certificate, chain, errors, CertificateTrust.ServerAuthOid)) is null,
                 },
                 cancellationToken);
             return secured;

@@ -24,14 +24,14 @@ public sealed class PipelinedConnection : IAsyncDisposable
     private readonly FrameWriter _unsent = new();
     private readonly ConcurrentDictionary<string, ReadOnlyMemory<byte>> _prepared = new(StringComparer.Ordinal);
     private readonly Task _receiving;
-    private readonly bool _gathers;
+    private readonly bool _coalesces;
     private bool _isSending;
     private Exception? _broken;
 
-    private PipelinedConnection(Stream stream, bool gathers)
+    private PipelinedConnection(Stream stream, bool coalesces)
     {
         _stream = stream;
-        _gathers = gathers;
+        _coalesces = coalesces;
         _receiving = ReceiveAsync();
     }
 
@@ -49,11 +49,11 @@ public sealed class PipelinedConnection : IAsyncDisposable
         }
     }
 
-    /// <param name="gathers">Whether to delay each request briefly to coalesce writes, trading latency for throughput.</param>
+    /// <param name="coalesces">Whether to delay each request briefly to coalesce writes, trading latency for throughput.</param>
     /// <exception cref="IOException">The server is unreachable or does not speak CQL.</exception>
-    public static async Task<PipelinedConnection> ConnectAsync(CqlServer server, CancellationToken cancellationToken, bool gathers = false)
+    public static async Task<PipelinedConnection> ConnectAsync(CqlServer server, CancellationToken cancellationToken, bool coalesces = false)
     {
-        var connection = new PipelinedConnection(await server.OpenAsync(cancellationToken), gathers);
+        var connection = new PipelinedConnection(await server.OpenAsync(cancellationToken), coalesces);
         try
         {
             await connection.StartUpAsync(server.Credentials).WaitAsync(cancellationToken);
@@ -206,7 +206,7 @@ public sealed class PipelinedConnection : IAsyncDisposable
         {
             while (true)
             {
-                if (_gathers)
+                if (_coalesces)
                 {
                     await Task.Yield();
                 }

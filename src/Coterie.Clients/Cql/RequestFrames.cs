@@ -63,16 +63,16 @@ internal static class RequestFrames
     /// <summary>Begins a frame and writes the custom payload, if there is one.</summary>
     private static void BeginFrame(FrameWriter frame, PayloadRequest payload)
     {
-        var keys = (payload.WantsVote ? 1 : 0) + (payload.Required > 0 ? 1 : 0);
+        var keys = (payload.WantsReport ? 1 : 0) + (payload.Required > 0 ? 1 : 0);
         frame.BeginFrame(keys > 0 ? FrameFlags.CustomPayload : FrameFlags.None);
         if (keys > 0)
         {
             frame.WriteShort(keys);
         }
 
-        if (payload.WantsVote)
+        if (payload.WantsReport)
         {
-            frame.WriteString(PayloadRequest.VoteKey);
+            frame.WriteString(PayloadRequest.ReportKey);
             frame.WriteBytes([]);
         }
 

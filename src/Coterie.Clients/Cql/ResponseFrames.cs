@@ -11,10 +11,10 @@ internal static class ResponseFrames
     {
         var reader = new BodyReader(body);
         var trace = (header.Flags & FrameFlags.Tracing) != 0 ? reader.ReadUuid() : (Guid?)null;
-        var (warnings, vote) = ReadPrelude(header.Flags, ref reader);
+        var (warnings, report) = ReadPrelude(header.Flags, ref reader);
         return header.Opcode switch
         {
-            Opcode.Result => CqlResult.Read(ref reader) with { Warnings = warnings, Vote = vote, TraceId = trace },
+            Opcode.Result => CqlResult.Read(ref reader) with { Warnings = warnings, Vote = report, TraceId = trace },
             Opcode.Ready or Opcode.Supported or Opcode.AuthSuccess => new CqlResult { Warnings = warnings },
             Opcode.Error => throw new CqlErrorException(reader.ReadInt(), reader.ReadString()),
             Opcode.Authenticate => throw new CredentialsNeededException(),
@@ -22,10 +22,10 @@ internal static class ResponseFrames
         };
     }
 
-    private static (List<string> Warnings, ReadOnlyMemory<byte>? Vote) ReadPrelude(FrameFlags flags, ref BodyReader reader)
+    private static (List<string> Warnings, ReadOnlyMemory<byte>? Report) ReadPrelude(FrameFlags flags, ref BodyReader reader)
     {
         var warnings = new List<string>();
-        ReadOnlyMemory<byte>? vote = null;
+        ReadOnlyMemory<byte>? report = null;
         if ((flags & FrameFlags.Warning) != 0)
         {
             for (var i = reader.ReadCount(bytesEach: 2); i > 0; i--)
@@ -40,13 +40,13 @@ internal static class ResponseFrames
             {
                 var key = reader.ReadString();
                 var value = reader.ReadBytes();
-                if (key == PayloadRequest.VoteKey)
+                if (key == PayloadRequest.ReportKey)
                 {
-                    vote = value;
+                    report = value;
                 }
             }
         }
 
-        return (warnings, vote);
+        return (warnings, report);
     }
 }

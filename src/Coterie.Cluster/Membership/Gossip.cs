@@ -17,7 +17,7 @@ internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequ
 
     private int _turn;
 
-    public Hearsay Heard { get; } = new(parts.Self);
+    public Hearsay State { get; } = new(parts.Self);
 
     /// <summary>The message timeout is short, because a delayed message makes the ages in it seem more recent than they are.</summary>
     private TimeSpan Timeout => parts.Options.HeartbeatInterval * 2;
@@ -37,7 +37,7 @@ internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequ
     }
 
     /// <summary>Notifies the live watched peers that a member does not reply.</summary>
-    public void TellSilent(NodeId silent, ReadOnlySpan<Peer> peers)
+    public void ReportSilent(NodeId silent, ReadOnlySpan<Peer> peers)
     {
         Span<byte> body = stackalloc byte[SilentBytes];
         body[0] = SilentKind;
@@ -56,7 +56,7 @@ internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequ
         if (request.Body is [SilentKind, ..] && request.Body.Length == SilentBytes)
         {
             request.Reply.Send(ReplyStatus.Ok, []);
-            owner.OnToldSilent(new NodeId(new Guid(request.Body[1..], bigEndian: true)));
+            owner.OnSilenceReported(new NodeId(new Guid(request.Body[1..], bigEndian: true)));
         }
         else if (request.Body is [TableKind, ..])
         {
@@ -78,11 +78,11 @@ internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequ
         }
     }
 
-    private byte[] Table() => [TableKind, .. Heard.ToBytes(owner.Now, parts.Metadata.Current.Epoch, owner.KnownStampCeiling)];
+    private byte[] Table() => [TableKind, .. State.ToBytes(owner.Now, parts.Metadata.Current.Epoch, owner.KnownStampCeiling)];
 
     private void Join(ReadOnlySpan<byte> table)
     {
-        var isNews = Heard.Join(table, owner.Now, out var stampCeiling);
+        var isNews = State.Join(table, owner.Now, out var stampCeiling);
         owner.OnHearsay(stampCeiling, isNews);
     }
 }

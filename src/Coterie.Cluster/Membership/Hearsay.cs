@@ -23,7 +23,7 @@ internal sealed class Hearsay(NodeId self)
     public const int BytesPerMember = 2;
 
     /// <summary>Special byte values: the cap for an age or an epoch lag, and the marker for unknown.</summary>
-    private const int MostSaid = 254;
+    private const int EncodedMax = 254;
     private const byte Unknown = 255;
 
     private const long TicksPerAge = TimeSpan.TicksPerMillisecond * 100;
@@ -34,7 +34,7 @@ internal sealed class Hearsay(NodeId self)
     private ulong _members;
     private long[] _heard = [];
     private long[] _epochs = [];
-    private Said[] _said = [];
+    private ReportedState[] _said = [];
 
     /// <summary>Switches to the member list of this metadata, preserving the entries of the members that remain.</summary>
     public void Follow(ClusterMetadata metadata)
@@ -42,13 +42,13 @@ internal sealed class Hearsay(NodeId self)
         using (_lock.Enter())
         {
             var places = new Dictionary<NodeId, int>(metadata.Nodes.Count);
-            var (heard, epochs, said) = (new long[metadata.Nodes.Count], new long[metadata.Nodes.Count], new Said[metadata.Nodes.Count]);
+            var (heard, epochs, said) = (new long[metadata.Nodes.Count], new long[metadata.Nodes.Count], new ReportedState[metadata.Nodes.Count]);
             var hash = new XxHash64();
             Span<byte> id = stackalloc byte[16];
             foreach (var node in metadata.Nodes.Keys)
             {
                 var place = places.Count;
-                (heard[place], epochs[place], said[place]) = _places.TryGetValue(node, out var before) ? (_heard[before], _epochs[before], _said[before]) : (Never, 0, Said.Nothing);
+                (heard[place], epochs[place], said[place]) = _places.TryGetValue(node, out var before) ? (_heard[before], _epochs[before], _said[before]) : (Never, 0, ReportedState.Nothing);
                 places.Add(node, place);
                 node.Value.TryWriteBytes(id, bigEndian: true, out _);
                 hash.Append(id);
@@ -76,7 +76,7 @@ internal sealed class Hearsay(NodeId self)
         {
             for (var place = 0; place < _heard.Length; place++)
             {
-                var says = _heard[place] == Never ? Said.Nothing : now.Ticks - _heard[place] < ageMax.Ticks ? Said.Answers : Said.IsSilent;
+                var says = _heard[place] == Never ? ReportedState.Nothing : now.Ticks - _heard[place] < ageMax.Ticks ? ReportedState.Answers : ReportedState.IsSilent;
                 if (says != _said[place])
                 {
                     _said[place] = says;
@@ -98,7 +98,7 @@ internal sealed class Hearsay(NodeId self)
     }
 
     /// <summary>Records that this node received a reply from the member.</summary>
-    public void Answered(NodeId member, TimeSpan now)
+    public void RecordReply(NodeId member, TimeSpan now)
     {
         using (_lock.Enter())
         {
@@ -140,8 +140,8 @@ internal sealed class Hearsay(NodeId self)
             var lags = bytes.AsSpan(HeaderBytes + _heard.Length);
             for (var place = 0; place < _heard.Length; place++)
             {
-                ages[place] = _heard[place] == Never ? Unknown : (byte)Math.Clamp(((now.Ticks - _heard[place]) / TicksPerAge) + 1, 1, MostSaid);
-                lags[place] = _epochs[place] == 0 ? Unknown : (byte)Math.Clamp(epoch.Value - _epochs[place], 0, MostSaid);
+                ages[place] = _heard[place] == Never ? Unknown : (byte)Math.Clamp(((now.Ticks - _heard[place]) / TicksPerAge) + 1, 1, EncodedMax);
+                lags[place] = _epochs[place] == 0 ? Unknown : (byte)Math.Clamp(epoch.Value - _epochs[place], 0, EncodedMax);
             }
 
             return bytes;
@@ -179,7 +179,7 @@ internal sealed class Hearsay(NodeId self)
                 }
 
                 // A lag at the cap is treated as unknown.
-                if (lags[place] < MostSaid && epoch - lags[place] is var has && has > _epochs[place])
+                if (lags[place] < EncodedMax && epoch - lags[place] is var has && has > _epochs[place])
                 {
                     isNews = true;
                     _epochs[place] = has;
@@ -190,7 +190,7 @@ internal sealed class Hearsay(NodeId self)
         }
     }
 
-    private enum Said : byte
+    private enum ReportedState : byte
     {
         Nothing,
         Answers,

@@ -31,7 +31,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     private readonly ITimer _timer;
     private readonly Gossip _gossip;
     private Dictionary<NodeId, Peer> _peers = [];
-    private Peer[] _asked = [];
+    private Peer[] _probed = [];
 
     // Peers considered dead, which are not probed until gossip reports a reply from them.
     private Peer[] _gone = [];
@@ -107,7 +107,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     public IReadOnlyList<PeerHealth> Snapshot()
     {
         var now = Now;
-        return [.. Volatile.Read(ref _peers).Values.Select(peer => peer.Snapshot(now, peer.IsAsked ? null : _gossip.Heard.LastAnswerOf(peer.Id)))];
+        return [.. Volatile.Read(ref _peers).Values.Select(peer => peer.Snapshot(now, peer.IsProbed ? null : _gossip.State.LastAnswerOf(peer.Id)))];
     }
 
     /// <summary>Replies to a peer's heartbeat with this node's clock. An incoming heartbeat does not mark the peer as alive.</summary>
@@ -138,22 +138,22 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 
     /// <summary>The member's metadata epoch according to gossip; null if unknown, or if this node watches all members directly.</summary>
-    public Epoch? EpochOf(NodeId member) => _watchesAll ? null : _gossip.Heard.EpochOf(member);
+    public Epoch? EpochOf(NodeId member) => _watchesAll ? null : _gossip.State.EpochOf(member);
 
-    internal void Answered(NodeId peer, TimeSpan now)
+    internal void RecordReply(NodeId peer, TimeSpan now)
     {
         if (!_watchesAll)
         {
-            _gossip.Heard.Answered(peer, now);
+            _gossip.State.RecordReply(peer, now);
         }
     }
 
     /// <summary>Handles another node's report that the member does not reply.</summary>
-    internal void OnToldSilent(NodeId member)
+    internal void OnSilenceReported(NodeId member)
     {
         if (Find(member) is { IsAlive: true } peer)
         {
-            Ask(peer, _parts.Options.SilenceShared);
+            StartProbing(peer, _parts.Options.SilenceShared);
         }
     }
 
@@ -163,9 +163,9 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         Atomic.Raise(ref _stampCeiling, stampCeiling.Microseconds);
         if (isNews)
         {
-            LookAtHearsay(Now);
+            ProcessGossip(Now);
             EndFirstRound();
-            Hurry(exchange: true);
+            SchedulePassSoon(exchange: true);
         }
     }
 
@@ -174,7 +174,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     internal TimeSpan AheadOfThis(long wallClock, TimeSpan roundTrip) => TimeSpan.FromMicroseconds(wallClock - _parts.Time.Microseconds()) + (roundTrip / 2);
 
     /// <summary>Applies the effects of a heartbeat's outcome, which were decided under the peer's lock, outside that lock.</summary>
-    internal void After(Peer peer, bool revived, bool convicted, bool again)
+    internal void OnHeartbeatOutcome(Peer peer, bool revived, bool convicted, bool again)
     {
         if (revived)
         {
@@ -183,7 +183,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             if (!_watchesAll)
             {
                 // Gossip soon: either node may have missed updates.
-                Hurry(exchange: true);
+                SchedulePassSoon(exchange: true);
             }
         }
         else if (convicted)
@@ -205,7 +205,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     private void EndFirstRound()
     {
-        if (!_firstRound.Task.IsCompleted && Volatile.Read(ref _peers).Values.All(static peer => peer.HeardOfOnce))
+        if (!_firstRound.Task.IsCompleted && Volatile.Read(ref _peers).Values.All(static peer => peer.HasInitialState))
         {
             _firstRound.TrySetResult();
         }
@@ -227,12 +227,12 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         using (_lock.Enter())
         {
             _isPassing = false;
-            PassAfter(Pause(now));
+            SchedulePass(Pause(now));
         }
     }
 
     /// <summary>Schedules the next pass. The caller must hold the lock.</summary>
-    private void PassAfter(TimeSpan pause)
+    private void SchedulePass(TimeSpan pause)
     {
         _nextPass = Now + pause;
         if (!_stopped)
@@ -245,7 +245,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     {
         var options = _parts.Options;
         var next = options.HeartbeatInterval;
-        foreach (var peer in _asked)
+        foreach (var peer in _probed)
         {
             if (peer.IsSilent(now))
             {
@@ -261,12 +261,12 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     private void Pass(TimeSpan now, TimeSpan late)
     {
-        var peers = Volatile.Read(ref _asked);
+        var peers = Volatile.Read(ref _probed);
         if (late > _parts.Options.OwnPauseMin)
         {
             LivenessLog.OwnPause(_parts.Logger, late);
             Array.ForEach(peers, peer => peer.DiscountPause(late));
-            _gossip.Heard.DiscountPause(late);
+            _gossip.State.DiscountPause(late);
         }
 
         foreach (var peer in peers)
@@ -294,7 +294,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         if (!_watchesAll && now >= _nextExchange - _parts.Options.CheckInterval)
         {
             _nextExchange = now + _parts.Time.UntilNext(_parts.Options.HeartbeatInterval);
-            LookAtHearsay(now);
+            ProcessGossip(now);
             _gossip.Exchange(peers);
         }
 
@@ -329,7 +329,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <summary>Probes the peer as soon as its connection is lost, without waiting for the next heartbeat.</summary>
     private void OnLinkLost(NodeId node)
     {
-        if (Find(node) is { } peer && !_stopped && (peer.IsAsked || !Ask(peer, TimeSpan.Zero)))
+        if (Find(node) is { } peer && !_stopped && (peer.IsProbed || !StartProbing(peer, TimeSpan.Zero)))
         {
             SendHeartbeat(peer);
         }
@@ -338,7 +338,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <summary>Probes a peer as soon as it connects, unless it is already considered alive and is not being probed.</summary>
     private void OnGreeted(NodeId node)
     {
-        if (Find(node) is { } peer && !_stopped && (peer.IsAsked || (!peer.IsAlive && !Ask(peer, TimeSpan.Zero))))
+        if (Find(node) is { } peer && !_stopped && (peer.IsProbed || (!peer.IsAlive && !StartProbing(peer, TimeSpan.Zero))))
         {
             SendHeartbeat(peer);
         }
@@ -348,35 +348,35 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     {
         if (!_watchesAll && Find(node) is { IsAlive: true } peer)
         {
-            Ask(peer, TimeSpan.Zero);
+            StartProbing(peer, TimeSpan.Zero);
         }
     }
 
     /// <summary>Starts probing a peer directly, because its known state is suspect.</summary>
     /// <returns>False if the peer is already being probed.</returns>
-    private bool Ask(Peer peer, TimeSpan silence)
+    private bool StartProbing(Peer peer, TimeSpan silence)
     {
         using (_lock.Enter())
         {
-            if (_stopped || !peer.Ask(Now, silence))
+            if (_stopped || !peer.StartProbing(Now, silence))
             {
                 return false;
             }
 
             peer.NextHeartbeat = Now + _parts.Options.HeartbeatInterval;
-            Volatile.Write(ref _asked, [.. _asked, peer]);
-            Volatile.Write(ref _gone, Array.FindAll(_gone, static other => !other.IsAsked));
+            Volatile.Write(ref _probed, [.. _probed, peer]);
+            Volatile.Write(ref _gone, Array.FindAll(_gone, static other => !other.IsProbed));
         }
 
         SendHeartbeat(peer);
-        Hurry(exchange: false);
+        SchedulePassSoon(exchange: false);
         return true;
     }
 
     /// <summary>Applies gossip to the members that are not being probed, and ends the probes that are no longer needed.</summary>
-    private void LookAtHearsay(TimeSpan now)
+    private void ProcessGossip(TimeSpan now)
     {
-        foreach (var member in _gossip.Heard.Changed(now, _parts.Options.HearsayMax))
+        foreach (var member in _gossip.State.Changed(now, _parts.Options.HearsayMax))
         {
             if (Find(member) is { } peer)
             {
@@ -387,10 +387,10 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         Array.ForEach(Volatile.Read(ref _gone), peer => Consider(peer, now));
         using (_lock.Enter())
         {
-            var rested = Array.FindAll(_asked, peer => !peer.IsWatched && peer.TryRest(now, _gossip.Heard.LastAnswerOf(peer.Id)));
+            var rested = Array.FindAll(_probed, peer => !peer.IsWatched && peer.TryStopProbing(now, _gossip.State.LastAnswerOf(peer.Id)));
             if (rested.Length > 0 || Array.Exists(_gone, static peer => peer.IsAlive))
             {
-                Volatile.Write(ref _asked, Array.FindAll(_asked, static peer => peer.IsAsked));
+                Volatile.Write(ref _probed, Array.FindAll(_probed, static peer => peer.IsProbed));
                 Volatile.Write(ref _gone, [.. _gone.Concat(rested).Where(static peer => !peer.IsAlive)]);
             }
         }
@@ -398,13 +398,13 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     private void Consider(Peer peer, TimeSpan now)
     {
-        switch (_gossip.Heard.LastAnswerOf(peer.Id) is { } heard ? peer.Told(now, heard) : HearsayAdvice.None)
+        switch (_gossip.State.LastAnswerOf(peer.Id) is { } heard ? peer.OnGossip(now, heard) : HearsayAdvice.None)
         {
             case HearsayAdvice.Believed:
                 RaiseChanged(peer.Id, true);
                 break;
             case HearsayAdvice.Ask:
-                Ask(peer, _parts.Options.SilenceShared);
+                StartProbing(peer, _parts.Options.SilenceShared);
                 break;
         }
     }
@@ -414,12 +414,12 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         RaiseChanged(peer.Id, false);
         if (!_watchesAll)
         {
-            _gossip.TellSilent(peer.Id, Volatile.Read(ref _asked));
+            _gossip.ReportSilent(peer.Id, Volatile.Read(ref _probed));
         }
     }
 
     /// <summary>Brings the next pass forward. A pass that is already running picks up the work when it ends.</summary>
-    private void Hurry(bool exchange)
+    private void SchedulePassSoon(bool exchange)
     {
         using (_lock.Enter())
         {
@@ -427,7 +427,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             _nextExchange = exchange && soon < _nextExchange ? soon : _nextExchange;
             if (!_isPassing && soon < _nextPass)
             {
-                PassAfter(_parts.Options.CheckInterval);
+                SchedulePass(_parts.Options.CheckInterval);
             }
         }
     }
@@ -441,7 +441,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
         if (!ReferenceEquals(before.Keyspaces, after.Keyspaces))
         {
-            TellAll();
+            AnnounceEpoch();
         }
     }
 
@@ -449,11 +449,11 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// Announces this node's epoch, which every message carries, at once: after a schema change, drivers wait until all nodes are known to
     /// have it. The replies bypass the failure detector, or after a burst of changes it would expect that rate permanently.
     /// </summary>
-    private void TellAll()
+    private void AnnounceEpoch()
     {
         Span<byte> body = stackalloc byte[HeartbeatBody.Bytes];
         OwnBody().Write(body);
-        foreach (var peer in Volatile.Read(ref _asked))
+        foreach (var peer in Volatile.Read(ref _probed))
         {
             if (peer.IsAlive)
             {
@@ -463,7 +463,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
         if (!_watchesAll)
         {
-            Hurry(exchange: true);
+            SchedulePassSoon(exchange: true);
         }
     }
 
@@ -472,8 +472,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         using (_lock.Enter())
         {
             var now = Now;
-            _watchesAll = WatchPlan.IsOfEverybody(metadata);
-            _gossip.Heard.Follow(metadata);
+            _watchesAll = WatchPlan.IsFullMesh(metadata);
+            _gossip.State.Follow(metadata);
             var watched = WatchPlan.Of(metadata, _parts.Self);
             var peers = new Dictionary<NodeId, Peer>(metadata.Nodes.Count);
             var hasNew = false;
@@ -483,21 +483,21 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
                 {
                     var peer = Find(node) ?? new Peer(this, node, _parts.Options);
                     peer.IsWatched = watched.Contains(node);
-                    hasNew |= peer.IsWatched && peer.Ask(now, TimeSpan.Zero);
+                    hasNew |= peer.IsWatched && peer.StartProbing(now, TimeSpan.Zero);
                     peers.Add(node, peer);
                 }
             }
 
             Volatile.Write(ref _peers, peers);
-            Volatile.Write(ref _asked, [.. peers.Values.Where(static peer => peer.IsAsked)]);
-            Volatile.Write(ref _gone, [.. peers.Values.Where(static peer => !peer.IsAsked && !peer.IsAlive)]);
+            Volatile.Write(ref _probed, [.. peers.Values.Where(static peer => peer.IsProbed)]);
+            Volatile.Write(ref _gone, [.. peers.Values.Where(static peer => !peer.IsProbed && !peer.IsAlive)]);
             if (hasNew && !_isPassing)
             {
                 // New peers should not wait for the next heartbeat round. A running pass picks them up when it ends.
-                PassAfter(_parts.Options.CheckInterval);
+                SchedulePass(_parts.Options.CheckInterval);
             }
 
-            if (metadata.IsFormed && peers.Count == 0)
+            if (metadata.IsBootstrapped && peers.Count == 0)
             {
                 _firstRound.TrySetResult();
             }

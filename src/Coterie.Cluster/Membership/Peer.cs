@@ -17,8 +17,8 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     private readonly TrackedLock _lock = new();
     private readonly PeerOpinion _opinion = new(options);
     private volatile bool _isAlive;
-    private volatile bool _isAsked;
-    private TimeSpan _askedUntil;
+    private volatile bool _isProbed;
+    private TimeSpan _probeUntil;
     private TimeSpan? _deadSince;
     private TimeSpan? _roundTrip;
     private TimeSpan? _clockIsAheadBy;
@@ -34,7 +34,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     public bool IsWatched { get; set; }
 
     /// <summary>Whether this node currently sends the peer heartbeats.</summary>
-    public bool IsAsked => _isAsked;
+    public bool IsProbed => _isProbed;
 
     /// <summary>When the next heartbeat is due. Used only by the monitor's loop.</summary>
     public TimeSpan NextHeartbeat { get; set; }
@@ -43,7 +43,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     public long LargeBytes { get; set; }
 
     /// <summary>True once the first heartbeat has been answered or has failed, or gossip has reported the peer.</summary>
-    public bool HeardOfOnce
+    public bool HasInitialState
     {
         get
         {
@@ -79,20 +79,20 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <summary>Starts probing the peer, so that heartbeats determine its state.</summary>
     /// <param name="silence">How long other nodes have had no reply. Applies only if the peer is considered alive.</param>
     /// <returns>False if the peer is already being probed.</returns>
-    public bool Ask(TimeSpan now, TimeSpan silence)
+    public bool StartProbing(TimeSpan now, TimeSpan silence)
     {
         using (_lock.Enter())
         {
-            if (_isAsked)
+            if (_isProbed)
             {
                 return false;
             }
 
             // A dead peer is probed until it replies; a live one for as long as it is suspect.
-            (_isAsked, _askedUntil, NextHeartbeat) = (true, _isAlive ? now + options.AskFor : now, default);
+            (_isProbed, _probeUntil, NextHeartbeat) = (true, _isAlive ? now + options.AskFor : now, default);
             if (_isAlive)
             {
-                _opinion.Believe(now - silence);
+                _opinion.AssumeAlive(now - silence);
             }
 
             return true;
@@ -101,31 +101,31 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
 
     /// <summary>Stops probing if the peer has replied for a while, or no node has had a reply since its conviction here.</summary>
     /// <param name="heard">When any node last had a reply from the peer.</param>
-    public bool TryRest(TimeSpan now, TimeSpan? heard)
+    public bool TryStopProbing(TimeSpan now, TimeSpan? heard)
     {
         using (_lock.Enter())
         {
             var isSettled = _isAlive
-                ? now >= _askedUntil && _opinion.Silence(now) < options.HeartbeatInterval * 1.5
+                ? now >= _probeUntil && _opinion.Silence(now) < options.HeartbeatInterval * 1.5
                 : _deadSince is not null && !IsBack(now, heard);
-            if (IsWatched || !_isAsked || !isSettled)
+            if (IsWatched || !_isProbed || !isSettled)
             {
                 return false;
             }
 
-            _isAsked = false;
+            _isProbed = false;
             return true;
         }
     }
 
     /// <summary>Processes gossip about a peer that this node does not probe.</summary>
     /// <param name="heard">When any node last had a reply from the peer.</param>
-    public HearsayAdvice Told(TimeSpan now, TimeSpan heard)
+    public HearsayAdvice OnGossip(TimeSpan now, TimeSpan heard)
     {
         using (_lock.Enter())
         {
             var isOld = now - heard >= options.HearsayMax;
-            if (_isAsked || (_isAlive && !isOld) || (_deadSince is not null && !IsBack(now, heard)))
+            if (_isProbed || (_isAlive && !isOld) || (_deadSince is not null && !IsBack(now, heard)))
             {
                 return HearsayAdvice.None;
             }
@@ -142,7 +142,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
                 return HearsayAdvice.None;
             }
 
-            _opinion.Believe(heard);
+            _opinion.AssumeAlive(heard);
             _isAlive = true;
             return HearsayAdvice.Believed;
         }
@@ -156,7 +156,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         if (answered)
         {
             owner.Observe(heard);
-            owner.Answered(id, now);
+            owner.RecordReply(id, now);
         }
 
         bool revived = false, again = false, convicted = false;
@@ -165,7 +165,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
             _heardOfOnce = true;
             if (answered)
             {
-                revived = _opinion.Answered(now);
+                revived = _opinion.RecordReply(now);
                 _roundTrip = TimeSpan.FromMilliseconds(Math.Max(0, unchecked(Millisecond(now) - slot)));
                 _clockIsAheadBy = heard.WallClock is { } wallClock ? owner.AheadOfThis(wallClock, _roundTrip.Value) : null;
                 again = !_opinion.IsAlive;
@@ -184,7 +184,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
             Follow(now);
         }
 
-        owner.After(this, revived, convicted, again);
+        owner.OnHeartbeatOutcome(this, revived, convicted, again);
     }
 
     /// <summary>Returns true if this check convicts the peer for its silence.</summary>
@@ -221,7 +221,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     {
         using (_lock.Enter())
         {
-            return _isAsked
+            return _isProbed
                 ? new PeerHealth(id, _opinion.IsAlive, _opinion.Phi(now), _opinion.Silence(now), _roundTrip)
                 : new PeerHealth(id, _isAlive, 0, heard is { } last && now > last ? now - last : TimeSpan.Zero, _roundTrip);
         }

@@ -38,7 +38,7 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
     public TimeSpan Silence(TimeSpan now) => _detector.Silence(now);
 
     /// <summary>Records a heartbeat reply. Returns true if it makes the peer alive.</summary>
-    public bool Answered(TimeSpan now)
+    public bool RecordReply(TimeSpan now)
     {
         var needed = _detector.HasHeard ? options.AnswersToRevive : 1;
         _detector.Heartbeat(now);
@@ -54,11 +54,11 @@ public sealed class PeerOpinion(FailureDetectionOptions options)
     }
 
     /// <summary>Marks the peer alive, based on other nodes' reply at the given time, until a probe shows otherwise.</summary>
-    public void Believe(TimeSpan heard)
+    public void AssumeAlive(TimeSpan heard)
     {
         IsAlive = true;
         _unreachableInARow = 0;
-        _detector.Believe(heard);
+        _detector.ResetTo(heard);
     }
 
     /// <summary>Records a heartbeat timeout. This only resets the count of consecutive replies; phi decides on conviction.</summary>

@@ -38,7 +38,7 @@ public sealed class PhiAccrualDetector(FailureDetectionOptions options)
     }
 
     /// <summary>Counts silence from the time at which other nodes had a reply, and discards the recorded intervals as outdated.</summary>
-    public void Believe(TimeSpan heard)
+    public void ResetTo(TimeSpan heard)
     {
         _last = heard;
         (_count, _next, _sum, _sumOfSquares) = (0, 0, 0, 0);

@@ -18,19 +18,19 @@ namespace Coterie.Cluster.Membership;
 internal static class WatchPlan
 {
     /// <summary>The largest cluster in which every member watches all others.</summary>
-    public const int EverybodyMax = 32;
+    public const int FullMeshMax = 32;
 
     public const int Circles = 8;
 
     /// <summary>The first format level that supports <see cref="Transport.Verb.Hearsay"/>.</summary>
     public static FormatLevel FirstLevel { get; } = new(7);
 
-    public static bool IsOfEverybody(ClusterMetadata metadata) => metadata.Nodes.Count <= EverybodyMax || metadata.FormatLevel < FirstLevel;
+    public static bool IsFullMesh(ClusterMetadata metadata) => metadata.Nodes.Count <= FullMeshMax || metadata.FormatLevel < FirstLevel;
 
     /// <summary>The members that the given member watches.</summary>
     public static HashSet<NodeId> Of(ClusterMetadata metadata, NodeId self)
     {
-        if (IsOfEverybody(metadata) || !metadata.Nodes.ContainsKey(self))
+        if (IsFullMesh(metadata) || !metadata.Nodes.ContainsKey(self))
         {
             return [.. metadata.Nodes.Keys.Where(node => node != self)];
         }

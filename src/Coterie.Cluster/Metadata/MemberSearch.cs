@@ -13,9 +13,9 @@ namespace Coterie.Cluster.Metadata;
 /// connect to one with its own id, so it asks the other nodes to check.
 /// </summary>
 /// <remarks>Register it for <see cref="Verb.FindMember"/>. Older versions lack the verb, but cannot change addresses.</remarks>
-/// <param name="told">Returns the address that a member last announced.</param>
+/// <param name="announcedAddress">Returns the address that a member last announced.</param>
 public sealed class MemberSearch(
-    MetadataIdentity self, IMetadataView metadata, IMessenger messenger, Func<NodeId, IPEndPoint?> told, ILogger<MemberSearch> logger) : IRequestHandler
+    MetadataIdentity self, IMetadataView metadata, IMessenger messenger, Func<NodeId, IPEndPoint?> announcedAddress, ILogger<MemberSearch> logger) : IRequestHandler
 {
     /// <summary>The timeout for a node that is asked to search. That node waits half as long for its own probes.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
@@ -59,7 +59,7 @@ public sealed class MemberSearch(
                 return;
             }
 
-            Look(wanted, request.Reply);
+            Probe(wanted, request.Reply);
         }
         catch (MalformedDataException problem)
         {
@@ -69,9 +69,9 @@ public sealed class MemberSearch(
     }
 
     /// <summary>Probes the member's last known addresses.</summary>
-    private void Look(FindMemberMessage wanted, ReplyTo reply)
+    private void Probe(FindMemberMessage wanted, ReplyTo reply)
     {
-        IPEndPoint?[] known = [metadata.Current.Nodes.GetValueOrDefault(wanted.Member)?.PeerAddress, told(wanted.Member)];
+        IPEndPoint?[] known = [metadata.Current.Nodes.GetValueOrDefault(wanted.Member)?.PeerAddress, announcedAddress(wanted.Member)];
         var places = known.OfType<IPEndPoint>().Where(place => !place.Equals(wanted.Here)).Distinct().ToList();
         if (places.Count == 0)
         {

@@ -16,18 +16,18 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns a warning that names the nodes that have not applied the entry, or null.</summary>
-    /// <param name="takesAway">
+    /// <param name="revokesAccess">
     /// Whether the change revokes permissions. If so, the warning also names dead nodes: they may only be partitioned, and still grant the
     /// old permissions.
     /// </param>
-    public async Task<string?> AnnounceAsync(Epoch epoch, byte[] entry, List<NodeInfo> nodes, bool takesAway, CancellationToken cancellationToken)
+    public async Task<string?> AnnounceAsync(Epoch epoch, byte[] entry, List<NodeInfo> nodes, bool revokesAccess, CancellationToken cancellationToken)
     {
         var body = MetadataMessages.Commit(epoch, entry);
         using var timeout = new CancellationTokenSource(TotalTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var told = await Task.WhenAll(nodes.Select(node => TellAsync(node, epoch, body, either.Token)));
+        var told = await Task.WhenAll(nodes.Select(node => NotifyAsync(node, epoch, body, either.Token)));
         var late = Named(Answer.Late);
-        var absent = takesAway ? Named(Answer.Absent) : "";
+        var absent = revokesAccess ? Named(Answer.Absent) : "";
         return late.Length > 0
             ? $"The change is made, but not all live nodes have applied it yet: {late}. "
                 + "They will, before they take part in anything that needs it."
@@ -38,7 +38,7 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
         string Named(Answer answer) => string.Join(", ", nodes.Where((_, i) => told[i] == answer).Select(static node => node.PeerAddress));
     }
 
-    private async Task<Answer> TellAsync(NodeInfo node, Epoch epoch, byte[] body, CancellationToken cancellationToken)
+    private async Task<Answer> NotifyAsync(NodeInfo node, Epoch epoch, byte[] body, CancellationToken cancellationToken)
     {
         try
         {

@@ -13,7 +13,7 @@ internal sealed class MetadataCatchUp(
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TotalTimeout = TimeSpan.FromSeconds(5);
-    private readonly RivalMembers _rivals = new(self, new VoterSurvey(messenger, logger));
+    private readonly TakeOverCheck _takeOverCheck = new(self, new VoterSurvey(messenger, logger));
     private readonly TrackedLock _starting = new();
     private Task? _running;
 
@@ -78,7 +78,7 @@ internal sealed class MetadataCatchUp(
         {
             await PullAsync((body, token) => messenger.AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), either.Token);
             var metadata = log.Current;
-            foreach (var peer in metadata.IsFormed ? metadata.Nodes.Values.Select(node => node.PeerAddress) : metadata.Voters)
+            foreach (var peer in metadata.IsBootstrapped ? metadata.Nodes.Values.Select(node => node.PeerAddress) : metadata.Voters)
             {
                 if (log.Current.Epoch >= target)
                 {
@@ -112,7 +112,7 @@ internal sealed class MetadataCatchUp(
 
                 if (MetadataMessages.ReadSnapshot(reply.Body) is { } snapshot)
                 {
-                    if (await _rivals.StaysAsync(log.Current, snapshot, cancellationToken))
+                    if (await _takeOverCheck.StaysAsync(log.Current, snapshot, cancellationToken))
                     {
                         logger.StaysBehind(snapshot.Epoch.Value);
                         return false;

@@ -23,7 +23,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
     private readonly NodeId _self;
     private readonly IMetadataStore _store;
     private readonly MetadataLogOptions _options;
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _mutex = new(1, 1);
     private readonly SemaphoreSlim _preparing = new(1, 1);
     private volatile ClusterMetadata _current;
     private volatile AwaitedEntry? _awaited;
@@ -35,14 +35,14 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
     private Epoch _prepared;
 
     /// <param name="self">This node's id. A bootstrap entry that does not include it is ignored.</param>
-    /// <param name="beforeFormation">The metadata at epoch 0, which contains only the voters of the first entry.</param>
+    /// <param name="beforeBootstrap">The metadata at epoch 0, which contains only the voters of the first entry.</param>
     /// <exception cref="MalformedDataException">An entry in the store is damaged; the message names it.</exception>
-    public MetadataLog(NodeId self, IMetadataStore store, ClusterMetadata beforeFormation, MetadataLogOptions options)
+    public MetadataLog(NodeId self, IMetadataStore store, ClusterMetadata beforeBootstrap, MetadataLogOptions options)
     {
         _self = self;
         _store = store;
         _options = options;
-        _current = beforeFormation;
+        _current = beforeBootstrap;
         if (store.Get(MetadataSnapshot.Key) is { } encoded)
         {
             (_firstKept, _current) = MetadataSnapshot.Read(encoded);
@@ -88,7 +88,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
     public async Task<bool> LearnAsync(Epoch epoch, ReadOnlyMemory<byte> encoded)
     {
         var entry = LogEntry.Read(encoded.Span);
-        await _turn.WaitAsync();
+        await _mutex.WaitAsync();
         try
         {
             if (epoch <= _current.Epoch)
@@ -114,12 +114,12 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
             await PrepareFor(entry.Change);
             await _store.PutAsync($"log/{epoch}", encoded);
             Apply(entry);
-            await TryShortenAsync();
+            await TryTruncateAsync();
             return true;
         }
         finally
         {
-            _turn.Release();
+            _mutex.Release();
         }
     }
 
@@ -130,7 +130,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
     /// <exception cref="IOException">The snapshot could not be made durable; nothing was applied.</exception>
     public async Task<bool> JumpAsync(ClusterMetadata metadata)
     {
-        await _turn.WaitAsync();
+        await _mutex.WaitAsync();
         try
         {
             var before = _current;
@@ -140,14 +140,14 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
                 return false;
             }
 
-            if (metadata.Epoch <= before.Epoch || !metadata.Nodes.ContainsKey(_self) || (before.IsFormed && before.ClusterId != metadata.ClusterId))
+            if (metadata.Epoch <= before.Epoch || !metadata.Nodes.ContainsKey(_self) || (before.IsBootstrapped && before.ClusterId != metadata.ClusterId))
             {
                 return false;
             }
 
             await PrepareAsync(metadata.FormatLevel);
             await ReplaceAsync(new MetadataSnapshot(metadata.Epoch.Next, metadata), before.Epoch.Next);
-            _awaited?.PassOver();
+            _awaited?.MarkSkipped();
             _current = metadata;
             LockOrder.CheckNoneHeld();
             Changed?.Invoke(before, metadata);
@@ -155,7 +155,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         }
         finally
         {
-            _turn.Release();
+            _mutex.Release();
         }
     }
 
@@ -170,7 +170,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
 
     public void Dispose()
     {
-        _turn.Dispose();
+        _mutex.Dispose();
         _preparing.Dispose();
     }
 
@@ -228,7 +228,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
     }
 
     /// <summary>Truncates the log from time to time, but not at format level 0, where programs expect to find the first entry.</summary>
-    private async Task TryShortenAsync()
+    private async Task TryTruncateAsync()
     {
         var current = _current;
         if (current.FormatLevel == FormatLevel.Zero || current.Epoch.Value - _firstKept.Value < 2L * _options.EntriesKept)
@@ -293,6 +293,6 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         /// <summary>Records that a voter may have accepted the entry, so that another proposer could get it decided.</summary>
         public void Offer() => _wasOffered = true;
 
-        public void PassOver() => _isUnknown |= _wasOffered;
+        public void MarkSkipped() => _isUnknown |= _wasOffered;
     }
 }

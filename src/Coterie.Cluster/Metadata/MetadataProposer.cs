@@ -24,11 +24,11 @@ internal sealed class MetadataProposer(
     private static readonly TimeSpan PauseFirst = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PauseMost = TimeSpan.FromSeconds(1);
 
-    private readonly FifoAsyncLock _turn = new();
+    private readonly FifoAsyncLock _mutex = new();
     private (Epoch Epoch, long Round) _tried;
 
     /// <summary>Completes when no proposal is in progress, and blocks all later ones.</summary>
-    public Task StoppedAsync() => _turn.EnterAsync(CancellationToken.None);
+    public Task StoppedAsync() => _mutex.EnterAsync(CancellationToken.None);
 
     /// <returns>The outcome and the log entry. The entry is null if the change was refused without being decided.</returns>
     /// <exception cref="MetadataUnavailableException">No majority of the voters has agreed in time.</exception>
@@ -39,14 +39,14 @@ internal sealed class MetadataProposer(
         var progress = new Progress(takesOver: change is TakeOver);
         try
         {
-            await _turn.EnterAsync(any.Token);
+            await _mutex.EnterAsync(any.Token);
             try
             {
                 return await ProposeAsync(change, progress, any.Token);
             }
             finally
             {
-                _turn.Leave();
+                _mutex.Leave();
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -64,7 +64,7 @@ internal sealed class MetadataProposer(
         {
             for (var failures = 0; awaited.Outcome is null; failures++)
             {
-                if (Settled(change) is { } refusal)
+                if (ObsoleteReason(change) is { } refusal)
                 {
                     return (new ChangeOutcome(log.Current, false, ChangeRefusal.Invalid, refusal), null);
                 }
@@ -141,9 +141,9 @@ internal sealed class MetadataProposer(
     }
 
     /// <summary>Returns why another node's entry has made the change obsolete, or null. Proposing it would waste an epoch.</summary>
-    private string? Settled(MetadataChange change) => change switch
+    private string? ObsoleteReason(MetadataChange change) => change switch
     {
-        FormCluster => log.Current.IsFormed ? "The cluster is already formed" : null,
+        FormCluster => log.Current.IsBootstrapped ? "The cluster is already formed" : null,
         TakeOver taking => taking.Problem(log.Current),
         _ => null,
     };

@@ -10,10 +10,10 @@ namespace Coterie.Cluster.Metadata;
 internal sealed class MetadataRefresh(
     MetadataLog log, MetadataCatchUp catchUp, MetadataIdentity self, TimeProvider time, CancellationToken stopping)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    private readonly FifoAsyncLock _turn = new();
+    private readonly FifoAsyncLock _mutex = new();
     private long _begun;
     private long _ended = time.GetTimestamp();
 
@@ -21,7 +21,7 @@ internal sealed class MetadataRefresh(
     public async Task RunAsync()
     {
         var seen = Volatile.Read(ref _begun);
-        await _turn.EnterAsync(CancellationToken.None);
+        await _mutex.EnterAsync(CancellationToken.None);
         try
         {
             if (Volatile.Read(ref _begun) == seen && !stopping.IsCancellationRequested)
@@ -31,14 +31,14 @@ internal sealed class MetadataRefresh(
         }
         finally
         {
-            _turn.Leave();
+            _mutex.Leave();
         }
     }
 
     private async Task AskAsync()
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, stopping);
+        using var maxWait = new CancellationTokenSource(MaxWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(maxWait.Token, stopping);
         try
         {
             var rest = Pause - time.GetElapsedTime(_ended);
@@ -58,7 +58,7 @@ internal sealed class MetadataRefresh(
                 {
                     if (await catchUp.FromAsync(voter, either.Token) && Interlocked.Decrement(ref missing) == 0)
                     {
-                        patience.Cancel();
+                        maxWait.Cancel();
                     }
                 }));
             }

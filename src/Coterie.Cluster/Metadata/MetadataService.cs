@@ -22,7 +22,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     private static readonly TimeSpan RecallPause = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a voter that cannot commit the loss of its votes delays a takeover, so rows are restored first.</summary>
-    private static readonly TimeSpan RowsFirst = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TakeOverDelay = TimeSpan.FromMinutes(1);
 
     private readonly MetadataIdentity _self;
     private readonly VoterSurvey _voters;
@@ -113,14 +113,14 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     public static Task ForgetAsync(IMetadataStore store) => VoterRecovery.BeginAsync(store);
 
     /// <summary>False while this node has lost its votes and does not yet know from which epoch it may vote again.</summary>
-    public bool HasRecalled => !_recovery.IsUnresolved;
+    public bool HasRecoveredVotes => !_recovery.IsUnresolved;
 
     /// <summary>If this node lost its votes, starts finding out from which epoch it may vote again. Call once, as a member.</summary>
-    public void Recall()
+    public void StartVoteRecovery()
     {
         if (_recovery.IsUnresolved)
         {
-            _recalling = RecallAsync();
+            _recalling = RecoverVotesAsync();
         }
     }
 
@@ -128,7 +128,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     public async Task<ChangeResult> ChangeAsync(MetadataChange change, CancellationToken cancellationToken)
     {
-        if (!_log.Current.IsFormed && change is not FormCluster)
+        if (!_log.Current.IsBootstrapped && change is not FormCluster)
         {
             throw new MetadataUnavailableException("the cluster is not formed yet: not all nodes of the initial list have been reached");
         }
@@ -159,7 +159,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             }
 
             var (outcome, entry) = await _proposer.DecideAsync(change.At(_time.GetUtcNow(), _log.Current.FormatLevel), cancellationToken);
-            return new ChangeResult(outcome, entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change is RoleChange { TakesAway: true }, cancellationToken));
+            return new ChangeResult(outcome, entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change is RoleChange { MayRevokeAccess: true }, cancellationToken));
         }
         finally
         {
@@ -179,7 +179,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         _stopping.Dispose();
     }
 
-    private async Task RecallAsync()
+    private async Task RecoverVotesAsync()
     {
         var applied = new Dictionary<IPEndPoint, Epoch>();
         var began = _time.GetTimestamp();
@@ -187,7 +187,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         {
             while (_recovery.IsUnresolved)
             {
-                if (await LossAsync(applied, _time.GetElapsedTime(began) >= RowsFirst) is { } until)
+                if (await LossAsync(applied, _time.GetElapsedTime(began) >= TakeOverDelay) is { } until)
                 {
                     await _recovery.ResolveAsync(until);
                     _logger.Recalled(until);

@@ -16,7 +16,7 @@ namespace Coterie.Cluster.Metadata;
 /// <param name="createMessenger">Creates a messenger without a cluster id, because the node's own cannot talk to another cluster.</param>
 /// <param name="fail">Stops the node.</param>
 public sealed class SecondClusterWatch(
-    FormationSettings settings, IMetadataView metadata, Func<Messenger> createMessenger, Action<Exception> fail, ILogger<MemberSearch> logger) : BackgroundLoop
+    BootstrapSettings settings, IMetadataView metadata, Func<Messenger> createMessenger, Action<Exception> fail, ILogger<MemberSearch> logger) : BackgroundLoop
 {
     private const int CallersMax = 16;
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
@@ -54,7 +54,7 @@ public sealed class SecondClusterWatch(
             return false;
         }
 
-        var search = new MemberSearch(new MetadataIdentity(self.Id, self.PeerAddress), metadata, messenger, messenger.ToldBy, logger);
+        var search = new MemberSearch(new MetadataIdentity(self.Id, self.PeerAddress), metadata, messenger, messenger.AnnouncedAddressOf, logger);
         return await search.FindElsewhereAsync(member, [caller], Stopping) is { There: null, Reached: > 0 };
     }
 }

@@ -50,7 +50,7 @@ internal sealed class VoterRecovery
     /// <param name="epoch">The epoch being voted on.</param>
     /// <param name="before">The previous epoch's metadata, which names the voters.</param>
     public bool AbstainsFrom(Epoch epoch, ClusterMetadata before) =>
-        Volatile.Read(ref _until) is var until && (until == Unknown ? !before.IsFormed || before.Voters.Length > 2 : epoch.Value <= until);
+        Volatile.Read(ref _until) is var until && (until == Unknown ? !before.IsBootstrapped || before.Voters.Length > 2 : epoch.Value <= until);
 
     /// <summary>Below format level 7, the last epoch from which this node must abstain; null if too few voters replied.</summary>
     /// <param name="metadata">This node's metadata, after catching up.</param>

@@ -10,7 +10,7 @@ internal sealed class Absences(TimeProvider time, TimeSpan steadyAfter)
     private readonly Dictionary<NodeId, (long Since, long? BackSince)> _members = [];
 
     /// <summary>Samples the members' liveness. Must be called frequently.</summary>
-    public void Look(IEnumerable<NodeId> members, Func<NodeId, bool> isAlive)
+    public void Update(IEnumerable<NodeId> members, Func<NodeId, bool> isAlive)
     {
         var now = time.GetTimestamp();
         var known = members.ToHashSet();

@@ -26,9 +26,9 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     public ImmutableArray<NodeId> Gone { get; init; } = [];
 
     /// <summary>The current and the future replicas of the ranges.</summary>
-    public RangeKeepers Keepers => new([.. Nodes.Except(Joining)], [.. Nodes.Except(Leaving)], null);
+    public RangeReplicas Keepers => new([.. Nodes.Except(Joining)], [.. Nodes.Except(Leaving)], null);
 
-    /// <inheritdoc cref="RangeKeepers.Receiving"/>
+    /// <inheritdoc cref="RangeReplicas.Receiving"/>
     /// <remarks>Avoids <see cref="Keepers"/>, which allocates: repair reads this for every pair after each comparison.</remarks>
     public ImmutableArray<NodeId> Receiving => Joining.Length < Leaving.Length ? Nodes.RemoveRange(Leaving) : Joining;
 
@@ -50,7 +50,7 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     public GroupId Id { get; init; } = GroupId.Of(Nodes);
 
     /// <summary>The Raft membership, if the keyspace is leader-based.</summary>
-    public GroupSeats Seats { get; init; } = GroupSeats.Of(Nodes);
+    public RaftRoster Roster { get; init; } = RaftRoster.Of(Nodes);
 
     /// <summary>
     /// The peers that a replica must still repair with to have all acknowledged writes, given those it has repaired with since it started
@@ -117,7 +117,7 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
             IsHeldBack = range.IsHeldBack,
         };
         group = range.Tenure.Name == 0 ? group : group with { Name = range.Tenure.Name };
-        return range.Group is { } known ? group with { Id = known.Id, Seats = known.Seats } : group;
+        return range.Group is { } known ? group with { Id = known.Id, Roster = known.Roster } : group;
     }
 }
 

@@ -122,7 +122,7 @@ internal sealed class RingDraft
         return new Token(value);
     }
 
-    public void TakeUp(Token token, int node)
+    public void Remove(Token token, int node)
     {
         var index = _ring.BinarySearch((token.Value, node));
         Account(index, -1);

@@ -3,7 +3,7 @@ namespace Coterie.Cluster.Ring;
 public sealed record RingOptions
 {
     /// <summary>How often to check whether a range move should start or advance.</summary>
-    public TimeSpan LookInterval { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan CheckInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a ring change waits for further joins and leaves, so that the data moves only once for all of them.</summary>
     public TimeSpan GatherFor { get; init; } = TimeSpan.FromSeconds(5);
@@ -12,7 +12,7 @@ public sealed record RingOptions
     public TimeSpan StepMin { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>How long a replica may be unreachable in the joint state before the move goes back one step.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan MaxWait { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a fill waits for an unreachable member before other ranges proceed. Longer than a restart.</summary>
     public TimeSpan AbsenceMax { get; init; } = TimeSpan.FromSeconds(30);

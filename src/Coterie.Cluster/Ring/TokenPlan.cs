@@ -46,7 +46,7 @@ public static class TokenPlan
         var nodes = members.Where(node => !leaving.Contains(node.Id)).OrderBy(node => node.Id).Select(node => Succeed(node, gone)).ToList();
         var ring = new RingDraft(nodes);
 
-        var joining = Found(ring, nodes);
+        var joining = PlaceNewDatacenters(ring, nodes);
         var tries = Math.Clamp(20_000 / Math.Max(1, joining.Count), TriesMax / 8, TriesMax);
         foreach (var node in joining)
         {
@@ -64,7 +64,7 @@ public static class TokenPlan
 
         if (gone.Count == 0)
         {
-            Mend(ring, MovedByJoining * joining.Sum(ring.Owned));
+            Rebalance(ring, MovedByJoining * joining.Sum(ring.Owned));
         }
         else if (nodes.Count > 0)
         {
@@ -72,7 +72,7 @@ public static class TokenPlan
             for (var round = 0; round < 8 && ring.Imbalance() > Near; round++)
             {
                 Relocate(ring, nodes.Count);
-                Mend(ring, 1);
+                Rebalance(ring, 1);
             }
         }
 
@@ -94,7 +94,7 @@ public static class TokenPlan
     }
 
     /// <summary>Gives each new data centre an even ring. Returns the other joining nodes, interleaved by rack.</summary>
-    private static List<int> Found(RingDraft ring, List<NodeInfo> nodes)
+    private static List<int> PlaceNewDatacenters(RingDraft ring, List<NodeInfo> nodes)
     {
         var joining = new List<int>();
         var even = TokenAllocation.Even(nodes);
@@ -160,7 +160,7 @@ public static class TokenPlan
                 {
                     foreach (var token in tokens)
                     {
-                        ring.TakeUp(token, node);
+                        ring.Remove(token, node);
                     }
 
                     for (var left = tokens.Length - 1; left >= 0; left--)
@@ -181,7 +181,7 @@ public static class TokenPlan
             var node = Enumerable.Range(0, nodes).Where(node => !inVain.Contains(node)).MaxBy(ring.Shortage);
             var before = ring.Unevenness();
             var old = ring.SmallestOf(node);
-            ring.TakeUp(old, node);
+            ring.Remove(old, node);
             var token = ring.Put(ring.BestPlace(node, 1, TriesMax), node);
             if (ring.Unevenness() < 0.99 * before)
             {
@@ -189,7 +189,7 @@ public static class TokenPlan
             }
             else
             {
-                ring.TakeUp(token, node);
+                ring.Remove(token, node);
                 ring.Put(old, node);
                 inVain.Add(node);
             }
@@ -197,7 +197,7 @@ public static class TokenPlan
     }
 
     /// <summary>Shifts any node's tokens, highest gain first, until shares are near the mean or the limit has moved.</summary>
-    private static void Mend(RingDraft ring, double limit)
+    private static void Rebalance(RingDraft ring, double limit)
     {
         if (limit <= 0)
         {

@@ -16,7 +16,7 @@ internal sealed class IncomingConnection(
     private readonly TransitDelay _transit = new();
 
     private Handshake _theirs;
-    private Epoch _heard;
+    private Epoch _lastEpoch;
 
     public NodeId Peer { get; private set; }
 
@@ -93,9 +93,9 @@ internal sealed class IncomingConnection(
         }
 
         context.CheckLevel(_theirs, header.Epoch);
-        if (header.Epoch != _heard)
+        if (header.Epoch != _lastEpoch)
         {
-            Heard(header.Epoch);
+            RecordEpoch(header.Epoch);
         }
 
         var now = context.Clock.Now;
@@ -118,23 +118,23 @@ internal sealed class IncomingConnection(
 
         if (header.Epoch > context.Gate.Current)
         {
-            Behind(request, header.Epoch);
+            HandleNewerEpoch(request, header.Epoch);
             return;
         }
 
         dispatcher.Dispatch(request);
     }
 
-    private void Heard(Epoch epoch)
+    private void RecordEpoch(Epoch epoch)
     {
-        _heard = epoch;
-        context.Epochs.Heard(Peer, epoch);
+        _lastEpoch = epoch;
+        context.Epochs.Record(Peer, epoch);
     }
 
     private AppendResult Append(ulong requestId, ReplyStatus status, ReadOnlySpan<byte> body) => _writer.TryAppend(
         new PeerFrameHeader(PeerFrameKind.Reply, (byte)status, requestId, context.Gate.Current, 0, 0), body, context.Clock.Now);
 
-    private void Behind(in Request request, Epoch epoch)
+    private void HandleNewerEpoch(in Request request, Epoch epoch)
     {
         if (VerbTable.PassesEpochGate(request.Verb))
         {
@@ -176,8 +176,8 @@ internal sealed class IncomingConnection(
         }
         else
         {
-            _heard = theirs.Epoch;
-            context.Heard(theirs);
+            _lastEpoch = theirs.Epoch;
+            context.RecordHandshake(theirs);
         }
 
         return refusal == HandshakeRefusal.None;

@@ -62,7 +62,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
     public Epoch? EpochOf(NodeId peer) => _context.Epochs.Of(peer);
 
     /// <summary>The address that a peer last announced; null if it has announced none since this node started.</summary>
-    public IPEndPoint? ToldBy(NodeId peer) => _context.Told.Of(peer);
+    public IPEndPoint? AnnouncedAddressOf(NodeId peer) => _context.Announced.Of(peer);
 
     /// <summary>
     /// If false, data reads and writes are refused, while metadata, heartbeat and hello messages are still handled. Used while this node

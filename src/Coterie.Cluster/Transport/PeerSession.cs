@@ -17,7 +17,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     private CancellationTokenSource? _connecting;
     private INetworkConnection? _connection;
     private volatile bool _aborted;
-    private Epoch _heard;
+    private Epoch _lastEpoch;
     private volatile bool _hasAnswered;
     private long _silentSince;
     private long _largeBytesThen;
@@ -129,9 +129,9 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         }
 
         context.CheckLevel(Theirs, header.Epoch);
-        if (header.Epoch != _heard)
+        if (header.Epoch != _lastEpoch)
         {
-            Heard(header.Epoch);
+            RecordEpoch(header.Epoch);
         }
 
         if (header.Epoch > context.Gate.Current)
@@ -166,10 +166,10 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         return context.Clock.Between(_silentSince, now) >= context.Options.SilenceMax;
     }
 
-    private void Heard(Epoch epoch)
+    private void RecordEpoch(Epoch epoch)
     {
-        _heard = epoch;
-        context.Epochs.Heard(Peer, epoch);
+        _lastEpoch = epoch;
+        context.Epochs.Record(Peer, epoch);
     }
 
     private async Task<HandshakeRefusal> ConnectAsync()
@@ -207,8 +207,8 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         cancellation.ThrowIfCancellationRequested();
         ThrowIfAborted();
         IsEstablished = true;
-        _heard = theirs.Epoch;
-        context.Heard(theirs);
+        _lastEpoch = theirs.Epoch;
+        context.RecordHandshake(theirs);
         context.Counters.ConnectionsOpened.Increment();
         link.Established(this);
         return HandshakeRefusal.None;

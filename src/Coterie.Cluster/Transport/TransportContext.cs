@@ -33,7 +33,7 @@ internal sealed class TransportContext(MessengerParts parts)
 
     public PeerEpochs Epochs { get; } = new();
 
-    public ToldAddresses Told { get; } = new();
+    public AnnouncedAddresses Announced { get; } = new();
 
     /// <summary>See <see cref="Messenger.AnswersMembers"/>.</summary>
     public bool AnswersMembers
@@ -43,9 +43,9 @@ internal sealed class TransportContext(MessengerParts parts)
     }
 
     /// <summary>Set once, before the messenger is started.</summary>
-    public IEpochGate Gate { get; set; } = BeforeFormation.Instance;
+    public IEpochGate Gate { get; set; } = BeforeBootstrap.Instance;
 
-    public IAddressBook Addresses { get; set; } = BeforeFormation.Instance;
+    public IAddressBook Addresses { get; set; } = BeforeBootstrap.Instance;
 
     /// <summary>The lowest format level that this node uses: the cluster's level or the program's minimum, whichever is higher.</summary>
     private FormatLevel LeastSpoken => Addresses.FormatLevel > parts.Formats.Program.LeastWritten ? Addresses.FormatLevel : parts.Formats.Program.LeastWritten;
@@ -70,12 +70,12 @@ internal sealed class TransportContext(MessengerParts parts)
     public Handshake AsSent(in Handshake ours) => ours.ClusterId == ClusterId.None ? ours : ours with { VersionMin = Handshake.VersionOf(Addresses.FormatLevel) };
 
     /// <summary>Records the epoch and address from a peer's handshake.</summary>
-    public void Heard(in Handshake theirs)
+    public void RecordHandshake(in Handshake theirs)
     {
-        Epochs.Heard(theirs.NodeId, theirs.Epoch);
+        Epochs.Record(theirs.NodeId, theirs.Epoch);
         if (theirs.ListensAt is { } address)
         {
-            Told.Heard(theirs.NodeId, address);
+            Announced.Record(theirs.NodeId, address);
         }
     }
 
@@ -146,9 +146,9 @@ internal sealed class TransportContext(MessengerParts parts)
         parts.Broken(exception);
     }
 
-    private sealed class BeforeFormation : IEpochGate, IAddressBook
+    private sealed class BeforeBootstrap : IEpochGate, IAddressBook
     {
-        public static BeforeFormation Instance { get; } = new();
+        public static BeforeBootstrap Instance { get; } = new();
 
         public Epoch Current => Epoch.Zero;
 

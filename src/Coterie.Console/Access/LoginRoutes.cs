@@ -53,11 +53,11 @@ internal static class LoginRoutes
 
         context.Response.Cookies.Append(
             SessionGate.CookieOf(context), session.Id, new CookieOptions { HttpOnly = true, Secure = context.Request.IsHttps, SameSite = SameSiteMode.Lax, IsEssential = true });
-        context.Response.Redirect(IsHere(next) ? next : "/");
+        context.Response.Redirect(IsLocalPath(next) ? next : "/");
     }
 
     /// <summary>Prevents open redirects: accepts only a path on this console, encoded as a browser would send it.</summary>
-    private static bool IsHere(string next) => next is ['/', not ('/' or '\\'), ..] && next.All(static letter => char.IsAscii(letter) && !char.IsControl(letter));
+    private static bool IsLocalPath(string next) => next is ['/', not ('/' or '\\'), ..] && next.All(static letter => char.IsAscii(letter) && !char.IsControl(letter));
 
     private static Task ShowAsync(HttpContext context, string next, LoginProblem? problem)
     {

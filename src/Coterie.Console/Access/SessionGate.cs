@@ -15,9 +15,9 @@ internal sealed class SessionGate(RequestDelegate next, Sessions sessions)
     public const string Claim = "session";
 
     /// <summary>Paths for superusers only: they can do more to the nodes than any statement can.</summary>
-    private static readonly string[] OfOperators = ["/api/lab", "/api/repair/lab"];
+    private static readonly string[] OperatorPaths = ["/api/lab", "/api/repair/lab"];
 
-    private static readonly LoginProblem NothingShown = new(true, "Send a role's name and password (Authorization: Basic), or log in to the console.");
+    private static readonly LoginProblem NoCredentials = new(true, "Send a role's name and password (Authorization: Basic), or log in to the console.");
 
     /// <summary>The session cookie's name. It includes the port, since browsers share cookies among all ports of a host.</summary>
     public static string CookieOf(HttpContext context) => $"coterie-{context.Connection.LocalPort}";
@@ -38,13 +38,13 @@ internal sealed class SessionGate(RequestDelegate next, Sessions sessions)
             : (await sessions.FindAsync(request.Cookies[CookieOf(context)]), null);
         if (session is null)
         {
-            await SendAwayAsync(context, isOfApi, problem ?? NothingShown);
+            await ChallengeAsync(context, isOfApi, problem ?? NoCredentials);
             return;
         }
 
         var visitor = context.RequestServices.GetRequiredService<Visitor>();
         (visitor.Session, visitor.ShowsPassword) = (session, shown is not null);
-        if (!visitor.IsOperator && OfOperators.Any(path => request.Path.StartsWithSegments(path)))
+        if (!visitor.IsOperator && OperatorPaths.Any(path => request.Path.StartsWithSegments(path)))
         {
             await RequestGuard.RefuseAsync(context, StatusCodes.Status403Forbidden, $"{session.Credentials.User} is not a superuser. Only superusers can do this.\n");
             return;
@@ -54,7 +54,7 @@ internal sealed class SessionGate(RequestDelegate next, Sessions sessions)
         await next(context);
     }
 
-    private static Task SendAwayAsync(HttpContext context, bool isOfApi, LoginProblem problem)
+    private static Task ChallengeAsync(HttpContext context, bool isOfApi, LoginProblem problem)
     {
         if (!isOfApi && HttpMethods.IsGet(context.Request.Method) && !context.Request.Path.StartsWithSegments("/_blazor"))
         {

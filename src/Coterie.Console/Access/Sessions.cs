@@ -22,7 +22,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
     private static readonly TimeSpan LongestUnused = TimeSpan.FromHours(1);
 
     /// <summary>The request timeout. A node delays its reply to a failed login by up to 8 s.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
 
     private readonly IDataProtector _protector = protection.CreateProtector("Coterie.WebConsole.Session");
     private readonly ConcurrentDictionary<string, Session> _all = new(StringComparer.Ordinal);
@@ -121,7 +121,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
         for (var tried = 0; tried < cluster.Nodes.Count; tried++)
         {
             var node = cluster.Nodes[first.Of(cluster.Nodes.Count)];
-            using var admin = new AdminClient(Patience, credentials, askedFor: For(from, node));
+            using var admin = new AdminClient(MaxWait, credentials, askedFor: For(from, node));
             try
             {
                 return (await admin.GetAsync(node.Admin, AdminNeeds.Self, AdminJson.Default.SelfReport, cancellationToken), null);
@@ -133,7 +133,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
             catch (IOException e)
             {
                 // A paused node makes callers wait. Skip it, so that only one request is delayed.
-                first.PassOver();
+                first.Skip();
                 problem = $"No node can check your login: {e.Message.TrimEnd('.')}.";
             }
         }

@@ -19,7 +19,7 @@ internal static class ClusterApi
     }
 
     /// <summary>Returns a cluster snapshot. Polls twice if there is no recent poll, since rates and latencies need two.</summary>
-    public static async Task<ClusterMoment> LookAsync(HttpContext context)
+    public static async Task<ClusterSnapshot> LookAsync(HttpContext context)
     {
         var watch = context.RequestServices.GetRequiredService<IClusterWatch>();
         var moment = await watch.NextAsync(0, context.RequestAborted);

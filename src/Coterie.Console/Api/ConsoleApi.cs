@@ -17,7 +17,7 @@ internal static class ConsoleApi
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
 
     /// <param name="lab">Null if there is no lab.</param>
-    public static void Map(IEndpointRouteBuilder routes, ILabDesk? lab)
+    public static void Map(IEndpointRouteBuilder routes, ILabService? lab)
     {
         var paths = new JsonObject();
         QuorumApi.Map(routes, paths);

@@ -15,51 +15,51 @@ internal static class LabApi
     public const string Stream = "/api/lab/stream";
     public const string Node = "/api/lab/nodes/{name}/{action}";
 
-    public static void Map(IEndpointRouteBuilder routes, JsonObject paths, ILabDesk desk)
+    public static void Map(IEndpointRouteBuilder routes, JsonObject paths, ILabService service)
     {
         Describe(paths);
-        routes.MapGet(State, async context => await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, await desk.LookAsync(), LabJson.Default.LabSnapshot));
-        var start = new Change(desk, StartAsync);
-        var stop = new Change(desk, StopAsync);
-        var act = new Change(desk, DoAsync);
+        routes.MapGet(State, async context => await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, await service.LookAsync(), LabJson.Default.LabSnapshot));
+        var start = new Change(service, StartAsync);
+        var stop = new Change(service, StopAsync);
+        var act = new Change(service, DoAsync);
         routes.MapPost(Stream, start.AnswerAsync);
         routes.MapDelete(Stream, stop.AnswerAsync);
         routes.MapPost(Node, act.AnswerAsync);
     }
 
-    private static async Task ChangeAsync(HttpContext context, ILabDesk desk, Func<HttpContext, ILabDesk, Task<Refusal?>> change)
+    private static async Task ChangeAsync(HttpContext context, ILabService service, Func<HttpContext, ILabService, Task<Refusal?>> change)
     {
         if (ApiAnswer.RefusalOf(context) is { } refusal)
         {
             await ApiAnswer.WriteAsync(context, StatusCodes.Status403Forbidden, new LabProblem(refusal), LabJson.Default.LabProblem);
         }
-        else if (await change(context, desk) is { } problem)
+        else if (await change(context, service) is { } problem)
         {
             await ApiAnswer.WriteAsync(context, problem.Status, new LabProblem(problem.Reason), LabJson.Default.LabProblem);
         }
         else
         {
-            await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, await desk.LookAsync(), LabJson.Default.LabSnapshot);
+            await ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, await service.LookAsync(), LabJson.Default.LabSnapshot);
         }
     }
 
-    private static async Task<Refusal?> StartAsync(HttpContext context, ILabDesk desk)
+    private static async Task<Refusal?> StartAsync(HttpContext context, ILabService service)
     {
         var word = context.Request.Query["workload"].ToString();
         return TryParse<WorkloadKind>(word.Length == 0 ? "plain" : word, out var workload)
-            ? Conflict(await desk.StartAsync(workload))
+            ? Conflict(await service.StartAsync(workload))
             : new Refusal(StatusCodes.Status400BadRequest, "There is no such workload; use plain, carts or events.");
     }
 
-    private static async Task<Refusal?> StopAsync(HttpContext context, ILabDesk desk) => Conflict(await desk.StopAsync());
+    private static async Task<Refusal?> StopAsync(HttpContext context, ILabService service) => Conflict(await service.StopAsync());
 
-    private static async Task<Refusal?> DoAsync(HttpContext context, ILabDesk desk)
+    private static async Task<Refusal?> DoAsync(HttpContext context, ILabService service)
     {
         var name = (string)context.Request.RouteValues["name"]!;
-        var nodes = (await desk.LookAsync()).Nodes;
+        var nodes = (await service.LookAsync()).Nodes;
         return nodes.All(node => node.Name != name)
             ? new Refusal(StatusCodes.Status404NotFound, $"There is no node with that name; the nodes are {string.Join(", ", nodes.Select(static node => node.Name))}.")
-            : TryParse<LabAction>((string)context.Request.RouteValues["action"]!, out var action) ? Conflict(await desk.DoAsync(name, action))
+            : TryParse<LabAction>((string)context.Request.RouteValues["action"]!, out var action) ? Conflict(await service.DoAsync(name, action))
             : new Refusal(StatusCodes.Status400BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.");
     }
 
@@ -125,8 +125,8 @@ internal static class LabApi
     private sealed record Refusal(int Status, string Reason);
 
     /// <summary>A request that needs the page token.</summary>
-    private sealed record Change(ILabDesk Desk, Func<HttpContext, ILabDesk, Task<Refusal?>> Do)
+    private sealed record Change(ILabService Service, Func<HttpContext, ILabService, Task<Refusal?>> Do)
     {
-        public Task AnswerAsync(HttpContext context) => ChangeAsync(context, Desk, Do);
+        public Task AnswerAsync(HttpContext context) => ChangeAsync(context, Service, Do);
     }
 }

@@ -45,7 +45,7 @@ internal static class QuorumApi
             .. QuorumQuery.Unknown(query.Keys, also),
             .. QuorumQuery.Repeated(key => query[key]),
         ];
-        var measured = context.RequestServices.GetRequiredService<ITrialDesk>().Measured;
+        var measured = context.RequestServices.GetRequiredService<ITrialService>().Measured;
         return problems.Count == 0 && QuorumQuestion.TryParse(QuorumQuery.Words(key => query[key]), measured, out var question, out problems) ? question : null;
     }
 

@@ -37,10 +37,10 @@ internal static class TrialApi
         routes.MapDelete(Path, StopAsync);
     }
 
-    private static ITrialDesk Desk(HttpContext context) => context.RequestServices.GetRequiredService<ITrialDesk>();
+    private static ITrialService Service(HttpContext context) => context.RequestServices.GetRequiredService<ITrialService>();
 
     private static Task LookAsync(HttpContext context) =>
-        ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, Desk(context).Look().Snapshot, TrialJson.Default.TrialSnapshot);
+        ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, Service(context).Look().Snapshot, TrialJson.Default.TrialSnapshot);
 
     private static async Task StartAsync(HttpContext context)
     {
@@ -50,7 +50,7 @@ internal static class TrialApi
             return;
         }
 
-        var desk = Desk(context);
+        var service = Service(context);
         var question = QuorumApi.QuestionOf(context, out var problems, Trials);
         var wish = context.Request.Query[Trials].ToString();
         var trials = TrialLimits.TrialsUsual;
@@ -62,7 +62,7 @@ internal static class TrialApi
         {
             await RefuseAsync(context, StatusCodes.Status400BadRequest, $"{Trials} must be a number from 0 to {TrialLimits.TrialsMax}, not '{Quoted.Of(wish)}'");
         }
-        else if (await desk.StartAsync(question, trials, context.RequestAborted) is { } problem)
+        else if (await service.StartAsync(question, trials, context.RequestAborted) is { } problem)
         {
             await RefuseAsync(context, StatusCodes.Status409Conflict, problem);
         }
@@ -74,7 +74,7 @@ internal static class TrialApi
 
     private static Task StopAsync(HttpContext context) =>
         ApiAnswer.RefusalOf(context) is { } refusal ? RefuseAsync(context, StatusCodes.Status403Forbidden, refusal)
-        : Desk(context).Stop() is { } problem ? RefuseAsync(context, StatusCodes.Status409Conflict, problem)
+        : Service(context).Stop() is { } problem ? RefuseAsync(context, StatusCodes.Status409Conflict, problem)
         : LookAsync(context);
 
     private static Task RefuseAsync(HttpContext context, int status, string problem) =>

@@ -15,20 +15,20 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(2));
     private readonly long _began = time.GetTimestamp();
     private IReadOnlyList<(PeerReport Peer, AdminTarget Target)> _others = [];
-    private ClusterMoment _last = new(0, [], null, 0);
+    private ClusterSnapshot _last = new(0, [], null, 0);
     private int _notAsked;
 
-    public async Task<ClusterMoment> AskAsync(CancellationToken cancellationToken)
+    public async Task<ClusterSnapshot> AskAsync(CancellationToken cancellationToken)
     {
         var beside = await Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node.Name, $"{node.Admin}", node.Admin, cancellationToken)));
-        Learn(beside);
+        UpdatePeers(beside);
         var others = await Task.WhenAll(_others.Select(other => AskAsync(other.Peer.CqlAddress, other.Peer.AdminAddress, other.Target, cancellationToken)));
         NodeAnswer[] answers = [.. beside, .. others];
         var ring = await RingAsync(answers, cancellationToken);
         var before = _last.Answers.Where(static answer => answer.Status is not null)
             .DistinctBy(static answer => answer.Status!.Node)
             .ToDictionary(static answer => answer.Status!.Node, StringComparer.Ordinal);
-        return _last = new ClusterMoment(
+        return _last = new ClusterSnapshot(
             _last.Number + 1,
             [.. answers.Select(answer => answer with { Before = Earlier(answer, before) })],
             ring,
@@ -44,7 +44,7 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
             : null;
 
     /// <summary>Updates the peer list from the local nodes' reports. Dead peers stay in it, since they are still members.</summary>
-    private void Learn(IReadOnlyList<NodeAnswer> beside)
+    private void UpdatePeers(IReadOnlyList<NodeAnswer> beside)
     {
         if (beside.FirstOrDefault(static answer => answer.Status is not null) is not { } contact)
         {

@@ -12,7 +12,7 @@ internal static class ClusterView
     private const string Requests = "coterie_cql_requests_total";
     private const string Times = "coterie_cql_request_seconds";
 
-    public static ClusterReport Of(ClusterMoment moment)
+    public static ClusterReport Of(ClusterSnapshot moment)
     {
         var reports = moment.Answers.Select(static answer => answer.Status).OfType<StatusReport>().ToList();
         var newest = reports.MaxBy(static report => report.Epoch);
@@ -43,7 +43,7 @@ internal static class ClusterView
     }
 
     /// <summary>Returns the nodes' display names by node id.</summary>
-    private static Dictionary<string, string> Names(ClusterMoment moment, StatusReport? newest)
+    private static Dictionary<string, string> Names(ClusterSnapshot moment, StatusReport? newest)
     {
         var names = (newest?.Nodes ?? []).ToDictionary(static node => node.Id, static node => node.CqlAddress, StringComparer.Ordinal);
         foreach (var answer in moment.Answers)
@@ -61,7 +61,7 @@ internal static class ClusterView
     private static string? IdOf(NodeAnswer answer, StatusReport? newest) =>
         answer.Status?.Node ?? answer.Target.Peer?.Id ?? newest?.Nodes.FirstOrDefault(node => node.AdminAddress == answer.Admin)?.Id;
 
-    private static List<ClusterNode> Nodes(ClusterMoment moment, StatusReport? newest, IReadOnlyList<Ring> rings, GroupLeaders leaders)
+    private static List<ClusterNode> Nodes(ClusterSnapshot moment, StatusReport? newest, IReadOnlyList<Ring> rings, GroupLeaders leaders)
     {
         var owners = rings.SelectMany(static ring => ring.Owners).ToDictionary(static owner => owner.Node, StringComparer.Ordinal);
         return [.. moment.Answers.Select((answer, number) =>
@@ -105,7 +105,7 @@ internal static class ClusterView
             ? new Latency(window.Count / seconds, window.P50 * 1_000, window.P99 * 1_000)
             : null;
 
-    private static Opinion OpinionOf(ClusterMoment moment, ClusterNode by, ClusterNode of)
+    private static Opinion OpinionOf(ClusterSnapshot moment, ClusterNode by, ClusterNode of)
     {
         if (moment.Answers[by.Number].Status is not { } report)
         {
@@ -115,7 +115,7 @@ internal static class ClusterView
         return report.Nodes.FirstOrDefault(node => node.Id == of.Id) is { } peer ? peer.Up ? Opinion.Up : Opinion.Down : Opinion.Unknown;
     }
 
-    private static List<HintLine> Hints(ClusterMoment moment, Dictionary<string, string> names) =>
+    private static List<HintLine> Hints(ClusterSnapshot moment, Dictionary<string, string> names) =>
     [
         .. from answer in moment.Answers
            where answer.Status is not null
@@ -130,7 +130,7 @@ internal static class ClusterView
                kept.Max(static one => one.Hints!.OldestSeconds)),
     ];
 
-    private static List<TableLine> Tables(ClusterMoment moment, Dictionary<string, string> names) =>
+    private static List<TableLine> Tables(ClusterSnapshot moment, Dictionary<string, string> names) =>
     [
         .. TablePairs.Of(moment.Answers.Where(static answer => answer.Status is not null).Select(static answer => (answer.Name, answer.Status!)))
             .Select(pairs => TableOf(pairs, names))

@@ -21,8 +21,8 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
     private readonly TrackedLock _gate = new();
     private readonly Task _loop;
     private TaskCompletionSource _wanted = Signal();
-    private TaskCompletionSource<ClusterMoment> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ClusterMoment? _last;
+    private TaskCompletionSource<ClusterSnapshot> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ClusterSnapshot? _last;
     private long _lastAt;
     private int _waiting;
 
@@ -33,9 +33,9 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
         _loop = WatchAsync();
     }
 
-    public async Task<ClusterMoment> NextAsync(long seen, CancellationToken cancellationToken)
+    public async Task<ClusterSnapshot> NextAsync(long seen, CancellationToken cancellationToken)
     {
-        Task<ClusterMoment> next;
+        Task<ClusterSnapshot> next;
         using (_gate.Enter())
         {
             if (_last is { } last && last.Number > seen && _time.GetElapsedTime(_lastAt) < Pace)
@@ -108,12 +108,12 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
         using (_gate.Enter())
         {
             _next.TrySetException(problem);
-            _next = new TaskCompletionSource<ClusterMoment>(TaskCreationOptions.RunContinuationsAsynchronously);
+            _next = new TaskCompletionSource<ClusterSnapshot>(TaskCreationOptions.RunContinuationsAsynchronously);
             _wanted = Signal();
         }
     }
 
-    private void Publish(ClusterMoment moment)
+    private void Publish(ClusterSnapshot moment)
     {
         using (_gate.Enter())
         {
@@ -124,7 +124,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
 
             (_last, _lastAt) = (moment, _time.GetTimestamp());
             _next.TrySetResult(moment);
-            _next = new TaskCompletionSource<ClusterMoment>(TaskCreationOptions.RunContinuationsAsynchronously);
+            _next = new TaskCompletionSource<ClusterSnapshot>(TaskCreationOptions.RunContinuationsAsynchronously);
         }
     }
 

@@ -5,5 +5,5 @@ internal interface IClusterWatch
 {
     /// <summary>Waits for a snapshot newer than the last one that the caller saw. Waiting keeps the polling active.</summary>
     /// <param name="seen">The number of the last snapshot seen; 0 for none.</param>
-    Task<ClusterMoment> NextAsync(long seen, CancellationToken cancellationToken);
+    Task<ClusterSnapshot> NextAsync(long seen, CancellationToken cancellationToken);
 }

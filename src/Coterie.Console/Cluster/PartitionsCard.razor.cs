@@ -7,7 +7,7 @@ namespace Coterie.WebConsole.Cluster;
 public sealed partial class PartitionsCard
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
 
     private readonly CancellationTokenSource _leaving = new();
     private IReadOnlyList<PartitionLine>? _lines;
@@ -26,7 +26,7 @@ public sealed partial class PartitionsCard
         }
 
         var leaving = _leaving.Token;
-        using var admin = new AdminClient(Patience, Visitor.Credentials);
+        using var admin = new AdminClient(MaxWait, Visitor.Credentials);
         try
         {
             while (!leaving.IsCancellationRequested)

@@ -6,7 +6,7 @@ namespace Coterie.WebConsole.Metrics;
 public sealed partial class MetricsCharts
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
 
     private readonly CancellationTokenSource _leaving = new();
     private IReadOnlyList<NodeTrack>? _tracks;
@@ -27,7 +27,7 @@ public sealed partial class MetricsCharts
         }
 
         var leaving = _leaving.Token;
-        using var admin = new AdminClient(Patience);
+        using var admin = new AdminClient(MaxWait);
         try
         {
             while (!leaving.IsCancellationRequested)

@@ -12,7 +12,7 @@ internal static class MetricsView
     /// <summary>The limit per family if several match, so that one with a series per table leaves room for the others.</summary>
     public const int LinesOfOneMax = 8;
 
-    public static MetricsReport Of(ClusterMoment moment, string filter)
+    public static MetricsReport Of(ClusterSnapshot moment, string filter)
     {
         var words = filter.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var names = new SortedSet<string>(moment.Answers.SelectMany(Measured), StringComparer.Ordinal);
@@ -48,7 +48,7 @@ internal static class MetricsView
     });
 
     /// <summary>Returns a family, as described by the first node that has it, and the matching series of all nodes.</summary>
-    private static (MetricFamily Family, IReadOnlyList<string> Keys) Found(ClusterMoment moment, string name, string[] words)
+    private static (MetricFamily Family, IReadOnlyList<string> Keys) Found(ClusterSnapshot moment, string name, string[] words)
     {
         MetricFamily? family = null;
         var keys = new List<string>();
@@ -70,7 +70,7 @@ internal static class MetricsView
 
     private static bool Has(string text, string word) => text.Contains(word, StringComparison.OrdinalIgnoreCase);
 
-    private static List<MetricLine> Lines(ClusterMoment moment, MetricFamily family, IReadOnlyList<string> keys)
+    private static List<MetricLine> Lines(ClusterSnapshot moment, MetricFamily family, IReadOnlyList<string> keys)
     {
         var nodes = moment.Answers.Select(answer => new Column(
             Values(answer.Metrics, family.Name, keys),

@@ -8,7 +8,7 @@ namespace Coterie.WebConsole.Metrics;
 /// <summary>Fetches the nodes' metric histories.</summary>
 internal static class NodeTracks
 {
-    public static Task<NodeTrack[]> AskAsync(AdminClient admin, ClusterMoment moment, CancellationToken cancellationToken) =>
+    public static Task<NodeTrack[]> AskAsync(AdminClient admin, ClusterSnapshot moment, CancellationToken cancellationToken) =>
         Task.WhenAll(moment.Answers.Select((answer, number) => AskAsync(admin, answer, number, cancellationToken)));
 
     private static async Task<NodeTrack> AskAsync(AdminClient admin, NodeAnswer answer, int number, CancellationToken cancellationToken)

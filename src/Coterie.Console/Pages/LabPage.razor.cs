@@ -4,13 +4,13 @@ using Coterie.WebConsole.Lab;
 
 namespace Coterie.WebConsole.Pages;
 
-/// <summary>The lab page. The run belongs to <see cref="ILabDesk"/>, and continues for a minute after the page is closed.</summary>
+/// <summary>The lab page. The run belongs to <see cref="ILabService"/>, and continues for a minute after the page is closed.</summary>
 public sealed partial class LabPage
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(250);
 
     private readonly CancellationTokenSource _leaving = new();
-    private ILabDesk? _desk;
+    private ILabService? _service;
     private LabSnapshot? _lab;
     private WorkloadKind _workload = WorkloadKind.Plain;
     private string? _problem;
@@ -25,21 +25,21 @@ public sealed partial class LabPage
 
     protected override async Task OnInitializedAsync()
     {
-        _desk = Visitor.IsOperator ? (ILabDesk?)Services.GetService(typeof(ILabDesk)) : null;
-        if (_desk is null)
+        _service = Visitor.IsOperator ? (ILabService?)Services.GetService(typeof(ILabService)) : null;
+        if (_service is null)
         {
             Navigation.NotFound();
             return;
         }
 
         // The page renders at once, so that the focus can move to its heading.
-        _lab = _desk.Look();
-        _lab = await _desk.LookAsync();
+        _lab = _service.Look();
+        _lab = await _service.LookAsync();
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (!firstRender || _desk is null)
+        if (!firstRender || _service is null)
         {
             return;
         }
@@ -50,7 +50,7 @@ public sealed partial class LabPage
         {
             while (await timer.WaitForNextTickAsync(leaving))
             {
-                _lab = _desk.Look();
+                _lab = _service.Look();
                 StateHasChanged();
             }
         }
@@ -63,13 +63,13 @@ public sealed partial class LabPage
     private async Task StartAsync()
     {
         _busy = true;
-        await TellAsync(_desk!.StartAsync(_workload), "The writes have started.");
+        await TellAsync(_service!.StartAsync(_workload), "The writes have started.");
         _busy = false;
     }
 
-    private Task StopAsync() => TellAsync(_desk!.StopAsync(), "The writes have stopped.");
+    private Task StopAsync() => TellAsync(_service!.StopAsync(), "The writes have stopped.");
 
-    private Task ActAsync(string node, LabAction action) => TellAsync(_desk!.DoAsync(node, action), action switch
+    private Task ActAsync(string node, LabAction action) => TellAsync(_service!.DoAsync(node, action), action switch
     {
         LabAction.Kill => $"{node} was killed.",
         LabAction.Pause => $"{node} is paused.",
@@ -83,6 +83,6 @@ public sealed partial class LabPage
     {
         _problem = await done;
         _announced = _problem is null ? what : "";
-        _lab = _desk!.Look();
+        _lab = _service!.Look();
     }
 }

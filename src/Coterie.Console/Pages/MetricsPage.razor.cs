@@ -12,7 +12,7 @@ public sealed partial class MetricsPage
     private string _first = "";
     private string _filter = "";
     private string? _problem;
-    private ClusterMoment? _moment;
+    private ClusterSnapshot? _moment;
     private MetricsReport? _report;
 
     protected override void OnInitialized()
@@ -27,7 +27,7 @@ public sealed partial class MetricsPage
         _first = _filter = asked;
     }
 
-    private protected override void Show(ClusterMoment moment)
+    private protected override void Show(ClusterSnapshot moment)
     {
         _moment = moment;
         _report = MetricsView.Of(moment, _filter);

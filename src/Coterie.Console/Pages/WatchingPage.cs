@@ -43,5 +43,5 @@ public abstract class WatchingPage : ComponentBase, IDisposable
         }
     }
 
-    private protected abstract void Show(ClusterMoment moment);
+    private protected abstract void Show(ClusterSnapshot moment);
 }

@@ -44,16 +44,16 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
             return Failed("Refused", problem);
         }
 
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), patience, QueryLimits.Patience, Timeout.InfiniteTimeSpan);
+        using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), maxWait, QueryLimits.MaxWait, Timeout.InfiniteTimeSpan);
         try
         {
-            return await AskFirstAliveAsync(request, patience.Token);
+            return await AskFirstAliveAsync(request, maxWait.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            first.PassOver();
-            return Failed("NodeLost", $"No answer within {QueryLimits.Patience.TotalSeconds} s. The statement may or may not have run. The next request goes to another node.");
+            first.Skip();
+            return Failed("NodeLost", $"No answer within {QueryLimits.MaxWait.TotalSeconds} s. The statement may or may not have run. The next request goes to another node.");
         }
     }
 
@@ -68,11 +68,11 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         {
             var node = cluster.Nodes[first.Of(cluster.Nodes.Count)].Cql.Address;
             CqlClientConnection connection;
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), patience, QueryLimits.ConnectPatience, Timeout.InfiniteTimeSpan);
+            using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), maxWait, QueryLimits.ConnectTimeout, Timeout.InfiniteTimeSpan);
             try
             {
-                connection = await ConnectAsync(node, patience.Token);
+                connection = await ConnectAsync(node, maxWait.Token);
             }
             catch (CqlErrorException e) when (e.Code == CqlErrorException.BadCredentials)
             {
@@ -81,7 +81,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
             catch (Exception e) when (e is IOException or CqlErrorException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
                 unreachable.Add(cluster.NameOf(node.ToString()));
-                first.PassOver();
+                first.Skip();
                 continue;
             }
 
@@ -108,7 +108,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         var started = time.GetTimestamp();
         try
         {
-            var result = await connection.QueryWithVoteAsync(request.Statement, level, request.PageSize ?? QueryLimits.PageSizeDefault, state, cancellationToken);
+            var result = await connection.QueryWithReportAsync(request.Statement, level, request.PageSize ?? QueryLimits.PageSizeDefault, state, cancellationToken);
             return new QueryOutcome(Answer(node, time.GetElapsedTime(started).TotalMilliseconds, result), null);
         }
         catch (CqlErrorException e)
@@ -128,7 +128,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         }
         catch (IOException e)
         {
-            first.PassOver();
+            first.Skip();
             return Failed("NodeLost", $"{cluster.NameOf(node)} was lost during the request ({e.Message}). The statement may or may not have run. The next request goes to another node.");
         }
     }

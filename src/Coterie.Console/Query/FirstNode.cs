@@ -7,5 +7,5 @@ internal sealed class FirstNode
 
     public int Of(int count) => (int)((uint)Volatile.Read(ref _passedOver) % count);
 
-    public void PassOver() => Interlocked.Increment(ref _passedOver);
+    public void Skip() => Interlocked.Increment(ref _passedOver);
 }

@@ -10,7 +10,7 @@ internal static class QueryLimits
     public const int CellLengthShown = 500;
     public const int SchemaRowsMax = 10_000;
 
-    public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(15);
+    public static TimeSpan MaxWait { get; } = TimeSpan.FromSeconds(15);
 
-    public static TimeSpan ConnectPatience { get; } = TimeSpan.FromSeconds(2);
+    public static TimeSpan ConnectTimeout { get; } = TimeSpan.FromSeconds(2);
 }

@@ -67,15 +67,15 @@ public sealed class QuorumState
     public string? ProblemOf(string key) => Problems.FirstOrDefault(problem => problem.Key == key)?.Text;
 
     public void SetReplicas(int datacenter, int replicas) =>
-        Lay([.. Layout.Datacenters.Select((one, index) => index == datacenter ? one with { Replicas = replicas } : one)]);
+        SetLayout([.. Layout.Datacenters.Select((one, index) => index == datacenter ? one with { Replicas = replicas } : one)]);
 
     public void AddDatacenter()
     {
         var number = Enumerable.Range(1, ReplicaLayout.DatacentersMax + 1).First(number => !Layout.ByName.ContainsKey($"dc{number}"));
-        Lay([.. Layout.Datacenters, new ReplicaDatacenter($"dc{number}", Layout.Datacenters[^1].Replicas)]);
+        SetLayout([.. Layout.Datacenters, new ReplicaDatacenter($"dc{number}", Layout.Datacenters[^1].Replicas)]);
     }
 
-    public void RemoveDatacenter() => Lay([.. Layout.Datacenters.SkipLast(1)]);
+    public void RemoveDatacenter() => SetLayout([.. Layout.Datacenters.SkipLast(1)]);
 
     public void SetRead(string text) => Change(Words with { Read = text });
 
@@ -115,7 +115,7 @@ public sealed class QuorumState
         RemoteMilliseconds = Words.RemoteMilliseconds,
     });
 
-    private void Lay(IReadOnlyList<ReplicaDatacenter> datacenters)
+    private void SetLayout(IReadOnlyList<ReplicaDatacenter> datacenters)
     {
         if (ReplicaLayout.Problem(datacenters) is { } problem)
         {

@@ -22,11 +22,11 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     /// <summary>The step between the rows that diverge. It spreads them over the table, and visits every row before it repeats.</summary>
     private const int RowStep = 797;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan CutPatience = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan AdminPatience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan CutTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan AdminTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    private readonly AdminClient _admin = new(AdminPatience, nodes.Places[0].Cql.Credentials);
+    private readonly AdminClient _admin = new(AdminTimeout, nodes.Places[0].Cql.Credentials);
     private readonly SemaphoreSlim _one = new(1);
     private RepairDivergence? _last;
     private int _count;
@@ -91,10 +91,10 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
             return "Another action is still running.";
         }
 
-        using var patience = new CancellationTokenSource(Patience, time);
+        using var maxWait = new CancellationTokenSource(MaxWait, time);
         try
         {
-            return await what(patience.Token);
+            return await what(maxWait.Token);
         }
         catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
         {
@@ -139,7 +139,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         }
 
         var started = time.GetTimestamp();
-        while (time.GetElapsedTime(started) < CutPatience
+        while (time.GetElapsedTime(started) < CutTimeout
             && (await trees.CompareAsync(Table, overview.Nodes[0].Id, overview.Nodes[^1].Id, null, null, cancellationToken)).Answer is not { Parts.Count: > 1 })
         {
             await Task.Delay(Pause, time, cancellationToken);

@@ -12,7 +12,7 @@ namespace Coterie.WebConsole.Repair;
 /// <param name="visitor">The user with whose credentials rows are read and repaired.</param>
 internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statuses, Visitor visitor, TimeProvider time) : IReplicaTrees, IDisposable
 {
-    private static readonly TimeSpan RepairPatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RepairTimeout = TimeSpan.FromMinutes(2);
 
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(15), visitor.Credentials);
 
@@ -32,8 +32,8 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
 
     public async Task<RepairReply<RepairOutcome>> RepairAsync(TableName table, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), patience, RepairPatience, Timeout.InfiniteTimeSpan);
+        using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), maxWait, RepairTimeout, Timeout.InfiniteTimeSpan);
         var started = time.GetTimestamp();
         var peers = new List<RepairPeer>();
         var problems = new List<string>();
@@ -42,7 +42,7 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
             RepairProgress? last = null;
             try
             {
-                await new NodeRepair(_admin, time).RunAsync(target, new RepairRequest(table.Keyspace, table.Table), progress => last = progress, patience.Token);
+                await new NodeRepair(_admin, time).RunAsync(target, new RepairRequest(table.Keyspace, table.Table), progress => last = progress, maxWait.Token);
             }
             catch (AdminRefusedException e) when (e.Status is 400 or 401 or 403 or 404 or 409)
             {
@@ -54,7 +54,7 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
-                return RepairReply<RepairOutcome>.Refused($"The repair is taking more than {RepairPatience.TotalMinutes:0} minutes. Run coterie repair to see its progress.", 503);
+                return RepairReply<RepairOutcome>.Refused($"The repair is taking more than {RepairTimeout.TotalMinutes:0} minutes. Run coterie repair to see its progress.", 503);
             }
 
             peers.AddRange(last?.Peers ?? []);

@@ -20,7 +20,7 @@ namespace Coterie.Coordinator.Batches;
 /// <see cref="BatchReplayer"/> takes over. Unavailable promises that nothing was applied, so it is checked before the record is stored and
 /// never reported afterwards.
 /// </remarks>
-public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator writes, HintKeeper hints)
+public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator writes, HintStore hints)
     : IBatchCoordinator
 {
     /// <summary>The maximum number of nodes that are tried, one after another, to store the batch's second copy.</summary>
@@ -43,7 +43,7 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
         }
 
         hints.Counters.BatchesStored.Increment();
-        var outcomes = Array.ConvertAll(await writes.WriteAllAsync(requests), static outcome => outcome.WithoutPromise);
+        var outcomes = Array.ConvertAll(await writes.WriteAllAsync(requests), static outcome => outcome.AsPossiblyApplied);
         if (Array.TrueForAll(outcomes, static outcome => outcome.Outcome.IsSuccess))
         {
             Forget(id, holders, timeout);

@@ -25,7 +25,7 @@ internal static class BatchHolders
     }
 
     /// <summary>The live, staying members that can take over a leaving node's batches. Each node starts at a different one.</summary>
-    public static List<NodeId> Heirs(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive) =>
+    public static List<NodeId> HandoverTargets(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive) =>
     [
         .. metadata.Nodes.Values.Where(node => node.Id != self && !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id) && isAlive(node.Id))
             .Select(static node => node.Id).OrderBy(node => node.CompareTo(self) < 0).ThenBy(static node => node),

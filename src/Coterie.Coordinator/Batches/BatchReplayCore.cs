@@ -1,7 +1,7 @@
 namespace Coterie.Coordinator.Batches;
 
 /// <summary>The result of replaying one mutation of a batch to one replica.</summary>
-internal enum ReplayedTo : byte
+internal enum ReplicaReplayResult : byte
 {
     Applied,
 
@@ -22,37 +22,37 @@ internal enum ReplayedTo : byte
 /// <param name="IsSettled">Whether every mutation is delivered or obsolete.</param>
 /// <param name="IsOver">Whether retrying is pointless.</param>
 /// <param name="TooLate">The number of mutations that were obsolete and that no replica applied.</param>
-internal readonly record struct BatchEnd(bool IsSettled, bool IsOver, int TooLate)
+internal readonly record struct BatchReplayOutcome(bool IsSettled, bool IsOver, int TooLate)
 {
-    public static BatchEnd OfNothing => new(IsSettled: true, IsOver: true, 0);
+    public static BatchReplayOutcome Empty => new(IsSettled: true, IsOver: true, 0);
 
     public bool IsHopeless => IsOver && !IsSettled;
 
-    public BatchEnd And(BatchEnd other) => new(IsSettled && other.IsSettled, IsOver && other.IsOver, TooLate + other.TooLate);
+    public BatchReplayOutcome And(BatchReplayOutcome other) => new(IsSettled && other.IsSettled, IsOver && other.IsOver, TooLate + other.TooLate);
 }
 
 /// <summary>Decides whether a replayed batch may be deleted from the batch log. Pure.</summary>
 internal static class BatchReplayCore
 {
     /// <param name="isOld">Whether the mutation is so old that a refusal is permanent.</param>
-    public static BatchEnd EndOf(ReadOnlySpan<ReplayedTo> replicas, bool isOld)
+    public static BatchReplayOutcome EndOf(ReadOnlySpan<ReplicaReplayResult> replicas, bool isOld)
     {
         var isSettled = IsSettled(replicas);
-        return new BatchEnd(isSettled, isSettled || IsHopeless(replicas, isOld), isSettled && IsTooLate(replicas) ? 1 : 0);
+        return new BatchReplayOutcome(isSettled, isSettled || IsHopeless(replicas, isOld), isSettled && IsTooLate(replicas) ? 1 : 0);
     }
 
     /// <summary>
     /// Whether the mutation will reach all replicas without the batch record. That is so if each has it or a hint. It is also so if one has
     /// it and the hint limits left the others without: repair then spreads it, as after any write.
     /// </summary>
-    public static bool IsSettled(ReadOnlySpan<ReplayedTo> replicas)
+    public static bool IsSettled(ReadOnlySpan<ReplicaReplayResult> replicas)
     {
         var everywhere = true;
         var applied = false;
         foreach (var replica in replicas)
         {
-            everywhere &= replica is not (ReplayedTo.Missed or ReplayedTo.Refused);
-            applied |= replica == ReplayedTo.Applied;
+            everywhere &= replica is not (ReplicaReplayResult.Missed or ReplicaReplayResult.Refused);
+            applied |= replica == ReplicaReplayResult.Applied;
         }
 
         return everywhere || applied;
@@ -62,14 +62,14 @@ internal static class BatchReplayCore
     /// Whether the replay came too late: no replica applied the mutation, and at least one found it obsolete. It is unknown whether the
     /// original coordinator wrote it before failing.
     /// </summary>
-    public static bool IsTooLate(ReadOnlySpan<ReplayedTo> replicas) => replicas.Contains(ReplayedTo.Gone) && !replicas.Contains(ReplayedTo.Applied);
+    public static bool IsTooLate(ReadOnlySpan<ReplicaReplayResult> replicas) => replicas.Contains(ReplicaReplayResult.Gone) && !replicas.Contains(ReplicaReplayResult.Applied);
 
     /// <summary>Whether no replica will ever accept the mutation: all have refused it, and it is too old for that to change.</summary>
-    public static bool IsHopeless(ReadOnlySpan<ReplayedTo> replicas, bool isTooOld)
+    public static bool IsHopeless(ReadOnlySpan<ReplicaReplayResult> replicas, bool isTooOld)
     {
         foreach (var replica in replicas)
         {
-            if (replica != ReplayedTo.Refused)
+            if (replica != ReplicaReplayResult.Refused)
             {
                 return false;
             }

@@ -22,7 +22,7 @@ namespace Coterie.Coordinator.Batches;
 /// </remarks>
 public sealed class BatchReplayer : BackgroundLoop
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan HandOverPause = TimeSpan.FromMilliseconds(200);
 
@@ -30,19 +30,19 @@ public sealed class BatchReplayer : BackgroundLoop
     /// The age at which a batch that all replicas refuse is dropped. By default no tombstone is kept longer, so replicas have reason to
     /// refuse such old mutations. Other causes of refusal, such as a full disk, end sooner.
     /// </summary>
-    private static readonly TimeSpan HopelessAge = TimeSpan.FromDays(10);
+    private static readonly TimeSpan GiveUpAge = TimeSpan.FromDays(10);
 
     // The maximum number of one batch's mutations in flight.
     private const int MutationsAtATime = 16;
 
     private readonly ClusterContext _cluster;
-    private readonly HintKeeper _hints;
+    private readonly HintStore _hints;
     private readonly TimeSpan _age;
     private readonly ILogger _logger;
     private readonly TableIndex _tables;
 
     /// <param name="writeTimeout">A batch that has been stored for twice this long counts as interrupted.</param>
-    public BatchReplayer(ClusterContext cluster, HintKeeper hints, TimeSpan writeTimeout, ILogger<BatchReplayer> logger)
+    public BatchReplayer(ClusterContext cluster, HintStore hints, TimeSpan writeTimeout, ILogger<BatchReplayer> logger)
     {
         _cluster = cluster;
         _hints = hints;
@@ -60,7 +60,7 @@ public sealed class BatchReplayer : BackgroundLoop
             var given = 0;
             foreach (var batch in kept ?? [])
             {
-                if (!await TryGiveAsync(batch))
+                if (!await TryHandOverAsync(batch))
                 {
                     break;
                 }
@@ -81,7 +81,7 @@ public sealed class BatchReplayer : BackgroundLoop
         while (!Stopping.IsCancellationRequested)
         {
             await FinishDueAsync();
-            await WaitAsync(_cluster.Time.UntilNext(LookInterval));
+            await WaitAsync(_cluster.Time.UntilNext(CheckInterval));
         }
     }
 
@@ -134,14 +134,14 @@ public sealed class BatchReplayer : BackgroundLoop
         }
         else if (_cluster.Metadata.Current.Ring.Leaving.Contains(_cluster.Self))
         {
-            await TryGiveAsync(batch);
+            await TryHandOverAsync(batch);
         }
     }
 
     /// <summary>Moves the batch to another member, preferably one without a copy. Returns false if this node still holds it.</summary>
-    private async Task<bool> TryGiveAsync(BatchRecord batch)
+    private async Task<bool> TryHandOverAsync(BatchRecord batch)
     {
-        foreach (var heir in BatchHolders.Heirs(_cluster.Metadata.Current, _cluster.Self, _cluster.Liveness.IsAlive).OrderBy(batch.Holders.Contains))
+        foreach (var heir in BatchHolders.HandoverTargets(_cluster.Metadata.Current, _cluster.Self, _cluster.Liveness.IsAlive).OrderBy(batch.Holders.Contains))
         {
             var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != _cluster.Self && holder != heir).Take(1), heir] };
             if ((await _cluster.Messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
@@ -155,7 +155,7 @@ public sealed class BatchReplayer : BackgroundLoop
         return false;
     }
 
-    private void Count(BatchRecord batch, in BatchEnd end)
+    private void Count(BatchRecord batch, in BatchReplayOutcome end)
     {
         if (end.IsHopeless)
         {
@@ -174,12 +174,12 @@ public sealed class BatchReplayer : BackgroundLoop
         }
     }
 
-    private async Task<BatchEnd> ReplayAllAsync(BatchRecord batch)
+    private async Task<BatchReplayOutcome> ReplayAllAsync(BatchRecord batch)
     {
-        var all = BatchEnd.OfNothing;
+        var all = BatchReplayOutcome.Empty;
         for (var first = 0; first < batch.Mutations.Count; first += MutationsAtATime)
         {
-            var under = new List<Task<BatchEnd>>();
+            var under = new List<Task<BatchReplayOutcome>>();
             for (var i = first; i < Math.Min(batch.Mutations.Count, first + MutationsAtATime); i++)
             {
                 under.Add(ReplayAsync(batch.Mutations[i]));
@@ -194,37 +194,37 @@ public sealed class BatchReplayer : BackgroundLoop
         return all;
     }
 
-    private async Task<BatchEnd> ReplayAsync(ReadOnlyMemory<byte> mutation)
+    private async Task<BatchReplayOutcome> ReplayAsync(ReadOnlyMemory<byte> mutation)
     {
         var (keyspace, token, formed) = HeadOf(mutation.Span);
         if (keyspace is null)
         {
-            return BatchEnd.OfNothing;
+            return BatchReplayOutcome.Empty;
         }
 
         var replicas = _cluster.Maps.For(keyspace)?.LookupForWrite(token) ?? ReplicaSet.Empty;
-        var under = new Task<ReplayedTo>[replicas.Count];
+        var under = new Task<ReplicaReplayResult>[replicas.Count];
         for (var slot = 0; slot < under.Length; slot++)
         {
             under[slot] = ReplayToAsync(replicas.Nodes[slot], mutation);
         }
 
-        var ends = new ReplayedTo[under.Length];
+        var ends = new ReplicaReplayResult[under.Length];
         for (var slot = 0; slot < ends.Length; slot++)
         {
             ends[slot] = await under[slot];
         }
 
-        return BatchReplayCore.EndOf(ends, _cluster.Time.GetUtcNow().ToUnixTimeMilliseconds() - formed > (long)HopelessAge.TotalMilliseconds);
+        return BatchReplayCore.EndOf(ends, _cluster.Time.GetUtcNow().ToUnixTimeMilliseconds() - formed > (long)GiveUpAge.TotalMilliseconds);
     }
 
-    private (string? Keyspace, Token Token, long Formed) HeadOf(ReadOnlySpan<byte> mutation)
+    private (string? Keyspace, Token Token, long Created) HeadOf(ReadOnlySpan<byte> mutation)
     {
         var reader = new MutationReader(mutation);
-        return (_tables.KeyspaceOf(reader.Table)?.Name, reader.Token, reader.Formed.Milliseconds);
+        return (_tables.KeyspaceOf(reader.Table)?.Name, reader.Token, reader.Created.Milliseconds);
     }
 
-    private async Task<ReplayedTo> ReplayToAsync(NodeId replica, ReadOnlyMemory<byte> mutation)
+    private async Task<ReplicaReplayResult> ReplayToAsync(NodeId replica, ReadOnlyMemory<byte> mutation)
     {
         var status = ReplyStatus.Unreachable;
         if (_cluster.Liveness.IsAlive(replica))
@@ -234,11 +234,11 @@ public sealed class BatchReplayer : BackgroundLoop
 
         return status switch
         {
-            ReplyStatus.Ok => ReplayedTo.Applied,
-            ReplyStatus.Stale => ReplayedTo.Gone,
-            _ when await AwaitedHint.KeepAsync(_hints, replica, mutation) => ReplayedTo.Hinted,
-            ReplyStatus.Failed => ReplayedTo.Refused,
-            _ => ReplayedTo.Missed,
+            ReplyStatus.Ok => ReplicaReplayResult.Applied,
+            ReplyStatus.Stale => ReplicaReplayResult.Gone,
+            _ when await AwaitedHint.StoreAsync(_hints, replica, mutation) => ReplicaReplayResult.Hinted,
+            ReplyStatus.Failed => ReplicaReplayResult.Refused,
+            _ => ReplicaReplayResult.Missed,
         };
     }
 

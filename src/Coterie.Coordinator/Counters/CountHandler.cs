@@ -101,7 +101,7 @@ public sealed class CountHandler : IRequestHandler
             var bytes = 0;
             waiting.RemoveAll(count =>
             {
-                if (taken.Count == Limits.CountsAtOnceMax || (taken.Count > 0 && (bytes + count.Body.Length > Limits.CountedBytesMax || !count.GoesWith(first))))
+                if (taken.Count == Limits.CountsAtOnceMax || (taken.Count > 0 && (bytes + count.Body.Length > Limits.CountedBytesMax || !count.CanCombineWith(first))))
                 {
                     return false;
                 }

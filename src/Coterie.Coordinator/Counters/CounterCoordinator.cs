@@ -21,9 +21,9 @@ namespace Coterie.Coordinator.Counters;
 public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOptions options) : IWriteCoordinator
 {
     private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Time);
-    private readonly BoundedPool<Asking> _pool = new(
+    private readonly BoundedPool<RequestState> _pool = new(
         Limits.ReplicaPooledMax,
-        () => new Asking(new SingleReply(cluster.Messenger, options.RunContinuationsAsynchronously), new PooledBuffer()));
+        () => new RequestState(new SingleReply(cluster.Messenger, options.RunContinuationsAsynchronously), new PooledBuffer()));
 
     /// <returns>The outcome, which is <see cref="RequestResult.Moved"/> only if no replica applied anything.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -105,5 +105,5 @@ public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOption
         }
     }
 
-    private sealed record Asking(SingleReply Reply, PooledBuffer Request);
+    private sealed record RequestState(SingleReply Reply, PooledBuffer Request);
 }

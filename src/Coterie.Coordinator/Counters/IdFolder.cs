@@ -100,7 +100,7 @@ internal sealed class IdFolder(CountingParts parts)
         var majority = new ReplicaRequirement(RequirementScope.Anywhere, ReplicaCounts.Majority(fold.Replicas)) { Share = ReplicaShare.Majority };
         return new ConditionalRequest(keyspace, table, read, Decide, ExpectsNothing: false, Timeout)
         {
-            Agreement = majority,
+            SerialRequirement = majority,
             Requirement = majority,
             KeepsTimestamps = true,
         };
@@ -113,7 +113,7 @@ internal sealed class IdFolder(CountingParts parts)
                 return null;
             }
 
-            var writer = new MutationWriter(mutation, table.StorageId, token, new FormationTime(now.ToUnixTimeMilliseconds()), key);
+            var writer = new MutationWriter(mutation, table.StorageId, token, new CreationTime(now.ToUnixTimeMilliseconds()), key);
             writer.Entry(entryKey, row.WrittenSpan);
             writer.Finish();
             return mutation.WrittenMemory;

@@ -104,7 +104,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
 
         var element = CounterElement.KeyOf(parts.Identity(Table, Token));
         var first = _taken[0].Increments;
-        var now = new FormationTime(parts.Cluster.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var now = new CreationTime(parts.Cluster.Time.GetUtcNow().ToUnixTimeMilliseconds());
         _buffer.GetSpan(1)[0] = (byte)ReadRequestHead.Data;
         _buffer.Advance(1);
         _increments.Read(first.Span, now.Milliseconds / 1000).Encode(_buffer);
@@ -129,14 +129,14 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         }
 
         _increments.Write(partition, element, Above(CounterIncrements.Floor(partition, element), stamp), now, first.Span, _buffer);
-        var written = await parts.Writes.WriteAsync(new WriteRequest(keyspace, table, Token, _buffer.Memory, _taken[0].Head.Requirement, left, WantVote: false)
+        var written = await parts.Writes.WriteAsync(new WriteRequest(keyspace, table, Token, _buffer.Memory, _taken[0].Head.Requirement, left, WantReport: false)
         {
             IsStampedByClock = true,
             NeedsOwn = true,
         });
 
         // "Overloaded" would promise that nothing was written anywhere.
-        return (ReplyStatus.Ok, written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise.Outcome : written.Outcome);
+        return (ReplyStatus.Ok, written.Outcome.Result == RequestResult.Overloaded ? written.AsPossiblyApplied.Outcome : written.Outcome);
     }
 
     /// <summary>

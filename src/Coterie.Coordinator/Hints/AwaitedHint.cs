@@ -12,7 +12,7 @@ internal sealed class AwaitedHint : IHintSink
     public void OnHint(bool durable) => _durable.TrySetResult(durable);
 
     /// <summary>Stores a hint for the replica and waits until it is durable. Returns false if it could not be stored.</summary>
-    public static Task<bool> KeepAsync(HintKeeper hints, Model.Ids.NodeId replica, ReadOnlyMemory<byte> mutation)
+    public static Task<bool> StoreAsync(HintStore hints, Model.Ids.NodeId replica, ReadOnlyMemory<byte> mutation)
     {
         var awaited = new AwaitedHint();
         var isQueued = hints.Queue(replica, mutation.Span, awaited);

@@ -16,24 +16,24 @@ namespace Coterie.Coordinator.Hints;
 /// member stores them as a logged batch, so it sends them to all replicas or stores hints again. <see cref="HintReplayer"/> delivers the
 /// hints for live replicas.
 /// </summary>
-public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : BackgroundLoop
+public sealed class HintHandover(ClusterContext cluster, HintStore hints) : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
     /// <summary>Younger hints do not delay leaving, since under load there always are some. They are handed over at shutdown.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether this node is leaving and holds hints that must be delivered or handed over first.</summary>
-    public bool IsAwaited => IsLeaving && hints.Waiting().Exists(waiting => waiting.AgeAt(cluster.Time.GetUtcNow()) > Recent);
+    public bool BlocksLeaving => IsLeaving && hints.Waiting().Exists(waiting => waiting.AgeAt(cluster.Time.GetUtcNow()) > Recent);
 
     private bool IsLeaving => cluster.Metadata.Current is var current && (current.Ring.Leaving.Contains(cluster.Self) || !current.Nodes.ContainsKey(cluster.Self));
 
     /// <summary>Waits, for a few seconds at most, until no hints are left. Clients are no longer served, so no new ones arrive.</summary>
-    public async Task EndAsync()
+    public async Task DrainAsync()
     {
         var began = cluster.Time.GetTimestamp();
-        while ((hints.Storing > 0 || hints.Waiting().Count > 0) && cluster.Time.GetElapsedTime(began) < Patience)
+        while ((hints.Storing > 0 || hints.Waiting().Count > 0) && cluster.Time.GetElapsedTime(began) < MaxWait)
         {
             await Task.Delay(Interval, cluster.Time);
         }
@@ -46,7 +46,7 @@ public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : Bac
             await Task.Delay(cluster.Time.UntilNext(Interval), cluster.Time, Stopping);
             foreach (var waiting in IsLeaving ? hints.Waiting() : [])
             {
-                while (!cluster.Liveness.IsAlive(waiting.Target) && await TryGiveChunkAsync(waiting.Target))
+                while (!cluster.Liveness.IsAlive(waiting.Target) && await TryHandOverChunkAsync(waiting.Target))
                 {
                     Stopping.ThrowIfCancellationRequested();
                 }
@@ -55,9 +55,9 @@ public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : Bac
     }
 
     /// <summary>Hands over one chunk of the target's hints. Returns false if none are left or the handover failed.</summary>
-    private async Task<bool> TryGiveChunkAsync(NodeId target)
+    private async Task<bool> TryHandOverChunkAsync(NodeId target)
     {
-        var (_, status, body) = await cluster.Messenger.AskAsync(cluster.Self, Verb.HintRead, new HintReadRequest(target, 0).ToBytes(), Patience, Stopping);
+        var (_, status, body) = await cluster.Messenger.AskAsync(cluster.Self, Verb.HintRead, new HintReadRequest(target, 0).ToBytes(), MaxWait, Stopping);
         if (status != ReplyStatus.Ok)
         {
             return false;
@@ -66,34 +66,34 @@ public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : Bac
         var chunk = HintChunk.Read(body).Hints;
         if (chunk.Count == 0)
         {
-            hints.FoundNothing(target);
+            hints.ResetCount(target);
             return false;
         }
 
-        var mutations = chunk.Where(IsWhole).Select(static hint => hint.Record[1..]).ToList();
-        if (mutations.Count > 0 && !await TryGiveAsync(mutations))
+        var mutations = chunk.Where(IsTransferable).Select(static hint => hint.Record[1..]).ToList();
+        if (mutations.Count > 0 && !await TryHandOverAsync(mutations))
         {
             return false;
         }
 
         (_, status, _) = await cluster.Messenger.AskAsync(
-            cluster.Self, Verb.HintForget, new HintForgetRequest(target, chunk[^1].Sequence).ToBytes(), Patience, Stopping);
+            cluster.Self, Verb.HintForget, new HintForgetRequest(target, chunk[^1].Sequence).ToBytes(), MaxWait, Stopping);
         if (status == ReplyStatus.Ok)
         {
             // The remaining hints are newer than these.
-            long? oldestLeft = mutations.Count > 0 ? new MutationReader(mutations[^1].Span).Formed.Milliseconds : null;
-            hints.Forgotten(target, chunk.Count, chunk.Sum(static hint => (long)HintKey.HintBytes + hint.Record.Length), oldestLeft);
+            long? oldestLeft = mutations.Count > 0 ? new MutationReader(mutations[^1].Span).Created.Milliseconds : null;
+            hints.RecordDeleted(target, chunk.Count, chunk.Sum(static hint => (long)HintKey.HintBytes + hint.Record.Length), oldestLeft);
         }
 
         return status == ReplyStatus.Ok;
     }
 
-    private async Task<bool> TryGiveAsync(List<ReadOnlyMemory<byte>> mutations)
+    private async Task<bool> TryHandOverAsync(List<ReadOnlyMemory<byte>> mutations)
     {
         var id = cluster.Ids.NextGuid();
-        foreach (var node in BatchHolders.Heirs(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive))
+        foreach (var node in BatchHolders.HandoverTargets(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive))
         {
-            var (_, status, _) = await cluster.Messenger.AskAsync(node, Verb.BatchStore, new BatchRecord(id, [node], mutations).ToBytes(), Patience, Stopping);
+            var (_, status, _) = await cluster.Messenger.AskAsync(node, Verb.BatchStore, new BatchRecord(id, [node], mutations).ToBytes(), MaxWait, Stopping);
             if (status == ReplyStatus.Ok)
             {
                 return true;
@@ -104,7 +104,7 @@ public sealed class HintHandover(ClusterContext cluster, HintKeeper hints) : Bac
     }
 
     /// <summary>Whether the hint is undamaged and fits in a batch record. No member would accept it otherwise.</summary>
-    private static bool IsWhole(StoredHint hint)
+    private static bool IsTransferable(StoredHint hint)
     {
         try
         {

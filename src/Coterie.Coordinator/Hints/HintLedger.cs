@@ -49,7 +49,7 @@ internal sealed class HintLedger(HintOptions options)
     public long Bytes { get; private set; }
 
     /// <summary>The last sequence number assigned.</summary>
-    public ulong LastPlace => _sequence;
+    public ulong LastSequence => _sequence;
 
     /// <summary>Adds the totals found in the store at startup.</summary>
     public void Load(IReadOnlyList<HintsOfTarget> found)
@@ -59,7 +59,7 @@ internal sealed class HintLedger(HintOptions options)
             var target = Of(one.Target);
             target.Count += one.Count;
             target.Bytes += one.Bytes;
-            target.Oldest = Math.Min(target.Oldest, one.OldestFormed);
+            target.Oldest = Math.Min(target.Oldest, one.OldestCreated);
             Count += one.Count;
             Bytes += one.Bytes;
 
@@ -123,12 +123,12 @@ internal sealed class HintLedger(HintOptions options)
         if (_targets.TryGetValue(node, out var target))
         {
             Add(target, -Math.Min(count, target.Count), -Math.Min(bytes, target.Bytes));
-            Settle(target);
+            ResetOldestIfEmpty(target);
         }
     }
 
     /// <summary>Records the creation time of the oldest remaining hint, as seen by a replay.</summary>
-    public void OldestIs(NodeId node, long formed)
+    public void SetOldest(NodeId node, long formed)
     {
         if (_targets.TryGetValue(node, out var target) && target.Count > 0)
         {
@@ -146,7 +146,7 @@ internal sealed class HintLedger(HintOptions options)
 
         var count = target.Count;
         Add(target, -target.Count, -target.Bytes);
-        Settle(target);
+        ResetOldestIfEmpty(target);
         return count;
     }
 
@@ -159,7 +159,7 @@ internal sealed class HintLedger(HintOptions options)
     /// <summary>Whether the hint is too old to be replayed.</summary>
     public bool IsTooOld(long formed, long now) => now - formed > (long)options.Window.TotalMilliseconds;
 
-    private static void Settle(Target target) => target.Oldest = target.Count == 0 ? long.MaxValue : target.Oldest;
+    private static void ResetOldestIfEmpty(Target target) => target.Oldest = target.Count == 0 ? long.MaxValue : target.Oldest;
 
     private void Add(Target target, long count, long bytes)
     {
@@ -193,10 +193,10 @@ internal sealed class HintLedger(HintOptions options)
 }
 
 /// <summary>The backlog of hints for one replica.</summary>
-/// <param name="OldestFormed">The creation time of the oldest hint, in Unix milliseconds.</param>
-public readonly record struct HintsWaiting(NodeId Target, long Count, long Bytes, long OldestFormed)
+/// <param name="OldestCreated">The creation time of the oldest hint, in Unix milliseconds.</param>
+public readonly record struct HintsWaiting(NodeId Target, long Count, long Bytes, long OldestCreated)
 {
     /// <summary>The age of the oldest hint; zero if it is unknown or the clock has gone back.</summary>
     public TimeSpan AgeAt(DateTimeOffset now) =>
-        OldestFormed == long.MaxValue ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(0, now.ToUnixTimeMilliseconds() - OldestFormed));
+        OldestCreated == long.MaxValue ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(0, now.ToUnixTimeMilliseconds() - OldestCreated));
 }

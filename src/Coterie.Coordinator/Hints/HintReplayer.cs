@@ -26,7 +26,7 @@ public sealed class HintReplayer : BackgroundLoop
     private static readonly TimeSpan EmptyPause = TimeSpan.FromMilliseconds(100);
 
     private readonly ClusterContext _cluster;
-    private readonly HintKeeper _keeper;
+    private readonly HintStore _hints;
     private readonly ILogger _logger;
     private readonly TableIndex _tables;
     private readonly ReplayPace _pace;
@@ -34,15 +34,15 @@ public sealed class HintReplayer : BackgroundLoop
     private readonly Dictionary<NodeId, Progress> _progress = [];
     private NodeId _last;
 
-    public HintReplayer(ClusterContext cluster, HintKeeper keeper, ILogger<HintReplayer> logger)
+    public HintReplayer(ClusterContext cluster, HintStore hints, ILogger<HintReplayer> logger)
     {
         _cluster = cluster;
-        _keeper = keeper;
+        _hints = hints;
         _logger = logger;
         _tables = new TableIndex(cluster.Metadata, alsoDropped: true);
-        _pace = new ReplayPace(keeper.Options.BytesPerSecond);
+        _pace = new ReplayPace(hints.Options.BytesPerSecond);
         _begun = cluster.Time.GetTimestamp();
-        _keeper.Work += Signal;
+        _hints.ReplayNeeded += Signal;
         cluster.Liveness.Changed += OnLiveness;
         cluster.Metadata.Changed += OnMetadata;
     }
@@ -51,7 +51,7 @@ public sealed class HintReplayer : BackgroundLoop
 
     public override ValueTask DisposeAsync()
     {
-        _keeper.Work -= Signal;
+        _hints.ReplayNeeded -= Signal;
         _cluster.Liveness.Changed -= OnLiveness;
         _cluster.Metadata.Changed -= OnMetadata;
         return base.DisposeAsync();
@@ -73,7 +73,7 @@ public sealed class HintReplayer : BackgroundLoop
         while (!Stopping.IsCancellationRequested)
         {
             TimeSpan? wait = null;
-            foreach (var target in InTurn())
+            foreach (var target in TargetsRoundRobin())
             {
                 var pause = await TryOneChunkAsync(target);
                 wait = wait is { } other && other < pause ? other : pause;
@@ -87,10 +87,10 @@ public sealed class HintReplayer : BackgroundLoop
     }
 
     /// <summary>The targets ready for replay, in round-robin order after the last one served, since all share one rate limit.</summary>
-    private List<NodeId> InTurn()
+    private List<NodeId> TargetsRoundRobin()
     {
         var targets = new List<NodeId>();
-        foreach (var waiting in _keeper.Waiting())
+        foreach (var waiting in _hints.Waiting())
         {
             // Hints for a node that has left go to the current replicas of its ranges.
             if (_cluster.Liveness.IsAlive(waiting.Target) || !_cluster.Maps.Metadata.Nodes.ContainsKey(waiting.Target))
@@ -107,7 +107,7 @@ public sealed class HintReplayer : BackgroundLoop
     private async Task<TimeSpan> TryOneChunkAsync(NodeId target)
     {
         var progress = ProgressOf(target);
-        var until = progress.PausedUntil > _pace.Free ? progress.PausedUntil : _pace.Free;
+        var until = progress.PausedUntil > _pace.NextSendAt ? progress.PausedUntil : _pace.NextSendAt;
         if (Stopping.IsCancellationRequested || until > Now)
         {
             return until > Now ? until - Now : TimeSpan.Zero;
@@ -144,37 +144,37 @@ public sealed class HintReplayer : BackgroundLoop
         var chunk = HintChunk.Read(body);
         if (chunk.Hints.Count == 0)
         {
-            return (await NothingReadAsync(target, progress, chunk.IsDamaged), 0);
+            return (await HandleEmptyChunkAsync(target, progress, chunk.IsDamaged), 0);
         }
 
         var (hints, mutations) = Examine(target, chunk);
-        if (!await TryPassOnAsync(target, hints, mutations))
+        if (!await TryForwardAsync(target, hints, mutations))
         {
             return (ChunkEnd.Troubled, 0);
         }
 
         progress.Core.Begin(hints);
-        var operation = new ReplayOperation(_cluster.Messenger, target, progress.Core, mutations, _keeper.Counters, ReplyTimeout);
+        var operation = new ReplayOperation(_cluster.Messenger, target, progress.Core, mutations, _hints.Counters, ReplyTimeout);
         await operation.RunAsync();
         var end = progress.Core.End(out var refused);
-        _keeper.Counters.HintDropped(HintDrop.Refused, refused);
+        _hints.Counters.HintDropped(HintDrop.Refused, refused);
         var forgotten = await ForgetAsync(target, progress, end, hints);
-        return (forgotten && !progress.Core.IsTroubled ? ChunkEnd.Through : ChunkEnd.Troubled, operation.SentBytes);
+        return (forgotten && !progress.Core.MustBackOff ? ChunkEnd.Through : ChunkEnd.Troubled, operation.SentBytes);
     }
 
     /// <summary>Copies hints for moved or moving rows to the new replicas before deletion: at ANY, a hint may be the only copy.</summary>
-    private async Task<bool> TryPassOnAsync(NodeId target, ReplayHint[] hints, ReadOnlyMemory<byte>[] mutations)
+    private async Task<bool> TryForwardAsync(NodeId target, ReplayHint[] hints, ReadOnlyMemory<byte>[] mutations)
     {
         for (var i = 0; i < hints.Length; i++)
         {
             foreach (var replica in hints[i].Drop switch
             {
                 HintDrop.Moved => ReplicasOf(new MutationReader(mutations[i].Span)).Nodes,
-                null => HeirsOf(target, new MutationReader(mutations[i].Span)),
+                null => SuccessorsOf(target, new MutationReader(mutations[i].Span)),
                 _ => [],
             })
             {
-                if (!await AwaitedHint.KeepAsync(_keeper, replica, mutations[i]))
+                if (!await AwaitedHint.StoreAsync(_hints, replica, mutations[i]))
                 {
                     return false;
                 }
@@ -185,7 +185,7 @@ public sealed class HintReplayer : BackgroundLoop
     }
 
     /// <summary>The replicas that will replace the target for this row. They may already have done their last exchange with it.</summary>
-    private ImmutableArray<NodeId> HeirsOf(NodeId target, in MutationReader mutation) =>
+    private ImmutableArray<NodeId> SuccessorsOf(NodeId target, in MutationReader mutation) =>
         _tables.KeyspaceOf(mutation.Table) is { } keyspace && _cluster.Maps.For(keyspace.Name) is { } map
             && map.IsMoving(mutation.Token) && map.GroupOf(mutation.Token) is { } group && group.Leaving.Contains(target)
             ? group.Joining
@@ -207,10 +207,10 @@ public sealed class HintReplayer : BackgroundLoop
             try
             {
                 var mutation = new MutationReader(HintRecord.MutationOf(stored.Record.Span));
-                formed = mutation.Formed.Milliseconds;
+                formed = mutation.Created.Milliseconds;
                 mutations[i] = stored.Record[1..];
                 drop = _tables.KeyspaceOf(mutation.Table) is null ? HintDrop.Stale
-                    : _keeper.IsTooOld(formed) ? HintDrop.Window
+                    : _hints.IsTooOld(formed) ? HintDrop.Window
                     : !ReplicasOf(mutation).Contains(target) ? HintDrop.Moved
                     : null;
             }
@@ -244,27 +244,27 @@ public sealed class HintReplayer : BackgroundLoop
         {
             if (hints[i].Drop is { } reason)
             {
-                _keeper.Counters.HintDropped(reason);
+                _hints.Counters.HintDropped(reason);
             }
         }
 
         progress.From = end.UpTo + 1;
-        _keeper.Forgotten(target, end.Count, end.Bytes, end.OldestLeft);
+        _hints.RecordDeleted(target, end.Count, end.Bytes, end.OldestLeft);
         return true;
     }
 
     /// <summary>Handles a read that returned no hints. Unreadable hints are deleted, or they would block all later ones.</summary>
-    private async Task<ChunkEnd> NothingReadAsync(NodeId target, Progress progress, bool isDamaged)
+    private async Task<ChunkEnd> HandleEmptyChunkAsync(NodeId target, Progress progress, bool isDamaged)
     {
         if (isDamaged)
         {
-            var upTo = _keeper.LastPlace;
+            var upTo = _hints.LastSequence;
             var (_, status, _) = await _cluster.Messenger.AskAsync(
                 _cluster.Self, Verb.HintForget, new HintForgetRequest(target, upTo).ToBytes(), StoreTimeout, CancellationToken.None);
             if (status == ReplyStatus.Ok)
             {
                 progress.From = upTo + 1;
-                _keeper.Counters.HintDropped(HintDrop.Corrupt, Math.Max(1, _keeper.FoundNothing(target)));
+                _hints.Counters.HintDropped(HintDrop.Corrupt, Math.Max(1, _hints.ResetCount(target)));
             }
 
             return ChunkEnd.Troubled;
@@ -272,7 +272,7 @@ public sealed class HintReplayer : BackgroundLoop
 
         if (progress.From == 0)
         {
-            _keeper.FoundNothing(target);
+            _hints.ResetCount(target);
         }
 
         // Rescan once from the start: counted hints may lie before this position, or still be in flight to the store.

@@ -29,9 +29,9 @@ internal sealed class ReplayCore(int inFlightMax)
     public int InFlight { get; private set; }
 
     /// <summary>Whether the replica was overloaded or did not reply. The rest of the chunk is not sent, and the next one waits.</summary>
-    public bool IsTroubled { get; private set; }
+    public bool MustBackOff { get; private set; }
 
-    public bool IsEnded => InFlight == 0 && (IsTroubled || _next == _hints.Count);
+    public bool IsEnded => InFlight == 0 && (MustBackOff || _next == _hints.Count);
 
     public void Begin(IReadOnlyList<ReplayHint> hints)
     {
@@ -40,19 +40,19 @@ internal sealed class ReplayCore(int inFlightMax)
         _refused = new bool[hints.Count];
         _next = 0;
         InFlight = 0;
-        IsTroubled = false;
+        MustBackOff = false;
         _anyTaken = false;
     }
 
     /// <summary>Gets the next hint to send. Hints marked to be dropped count as done without being sent.</summary>
     public bool TryNext(out int index)
     {
-        while (!IsTroubled && _next < _hints.Count && _hints[_next].Drop is not null)
+        while (!MustBackOff && _next < _hints.Count && _hints[_next].Drop is not null)
         {
             _done[_next++] = true;
         }
 
-        var may = !IsTroubled && _next < _hints.Count && InFlight < Window;
+        var may = !MustBackOff && _next < _hints.Count && InFlight < Window;
         index = may ? _next++ : -1;
         InFlight += may ? 1 : 0;
         return may;
@@ -74,7 +74,7 @@ internal sealed class ReplayCore(int inFlightMax)
                 _refused[index] = true;
                 break;
             default:
-                IsTroubled = true;
+                MustBackOff = true;
                 break;
         }
     }
@@ -94,8 +94,8 @@ internal sealed class ReplayCore(int inFlightMax)
             }
         }
 
-        IsTroubled |= anyRefused && !_anyTaken;
-        Window = IsTroubled ? Math.Max(1, Window / 2) : Math.Min(inFlightMax, Window * 2);
+        MustBackOff |= anyRefused && !_anyTaken;
+        Window = MustBackOff ? Math.Max(1, Window / 2) : Math.Min(inFlightMax, Window * 2);
         return Forgettable();
     }
 
@@ -125,15 +125,15 @@ internal sealed class ReplayCore(int inFlightMax)
         }
 
         return new ReplayEnd(
-            count, bytes, count == 0 ? 0 : _hints[count - 1].Sequence, count < _hints.Count ? _hints[count].Formed : null);
+            count, bytes, count == 0 ? 0 : _hints[count - 1].Sequence, count < _hints.Count ? _hints[count].Created : null);
     }
 }
 
 /// <summary>A hint about to be replayed.</summary>
 /// <param name="StoredBytes">Its size in the store, including the key.</param>
-/// <param name="Formed">The mutation's creation time, in Unix milliseconds.</param>
+/// <param name="Created">The mutation's creation time, in Unix milliseconds.</param>
 /// <param name="Drop">Why the hint is dropped instead of sent; null to send it.</param>
-internal readonly record struct ReplayHint(ulong Sequence, int StoredBytes, long Formed, HintDrop? Drop);
+internal readonly record struct ReplayHint(ulong Sequence, int StoredBytes, long Created, HintDrop? Drop);
 
 /// <summary>The result of replaying a chunk of hints.</summary>
 /// <param name="Count">The length of the chunk's prefix that is done and may be deleted.</param>

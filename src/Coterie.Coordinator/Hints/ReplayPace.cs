@@ -10,12 +10,12 @@ internal sealed class ReplayPace(long bytesPerSecond)
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
     /// <summary>The earliest time at which more hints may be sent to any replica.</summary>
-    public TimeSpan Free { get; private set; }
+    public TimeSpan NextSendAt { get; private set; }
 
     /// <summary>Charges bytes that were just sent against the rate limit.</summary>
     public void Spend(long bytes, TimeSpan now) =>
         // Unused capacity does not accumulate, because the limit exists to prevent bursts.
-        Free = (Free > now ? Free : now) + TimeSpan.FromSeconds((double)bytes / bytesPerSecond);
+        NextSendAt = (NextSendAt > now ? NextSendAt : now) + TimeSpan.FromSeconds((double)bytes / bytesPerSecond);
 
     /// <summary>The backoff after a failed chunk, given the previous backoff (zero if there was none).</summary>
     public static TimeSpan PauseAfter(TimeSpan before) =>

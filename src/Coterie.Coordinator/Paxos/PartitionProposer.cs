@@ -21,9 +21,9 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The short timeout for rounds that need every contacted replica to reply. The slow path is the fallback.</summary>
-    private static readonly TimeSpan FastPatience = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan FastTimeout = TimeSpan.FromMilliseconds(200);
 
-    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>This proposer's id. It is new at each start, so that no ballot is ever reused.</summary>
     private readonly NodeId _name = new(cluster.Ids.NextGuid());
@@ -46,10 +46,10 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     }
 
     /// <summary>Creates a proposal that follows the given one. Its unique id combines the proposer's id and the sequence number.</summary>
-    public Decree Form(long after, ReadOnlyMemory<byte> mutation, bool isLocal)
+    public Proposal CreateProposal(long after, ReadOnlyMemory<byte> mutation, bool isLocal)
     {
         var stamp = Next();
-        return new Decree(after, stamp, IdOf(stamp), mutation, isLocal);
+        return new Proposal(after, stamp, IdOf(stamp), mutation, isLocal);
     }
 
     public Ballot NextBallot() => NextBallot(isFast: false);
@@ -89,7 +89,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     }
 
     /// <summary>Reads the rows and Paxos state from one replica, preferably the local one, without asking for a promise.</summary>
-    public Task<(PromiseOutcome Outcome, PromiseTally Tally)> LookAsync(Voters voters, ReadOnlyMemory<byte> read, TimeSpan timeout) =>
+    public Task<(PromiseOutcome Outcome, PromiseTally Tally)> QueryOneReplicaAsync(Voters voters, ReadOnlyMemory<byte> read, TimeSpan timeout) =>
         PrepareAsync(new Voters([voters.Nodes[FirstToAsk(voters)]], 1, 1, voters.Placed), Ballot.None, read, withRows: true, timeout);
 
     /// <summary>The Paxos prepare phase: collects promises and accepted proposals from a majority.</summary>
@@ -102,7 +102,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         var round = new PrepareRound(new PromiseTally(voters.Count, voters.Majority) { SlotOfRows = first, Present = voters.Present });
         var isQuestion = ballot == Ballot.None;
         var left = isQuestion ? voters.Majority : voters.Count;
-        var patience = isQuestion && timeout > FastPatience ? FastPatience : timeout;
+        var maxWait = isQuestion && timeout > FastTimeout ? FastTimeout : timeout;
         for (var i = 0; i < voters.Count; i++)
         {
             var slot = (first + i) % voters.Count;
@@ -116,7 +116,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
             ReadRequestHead? rows = !withRows ? null
                 : slot == first ? ReadRequestHead.Data
                 : ReadRequestHead.Digest | ReadRequestHead.ByMeaning | ReadRequestHead.WithNewest;
-            cluster.Messenger.Send(voters.Nodes[slot], Verb.PartitionPrepare, new PartitionPrepare(ballot, rows, read).ToBytes(), patience, round, slot, voters.Placed);
+            cluster.Messenger.Send(voters.Nodes[slot], Verb.PartitionPrepare, new PartitionPrepare(ballot, rows, read).ToBytes(), maxWait, round, slot, voters.Placed);
         }
 
         var outcome = await round.Ended;
@@ -127,10 +127,10 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     /// <summary>The Paxos accept phase. Returns true if the proposal is decided; after false, it may still be or become so.</summary>
     /// <param name="expected">The rows that acceptors must have on the fast path; null if the ballot was prepared.</param>
     /// <param name="refused">Called when a replica rejects the proposal, but not when it fails to reply.</param>
-    public Task<bool> AcceptAsync(Voters voters, Ballot ballot, ExpectedRows? expected, Decree decree, TimeSpan timeout, Action? refused = null)
+    public Task<bool> AcceptAsync(Voters voters, Ballot ballot, ExpectedRows? expected, Proposal proposal, TimeSpan timeout, Action? refused = null)
     {
         var isFast = FastBallots.IsFast(ballot);
-        var round = new VoteRound(voters.Count, isFast ? voters.Count : voters.Majority, (status, body) =>
+        var round = new AcceptRound(voters.Count, isFast ? voters.Count : voters.Majority, (status, body) =>
         {
             var reply = PrepareRound.Read(status, body);
             Atomic.Raise(ref _highestRound, reply?.HighestRound ?? 0);
@@ -141,44 +141,44 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 
             return reply is { IsGranted: true };
         });
-        var patience = isFast && timeout > FastPatience ? FastPatience : timeout;
-        var body = new PartitionAccept(ballot, expected, decree).ToBytes();
+        var maxWait = isFast && timeout > FastTimeout ? FastTimeout : timeout;
+        var body = new PartitionAccept(ballot, expected, proposal).ToBytes();
         foreach (var voter in voters.Nodes)
         {
             // The local replica has just supplied the rows, so it need not check them again.
             cluster.Messenger.Send(
                 voter, Verb.PartitionAccept,
-                expected is null || voter != cluster.Self ? body : new PartitionAccept(ballot, null, decree).ToBytes(),
-                patience, round, slot: 0, voters.Placed);
+                expected is null || voter != cluster.Self ? body : new PartitionAccept(ballot, null, proposal).ToBytes(),
+                maxWait, round, slot: 0, voters.Placed);
         }
 
         return round.Ended;
     }
 
     /// <summary>Runs the accept and commit phases for another proposer's pending proposal. Returns true if it is decided.</summary>
-    public async Task<bool> FinishAsync(Voters voters, Ballot ballot, Decree decree, TimeSpan timeout)
+    public async Task<bool> FinishAsync(Voters voters, Ballot ballot, Proposal proposal, TimeSpan timeout)
     {
-        if (!await AcceptAsync(voters, ballot, null, decree, timeout))
+        if (!await AcceptAsync(voters, ballot, null, proposal, timeout))
         {
             return false;
         }
 
-        await SettleAsync(voters, decree, timeout);
+        await CommitAsync(voters, proposal, timeout);
         return true;
     }
 
     /// <summary>Proposes a no-op in place of a partly accepted proposal. Returns true if that one can never be decided.</summary>
-    public Task<bool> EndAsync(Voters voters, Ballot ballot, Decree leftover, TimeSpan timeout)
+    public Task<bool> AbandonAsync(Voters voters, Ballot ballot, Proposal leftover, TimeSpan timeout)
     {
         var stamp = Next();
-        return FinishAsync(voters, ballot, Decree.Nothing(stamp, IdOf(stamp), leftover), timeout);
+        return FinishAsync(voters, ballot, Proposal.Nothing(stamp, IdOf(stamp), leftover), timeout);
     }
 
     /// <summary>The Paxos commit phase: sends a decided proposal, and waits until a majority has applied it or cannot.</summary>
-    public Task<bool> SettleAsync(Voters voters, Decree decree, TimeSpan timeout)
+    public Task<bool> CommitAsync(Voters voters, Proposal proposal, TimeSpan timeout)
     {
-        var round = new VoteRound(voters.Count, voters.Majority, static (status, _) => status == ReplyStatus.Ok);
-        var body = decree.ToBytes();
+        var round = new AcceptRound(voters.Count, voters.Majority, static (status, _) => status == ReplyStatus.Ok);
+        var body = proposal.ToBytes();
         foreach (var voter in voters.Nodes)
         {
             cluster.Messenger.Send(voter, Verb.PartitionSettle, body, timeout, round, slot: 0);
@@ -188,12 +188,12 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     }
 
     /// <summary>Commits by id a proposal that all replicas have accepted. A replica that misses this finds out by itself.</summary>
-    public void SettleAccepted(Voters voters, AcceptedDecree decree)
+    public void CommitAccepted(Voters voters, AcceptedProposal proposal)
     {
-        var body = decree.ToBytes();
+        var body = proposal.ToBytes();
         foreach (var voter in voters.Nodes)
         {
-            cluster.Messenger.Send(voter, Verb.PartitionSettleAccepted, body, SettleTimeout, NoReply.Instance, slot: 0);
+            cluster.Messenger.Send(voter, Verb.PartitionSettleAccepted, body, CommitTimeout, NoReply.Instance, slot: 0);
         }
     }
 

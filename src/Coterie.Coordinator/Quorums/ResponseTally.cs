@@ -153,7 +153,7 @@ internal sealed class ResponseTally
     }
 
     /// <summary>Selects the replica for a request if its group needs more; <paramref name="chosen"/> counts selections per group.</summary>
-    public bool Wants(int slot, Span<int> chosen)
+    public bool TrySelect(int slot, Span<int> chosen)
     {
         var group = _groupOf[slot];
         if (group == Nowhere || chosen[group] >= _groups[group].Required)

@@ -22,16 +22,16 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     private readonly ClusterContext _cluster;
     private readonly LeaderRequests _requests;
     private readonly OwnWrites _own;
-    private readonly RivalLines _lines;
+    private readonly WaitQueues _queues;
     private readonly CoordinatorCounters _counters;
 
     internal ConditionalWriteCoordinator(
-        ClusterContext cluster, LeaderRequests requests, OwnWrites own, RivalLines lines, CoordinatorCounters counters)
+        ClusterContext cluster, LeaderRequests requests, OwnWrites own, WaitQueues queues, CoordinatorCounters counters)
     {
         _cluster = cluster;
         _requests = requests;
         _own = own;
-        _lines = lines;
+        _queues = queues;
         _counters = counters;
     }
 
@@ -52,9 +52,9 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     private async Task<ConditionalOutcome> WriteAsync(ConditionalRequest request, ReplicaSet members, Epoch placed)
     {
         var began = _cluster.Time.GetTimestamp();
-        var seen = request.ExpectsNothing ? Seen.Nothing : null;
+        var seen = request.ExpectsNothing ? ObservedRows.Nothing : null;
         var wasOvertaken = false;
-        using var place = _lines.PlaceFor(request.Read, request.Read.Slices);
+        using var place = _queues.PlaceFor(request.Read, request.Read.Slices);
         while (true)
         {
             if (seen is null)
@@ -82,7 +82,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
             // queue.
             if (wasOvertaken)
             {
-                place.MeetRival();
+                place.NoteContention();
             }
 
             if (place.MustWait && await place.WaitAsync(members.Nodes, request.Timeout - _cluster.Time.GetElapsedTime(began)))
@@ -104,12 +104,12 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 return Ended(members, RequestResult.Success) with { IsApplied = true };
             }
 
-            (seen, wasOvertaken) = (Seen.In(answer.Reply.Rows), !seen.IsGuessed);
+            (seen, wasOvertaken) = (ObservedRows.In(answer.Reply.Rows), !seen.IsGuessed);
         }
     }
 
     /// <summary>Does a linearizable read of the rows at the Raft leader.</summary>
-    private async Task<(RequestResult Result, Seen? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, TimeSpan timeout)
+    private async Task<(RequestResult Result, ObservedRows? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, TimeSpan timeout)
     {
         var began = _cluster.Time.GetTimestamp();
         while (true)
@@ -124,7 +124,7 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
             switch (status)
             {
                 case ReplyStatus.Ok:
-                    return (RequestResult.Success, Seen.In(response));
+                    return (RequestResult.Success, ObservedRows.In(response));
                 case ReplyStatus.Moved:
                     return (RequestResult.Moved, null);
                 case ReplyStatus.Failed or ReplyStatus.Stale:
@@ -150,17 +150,17 @@ public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     }
 
     /// <summary>The rows that a condition is evaluated on, with their hash for the compare-and-set.</summary>
-    private sealed record Seen(IReadOnlyList<PartitionRows> Rows, UInt128 Hash, bool IsGuessed)
+    private sealed record ObservedRows(IReadOnlyList<PartitionRows> Rows, UInt128 Hash, bool IsGuessed)
     {
-        public static Seen Nothing { get; } = new([], CompareAndSet.HashOfNothing(DigestForm.Meaning), IsGuessed: true);
+        public static ObservedRows Nothing { get; } = new([], CompareAndSet.HashOfNothing(DigestForm.Meaning), IsGuessed: true);
 
         /// <exception cref="MalformedDataException">The bytes are not a read response.</exception>
         /// <exception cref="TooMuchToCompareException">The response has only part of the requested rows.</exception>
-        public static Seen In(ReadOnlyMemory<byte> response)
+        public static ObservedRows In(ReadOnlyMemory<byte> response)
         {
             var rows = ReadResponse.Decode(response);
             return rows.StoppedAfter is null
-                ? new Seen(rows.Partitions, ReadDigest.HashOf(response.Span, DigestForm.Meaning), IsGuessed: false)
+                ? new ObservedRows(rows.Partitions, ReadDigest.HashOf(response.Span, DigestForm.Meaning), IsGuessed: false)
                 : throw new TooMuchToCompareException();
         }
     }

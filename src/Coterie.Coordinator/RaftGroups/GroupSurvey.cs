@@ -13,15 +13,15 @@ namespace Coterie.Coordinator.RaftGroups;
 internal sealed class GroupSurvey(IMessenger messenger)
 {
     /// <summary>A member that does not reply within this time is left out.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Queries one member's progress. Null if it gives no valid reply.</summary>
-    public async Task<GroupProgress?> AskAsync(NodeId member, ReplicaSet members, TimeSpan patience) =>
-        Read(await messenger.AskAsync(member, Verb.GroupProgress, LeaderRequests.Body(members, []), patience, CancellationToken.None));
+    public async Task<GroupProgress?> AskAsync(NodeId member, ReplicaSet members, TimeSpan maxWait) =>
+        Read(await messenger.AskAsync(member, Verb.GroupProgress, LeaderRequests.Body(members, []), maxWait, CancellationToken.None));
 
     public async Task<IReadOnlyDictionary<NodeId, GroupProgress>> AskAsync(ReplicaSet members)
     {
-        var asked = members.Nodes.Select(node => (node, AskAsync(node, members, Patience))).ToList();
+        var asked = members.Nodes.Select(node => (node, AskAsync(node, members, MaxWait))).ToList();
         var known = new SortedDictionary<NodeId, GroupProgress>();
         foreach (var (node, pending) in asked)
         {
@@ -35,7 +35,7 @@ internal sealed class GroupSurvey(IMessenger messenger)
     }
 
     /// <summary>Adds the Raft leader, and each queried replica's maximum lag, to a replica report.</summary>
-    public static Vote Told(Vote vote, IReadOnlyDictionary<NodeId, GroupProgress> before, IReadOnlyDictionary<NodeId, GroupProgress> after)
+    public static ReplicaReport WithProgress(ReplicaReport report, IReadOnlyDictionary<NodeId, GroupProgress> before, IReadOnlyDictionary<NodeId, GroupProgress> after)
     {
         (NodeId Node, GroupProgress Progress)? leader = null;
         foreach (var (node, progress) in after)
@@ -46,12 +46,12 @@ internal sealed class GroupSurvey(IMessenger messenger)
             }
         }
 
-        return new Vote
+        return new ReplicaReport
         {
-            Required = vote.Required,
-            Parts = vote.Parts,
-            IsOfGroup = true,
-            Replicas = [.. vote.Replicas.Select(entry => entry with
+            Required = report.Required,
+            Parts = report.Parts,
+            IsLeaderBased = true,
+            Replicas = [.. report.Replicas.Select(entry => entry with
             {
                 Leads = leader?.Node == entry.Node,
                 Behind = entry.Asked && leader is { } one && before.TryGetValue(entry.Node, out var then) ? Math.Max(0, one.Progress.Committed - then.Applied) : null,
@@ -60,12 +60,12 @@ internal sealed class GroupSurvey(IMessenger messenger)
     }
 
     /// <summary>Marks every replica in the report as a Raft leader with no lag, for a read that leaders served.</summary>
-    public static Vote ToldByLeaders(Vote vote) => new()
+    public static ReplicaReport AsLeaderRead(ReplicaReport report) => new()
     {
-        Required = vote.Required,
-        Parts = vote.Parts,
-        IsOfGroup = true,
-        Replicas = [.. vote.Replicas.Select(static entry => entry with { Leads = true, Behind = 0 })],
+        Required = report.Required,
+        Parts = report.Parts,
+        IsLeaderBased = true,
+        Replicas = [.. report.Replicas.Select(static entry => entry with { Leads = true, Behind = 0 })],
     };
 
     private static GroupProgress? Read(in ReplyQueue.Reply reply)

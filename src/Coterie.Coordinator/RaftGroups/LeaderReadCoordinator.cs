@@ -64,10 +64,10 @@ public sealed class LeaderReadCoordinator : IReadCoordinator
     }
 
     private ValueTask<ReadOutcome> ReadAnywhereAsync(ReadRequest request) =>
-        request.WantVote ? new ValueTask<ReadOutcome>(ReadAndTellAsync(request)) : _reads.ReadAsync(request);
+        request.WantReport ? new ValueTask<ReadOutcome>(ReadWithLagAsync(request)) : _reads.ReadAsync(request);
 
     /// <summary>Reads from any replica and adds its lag to the replica report, unless the read spans several Raft groups.</summary>
-    private async Task<ReadOutcome> ReadAndTellAsync(ReadRequest request)
+    private async Task<ReadOutcome> ReadWithLagAsync(ReadRequest request)
     {
         if (MembersOf(request).Take(2).ToList() is not [var members])
         {
@@ -76,7 +76,7 @@ public sealed class LeaderReadCoordinator : IReadCoordinator
 
         var before = await _survey.AskAsync(members);
         var outcome = await _reads.ReadAsync(request);
-        return outcome.Vote is { } vote ? outcome with { Vote = GroupSurvey.Told(vote, before, await _survey.AskAsync(members)) } : outcome;
+        return outcome.Report is { } report ? outcome with { Report = GroupSurvey.WithProgress(report, before, await _survey.AskAsync(members)) } : outcome;
     }
 
     private async Task<ReadOutcome> ReadAtLeadersAsync(ReadRequest request)
@@ -103,7 +103,7 @@ public sealed class LeaderReadCoordinator : IReadCoordinator
             // Unavailable here means that the leader just died or the rows moved to another Raft group, so start over.
             if (outcome.Outcome.Result != RequestResult.Unavailable || _time.GetElapsedTime(began) >= request.Timeout)
             {
-                return outcome.Vote is { } vote ? outcome with { Vote = GroupSurvey.ToldByLeaders(vote) } : outcome;
+                return outcome.Report is { } report ? outcome with { Report = GroupSurvey.AsLeaderRead(report) } : outcome;
             }
         }
     }

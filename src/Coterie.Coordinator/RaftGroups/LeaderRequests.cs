@@ -16,7 +16,7 @@ namespace Coterie.Coordinator.RaftGroups;
 /// <summary>
 /// Finds a Raft group's leader and sends it requests, waiting while there is none. A member that is not the leader does nothing, so trying
 /// the next is safe. A write whose reply is lost is resent to the next leader, which detects a duplicate by its id
-/// (<see cref="AskedWrite"/>).
+/// (<see cref="RetryableWrite"/>).
 /// </summary>
 /// <remarks>
 /// A node that is a member uses its own Raft state. It sends nothing during an election, because the old leader might accept a write and
@@ -55,17 +55,17 @@ internal sealed class LeaderRequests(
     public Task PauseAsync() => Task.Delay(options.ElectionPause, cluster.Time);
 
     /// <summary>The Raft group's current members, which may all differ from those looked up earlier.</summary>
-    public ReplicaSet Now(ReplicaSet members) => membersOf(members.Group) ?? members;
+    public ReplicaSet CurrentMembers(ReplicaSet members) => membersOf(members.Group) ?? members;
 
     /// <summary>The Raft group's leader as far as this node knows; null if unknown.</summary>
     public NodeId? LeaderOf(ReplicaSet members) =>
-        HearsOfElections(members) ? leaders.LeaderOf(members.Group)
+        SeesElections(members) ? leaders.LeaderOf(members.Group)
         : members.Contains(cluster.Self) && leaders.LeaderOf(members.Group) is { } heard ? heard
         : _leaders.TryGetValue(members.Group, out var known) ? known
         : null;
 
     /// <summary>A read barrier: the leader confirms its leadership and applies all entries that were committed before.</summary>
-    public Task<LeaderAnswer> BarrierAsync(ReplicaSet members, TimeSpan timeout) => AskAroundAsync(members, Verb.LeaderBarrier, Body(members, []), timeout);
+    public Task<LeaderAnswer> BarrierAsync(ReplicaSet members, TimeSpan timeout) => SendToLeaderAsync(members, Verb.LeaderBarrier, Body(members, []), timeout);
 
     /// <summary>Sends a write to the Raft leader, and resends it to the next leader if there is no reply.</summary>
     /// <param name="members">The Raft group's members.</param>
@@ -73,13 +73,13 @@ internal sealed class LeaderRequests(
     /// <param name="rest">The payload, which follows the request's header.</param>
     public Task<LeaderAnswer> WriteAsync(ReplicaSet members, bool isConditional, ReadOnlySpan<byte> rest, TimeSpan timeout)
     {
-        var once = new byte[AskedWrite.Bytes + rest.Length];
-        new AskedWrite(cluster.Ids.NextGuid(), default, false).Write(once);
-        rest.CopyTo(once.AsSpan(AskedWrite.Bytes));
-        return AskAroundAsync(members, isConditional ? Verb.LeaderCompareAndSetOnce : Verb.LeaderWriteOnce, Body(members, once), timeout);
+        var once = new byte[RetryableWrite.Bytes + rest.Length];
+        new RetryableWrite(cluster.Ids.NextGuid(), default, false).Write(once);
+        rest.CopyTo(once.AsSpan(RetryableWrite.Bytes));
+        return SendToLeaderAsync(members, isConditional ? Verb.LeaderCompareAndSetOnce : Verb.LeaderWriteOnce, Body(members, once), timeout);
     }
 
-    private async Task<LeaderAnswer> AskAroundAsync(ReplicaSet members, Verb verb, byte[] body, TimeSpan timeout)
+    private async Task<LeaderAnswer> SendToLeaderAsync(ReplicaSet members, Verb verb, byte[] body, TimeSpan timeout)
     {
         var isWrite = verb != Verb.LeaderBarrier;
         var began = cluster.Time.GetTimestamp();
@@ -89,7 +89,7 @@ internal sealed class LeaderRequests(
         var firstAsked = began;
         for (var attempt = 0; ; attempt++)
         {
-            members = attempt == 0 ? members : Now(members);
+            members = attempt == 0 ? members : CurrentMembers(members);
             var left = timeout - cluster.Time.GetElapsedTime(began);
             if (CountAlive(members) < members.Majority || left <= TimeSpan.Zero)
             {
@@ -117,8 +117,8 @@ internal sealed class LeaderRequests(
                 SetAsked(body, cluster.Time.GetElapsedTime(firstAsked) + left, mayBeDone);
             }
 
-            var patience = !isWrite && left > options.QuestionPatience ? options.QuestionPatience : left;
-            var asked = cluster.Messenger.AskAsync(target, verb, body, patience, CancellationToken.None);
+            var maxWait = !isWrite && left > options.QuestionTimeout ? options.QuestionTimeout : left;
+            var asked = cluster.Messenger.AskAsync(target, verb, body, maxWait, CancellationToken.None);
             if (isWrite && !await IsAnsweredAsync(asked, members, target))
             {
                 mayBeDone = true;
@@ -168,9 +168,9 @@ internal sealed class LeaderRequests(
 
     private static void SetAsked(byte[] body, TimeSpan span, bool isAskedAgain)
     {
-        var head = body.AsSpan(sizeof(ulong), AskedWrite.Bytes);
+        var head = body.AsSpan(sizeof(ulong), RetryableWrite.Bytes);
         var reader = new ByteReader(head);
-        (AskedWrite.Read(ref reader) with { Span = span, IsAskedAgain = isAskedAgain }).Write(head);
+        (RetryableWrite.Read(ref reader) with { Span = span, IsRetry = isAskedAgain }).Write(head);
     }
 
     /// <summary>
@@ -178,16 +178,16 @@ internal sealed class LeaderRequests(
     /// </summary>
     private async Task<bool> IsAnsweredAsync(Task<ReplyQueue.Reply> asked, ReplicaSet members, NodeId target)
     {
-        for (var waited = TimeSpan.Zero; ; waited += options.LeaderPatience)
+        for (var waited = TimeSpan.Zero; ; waited += options.LeaderTimeout)
         {
             try
             {
-                await asked.WaitAsync(options.LeaderPatience, cluster.Time);
+                await asked.WaitAsync(options.LeaderTimeout, cluster.Time);
                 return true;
             }
             catch (TimeoutException)
             {
-                if (HearsOfElections(members) ? LeaderOf(members) != target : waited >= options.QuestionPatience)
+                if (SeesElections(members) ? LeaderOf(members) != target : waited >= options.QuestionTimeout)
                 {
                     return false;
                 }
@@ -207,7 +207,7 @@ internal sealed class LeaderRequests(
         }
     }
 
-    private bool HearsOfElections(ReplicaSet members) => members.Contains(cluster.Self) && !leaders.IsLeaving(members.Group);
+    private bool SeesElections(ReplicaSet members) => members.Contains(cluster.Self) && !leaders.IsLeaving(members.Group);
 
     private int CountAlive(ReplicaSet members)
     {
@@ -237,7 +237,7 @@ internal sealed class LeaderRequests(
             return named;
         }
 
-        if (HearsOfElections(members))
+        if (SeesElections(members))
         {
             return null;
         }
@@ -275,8 +275,8 @@ public sealed record LeaderOptions
     public TimeSpan ElectionPause { get; init; } = TimeSpan.FromMilliseconds(20);
 
     /// <summary>How often a waiting write checks that its target is still the Raft leader.</summary>
-    public TimeSpan LeaderPatience { get; init; } = TimeSpan.FromMilliseconds(100);
+    public TimeSpan LeaderTimeout { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>When an idempotent request is resent: the old Raft leader may be paused and already replaced.</summary>
-    public TimeSpan QuestionPatience { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan QuestionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 }

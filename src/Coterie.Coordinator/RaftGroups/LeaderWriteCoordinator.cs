@@ -43,20 +43,20 @@ public sealed class LeaderWriteCoordinator : IWriteCoordinator
         }
 
         _counters.WriteEnded(answer.Result);
-        return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantVote ? Cast(members, answer, _cluster.Time.GetElapsedTime(began)) : null);
+        return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantReport ? BuildReport(members, answer, _cluster.Time.GetElapsedTime(began)) : null);
     }
 
     /// <summary>Builds the replica report. Only the leader's reply is known: Raft replication is invisible to the coordinator.</summary>
-    private static Vote Cast(ReplicaSet members, LeaderAnswer answer, TimeSpan after)
+    private static ReplicaReport BuildReport(ReplicaSet members, LeaderAnswer answer, TimeSpan after)
     {
-        var entries = new List<VoteEntry>();
+        var entries = new List<ReplicaReportEntry>();
         foreach (var node in members.Nodes)
         {
             var wasAsked = node == answer.Leader;
             var answered = wasAsked && answer.Result == RequestResult.Success;
-            entries.Add(new VoteEntry(node, wasAsked, Vote.WriteRole, answered ? after : null, null, Stale: false, Repaired: false) { Leads = answered });
+            entries.Add(new ReplicaReportEntry(node, wasAsked, ReplicaReport.WriteRole, answered ? after : null, null, Stale: false, Repaired: false) { Leads = answered });
         }
 
-        return new Vote { Replicas = entries, Required = members.Majority, IsOfGroup = true };
+        return new ReplicaReport { Replicas = entries, Required = members.Majority, IsLeaderBased = true };
     }
 }

@@ -27,14 +27,14 @@ public sealed class MemberCatchUp
     /// skipped, and those that join are included.
     /// </param>
     /// <returns>False on timeout, including when no leader can report the commit index.</returns>
-    public async Task<bool> WaitAsync(ReplicaSet members, NodeId? alone, TimeSpan patience)
+    public async Task<bool> WaitAsync(ReplicaSet members, NodeId? alone, TimeSpan maxWait)
     {
         var began = _time.GetTimestamp();
         long? committed = null;
         var ready = new List<NodeId>();
-        while (Next(members = _requests.Now(members), alone, ready) is { } next)
+        while (Next(members = _requests.CurrentMembers(members), alone, ready) is { } next)
         {
-            var left = patience - _time.GetElapsedTime(began);
+            var left = maxWait - _time.GetElapsedTime(began);
             if (left <= TimeSpan.Zero)
             {
                 return false;
@@ -68,18 +68,18 @@ public sealed class MemberCatchUp
     /// Waits until one member has applied every write that any leader has acknowledged. It starts with a read barrier, because a deposed
     /// leader that has not noticed yet may be unaware of later commits.
     /// </summary>
-    public async Task<bool> ConfirmAsync(ReplicaSet members, NodeId node, TimeSpan patience)
+    public async Task<bool> ConfirmAsync(ReplicaSet members, NodeId node, TimeSpan maxWait)
     {
         var began = _time.GetTimestamp();
-        var confirmed = await _requests.BarrierAsync(members, patience);
-        if (confirmed.Result != RequestResult.Success || await _survey.AskAsync(confirmed.Leader, members, patience) is not { } leader)
+        var confirmed = await _requests.BarrierAsync(members, maxWait);
+        if (confirmed.Result != RequestResult.Success || await _survey.AskAsync(confirmed.Leader, members, maxWait) is not { } leader)
         {
             return false;
         }
 
-        while (_time.GetElapsedTime(began) < patience)
+        while (_time.GetElapsedTime(began) < maxWait)
         {
-            if (await _survey.AskAsync(node, members, patience) is { } there && there.Applied >= leader.Applied)
+            if (await _survey.AskAsync(node, members, maxWait) is { } there && there.Applied >= leader.Applied)
             {
                 return true;
             }

@@ -16,7 +16,7 @@ namespace Coterie.Coordinator.RaftGroups;
 internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId self)
 {
     private const int SlotBits = 14;
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(100);
 
     private readonly long[] _acknowledged = new long[1 << SlotBits];
     private readonly ConcurrentDictionary<GroupId, Times> _groups = [];
@@ -37,7 +37,7 @@ internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId
     public async Task CatchUpAsync(ReplicaSet members)
     {
         var asked = time.GetTimestamp();
-        if (await catchUp.WaitAsync(members, self, Patience) && _groups.TryGetValue(members.Group, out var times))
+        if (await catchUp.WaitAsync(members, self, MaxWait) && _groups.TryGetValue(members.Group, out var times))
         {
             Atomic.Raise(ref times.AppliedBefore, asked);
         }

@@ -9,7 +9,7 @@ namespace Coterie.Coordinator.RaftGroups;
 public sealed class RaftCoordinators
 {
     public RaftCoordinators(
-        ClusterContext cluster, ILeaderView leaders, CoordinatorCounters counters, LeaderOptions options, ReadCoordinator reads, RivalLines lines)
+        ClusterContext cluster, ILeaderView leaders, CoordinatorCounters counters, LeaderOptions options, ReadCoordinator reads, WaitQueues queues)
     {
         var requests = new LeaderRequests(cluster, leaders, cluster.Maps.MembersOf, options);
         var survey = new GroupSurvey(cluster.Messenger);
@@ -18,7 +18,7 @@ public sealed class RaftCoordinators
         All = new Coordinators(
             new LeaderReadCoordinator(requests, survey, own, reads, cluster.Maps, cluster.Time),
             new LeaderWriteCoordinator(cluster, requests, own, Members, counters),
-            new ConditionalWriteCoordinator(cluster, requests, own, lines, counters));
+            new ConditionalWriteCoordinator(cluster, requests, own, queues, counters));
     }
 
     /// <summary>Waits for the members of a Raft group to catch up.</summary>

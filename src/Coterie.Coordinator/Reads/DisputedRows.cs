@@ -5,7 +5,7 @@ using Coterie.Model.Reads;
 namespace Coterie.Coordinator.Reads;
 
 /// <summary>
-/// Reads rows again without the filter when replicas disagree on a filtered read (<see cref="ReadCommand.Tests"/>). A stale replica may
+/// Reads rows again without the filter when replicas disagree on a filtered read (<see cref="ReadCommand.Filters"/>). A stale replica may
 /// match a row by its old value while a current one omits it, so merging the filtered results would return the old value.
 /// </summary>
 internal sealed class DisputedRows(RangeReader reader, ReadCommand command, ReplicaSet replicas, ReadContext context)

@@ -20,7 +20,7 @@ public readonly record struct ReadRequest(
     ReadCommand Command,
     ReplicaRequirement Requirement,
     TimeSpan Timeout,
-    bool WantVote)
+    bool WantReport)
     : IRequest<ReadRequest>
 {
     /// <summary>
@@ -40,13 +40,13 @@ public readonly record struct ReadRequest(
 
 /// <param name="Partitions">The merged live rows, in token and then key order, up to the command's limit. Empty on failure.</param>
 /// <param name="Exhausted">True if no more rows follow; false if a limit ended the read.</param>
-public readonly record struct ReadOutcome(RequestOutcome Outcome, IReadOnlyList<PartitionRows> Partitions, bool Exhausted, Vote? Vote) : IOutcome
+public readonly record struct ReadOutcome(RequestOutcome Outcome, IReadOnlyList<PartitionRows> Partitions, bool Exhausted, ReplicaReport? Report) : IOutcome
 {
     /// <summary>Boxed because it is large and rarely set, and every async state machine of a read embeds an outcome.</summary>
     private readonly object? _stoppedAfter;
 
     /// <summary>
-    /// Where to resume a filtered read (<see cref="ReadCommand.Tests"/>) whose replicas used up their scan budget before finding enough
+    /// Where to resume a filtered read (<see cref="ReadCommand.Filters"/>) whose replicas used up their scan budget before finding enough
     /// rows. The client can be sent a partial page first.
     /// </summary>
     public ResumePoint? StoppedAfter { get => (ResumePoint?)_stoppedAfter; init => _stoppedAfter = value; }

@@ -7,20 +7,20 @@ namespace Coterie.Coordinator.Reads;
 /// <summary>Short-read protection: continues a partition read from where replicas stopped, until the limit or the end.</summary>
 internal sealed class PartitionScan(RangeReader reader, CoordinatorCounters counters, ILogger logger, ReadCommand command, ReadContext context)
 {
-    public async Task<ReadOutcome> GoOnAsync(ReplicaSet replicas, RangeResult result)
+    public async Task<ReadOutcome> ContinueAsync(ReplicaSet replicas, RangeResult result)
     {
         var progress = new ScanProgress(command, counters, logger);
         while (true)
         {
             var stop = result.StoppedAfter;
-            progress.Add(result, goesOn: stop is not null);
+            progress.Add(result, hasMore: stop is not null);
             if (stop is null || progress.IsFull)
             {
                 var partitions = progress.Finish();
-                return new ReadOutcome(result.Outcome, partitions, stop is null && !progress.WasCut, context.Vote?.Cast(result.Outcome.Required));
+                return new ReadOutcome(result.Outcome, partitions, stop is null && !progress.WasCut, context.Report?.Build(result.Outcome.Required));
             }
 
-            if (progress.IsHopeless)
+            if (progress.MustGiveUp)
             {
                 return Failed(result.Outcome with { Result = RequestResult.Failure, Failed = 1 });
             }
@@ -33,5 +33,5 @@ internal sealed class PartitionScan(RangeReader reader, CoordinatorCounters coun
         }
     }
 
-    private ReadOutcome Failed(RequestOutcome outcome) => new(outcome, [], Exhausted: false, context.Vote?.Cast(outcome.Required));
+    private ReadOutcome Failed(RequestOutcome outcome) => new(outcome, [], Exhausted: false, context.Report?.Build(outcome.Required));
 }

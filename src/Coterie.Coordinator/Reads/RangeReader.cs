@@ -35,9 +35,9 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
     /// <summary>Background read repair: compares all live replicas and repairs the stale ones.</summary>
     public async Task RepairAsync(ReadCommand command, ReplicaSet replicas, ReadContext context)
     {
-        var fresh = context with { Deadline = rounds.DeadlineAfter(context.Timeout), Vote = null };
+        var fresh = context with { Deadline = rounds.DeadlineAfter(context.Timeout), Report = null };
         var round = await rounds.AskAsync(command, replicas, fresh, ReadMode.RowsOfAll);
-        if (command.Tests.Count == 0 && round.Participants is { Count: > 1 } participants && TryReconcile(command, participants, out var rows) && rows.AnyoneLacks)
+        if (command.Filters.Count == 0 && round.Participants is { Count: > 1 } participants && TryReconcile(command, participants, out var rows) && rows.NeedsRepair)
         {
             await new RepairOperation(rounds, command, replicas, fresh, rows, SlotsOf(participants)).RunAsync();
         }
@@ -80,7 +80,7 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
             return RangeResult.Failed(round.Outcome with { Result = RequestResult.Failure, Failed = 1 });
         }
 
-        if (command.Tests.Count > 0)
+        if (command.Filters.Count > 0)
         {
             return await new DisputedRows(this, command, replicas, context).ReadAsync(round.Outcome, rows.Partitions, rows.StoppedAfter);
         }
@@ -89,7 +89,7 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         var slots = SlotsOf(participants);
         switch (context.Table.Options.ReadRepair)
         {
-            case ReadRepair.Blocking when rows.AnyoneLacks:
+            case ReadRepair.Blocking when rows.NeedsRepair:
                 var repair = new RepairOperation(rounds, command, replicas, context, rows, slots);
                 outcome = await repair.RunAsync();
                 if (!outcome.IsSuccess && repair.WasRefused)
@@ -123,7 +123,7 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
     private void PushHorizon(ReadCommand command, IReadOnlyList<Participant> participants, ReplicaSet replicas, in ReadContext context, ReconciledRows rows)
     {
         var latest = participants.Select(static one => ReadReply.HorizonOf(one.Rows)).Max();
-        if (rows.AnyTokenLacked is not { } token)
+        if (rows.AnyTokenToRepair is not { } token)
         {
             return;
         }
@@ -141,7 +141,7 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         try
         {
             var responses = new ReadResponse[participants.Count];
-            var horizons = new FormationTime[participants.Count];
+            var horizons = new CreationTime[participants.Count];
             for (var i = 0; i < responses.Length; i++)
             {
                 responses[i] = ReadReply.Decode(participants[i].Rows);
@@ -180,9 +180,9 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
     {
         for (var i = 0; i < slots.Length; i++)
         {
-            if (rows.Lacks[i].Count > 0)
+            if (rows.Missing[i].Count > 0)
             {
-                context.Vote?.Stale(replicas.Nodes[slots[i]], repaired);
+                context.Report?.Stale(replicas.Nodes[slots[i]], repaired);
             }
         }
     }

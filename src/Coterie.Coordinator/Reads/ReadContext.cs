@@ -12,13 +12,13 @@ internal readonly record struct ReadContext(
     ReplicaRequirement Requirement,
     TimeSpan Timeout,
     long Deadline,
-    VoteBuilder? Vote)
+    ReplicaReportBuilder? Report)
 {
     /// <summary>The epoch of the metadata from which the replicas were chosen.</summary>
     public Epoch Placed { get; init; }
 
     /// <summary>Whether this read is a retry, in which case the caller handles any further range move.</summary>
-    public bool IsRepeated { get; init; }
+    public bool IsRetry { get; init; }
 
     /// <summary>See <see cref="ReadRequest.WithDeletions"/>.</summary>
     public bool WithDeletions { get; init; }

@@ -62,10 +62,10 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         }
 
         var context = new ReadContext(
-            request.Keyspace, request.Table, request.Requirement, request.Timeout, _rounds.DeadlineAfter(request.Timeout), request.WantVote ? new VoteBuilder() : null)
+            request.Keyspace, request.Table, request.Requirement, request.Timeout, _rounds.DeadlineAfter(request.Timeout), request.WantReport ? new ReplicaReportBuilder() : null)
         {
             Placed = _cluster.Metadata.Current.Epoch,
-            IsRepeated = isRepeated,
+            IsRetry = isRepeated,
             WithDeletions = request.WithDeletions,
         };
         var map = _cluster.Maps.For(request.Keyspace.Name);
@@ -82,10 +82,10 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     private static IReadOnlyList<TokenRange> Chosen(IReadOnlyList<TokenRange> ranges, Func<ReplicaSet, ReplicaSet>? choose) =>
         choose is null ? ranges : [.. ranges.Select(range => range with { Replicas = choose(range.Replicas) })];
 
-    private static ReadOutcome Failed(RequestOutcome outcome, VoteBuilder? vote) => new(outcome, [], Exhausted: false, vote?.Cast(outcome.Required));
+    private static ReadOutcome Failed(RequestOutcome outcome, ReplicaReportBuilder? report) => new(outcome, [], Exhausted: false, report?.Build(outcome.Required));
 
     private static ReadOutcome Answer(in RangeResult result, in ReadContext context) =>
-        new(result.Outcome, result.Partitions, Exhausted: result.StoppedAfter is null, context.Vote?.Cast(result.Outcome.Required));
+        new(result.Outcome, result.Partitions, Exhausted: result.StoppedAfter is null, context.Report?.Build(result.Outcome.Required));
 
     /// <summary>Hot path: when digests match, a read needs only this pooled state machine. Rare cases continue in tasks.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -95,12 +95,12 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         {
             var round = await _reader.AskAsync(command, replicas, context);
             var result = round.Verdict == ReadVerdict.Complete ? _reader.Decode(round, context) : default;
-            var outcome = round.Verdict == ReadVerdict.Complete && IsWhole(result, command)
+            var outcome = round.Verdict == ReadVerdict.Complete && IsFinal(result, command)
                 ? Answer(result, context)
-                : await GoOnAsync(round, result, command, replicas, context);
+                : await ContinueAsync(round, result, command, replicas, context);
             if (HasMoved(outcome.Outcome.Result, context))
             {
-                outcome = context.IsRepeated ? AsMoved(outcome) : await AgainAsync(command, context, choose, outcome);
+                outcome = context.IsRetry ? AsMoved(outcome) : await RetryAsync(command, context, choose, outcome);
             }
 
             _counters.ReadEnded(outcome.Outcome.Result);
@@ -120,9 +120,9 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 
     private static ReadOutcome AsMoved(in ReadOutcome outcome) => outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Moved } };
 
-    private Task<ReadOutcome> AgainAsync(ReadCommand command, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose, ReadOutcome first)
+    private Task<ReadOutcome> RetryAsync(ReadCommand command, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose, ReadOutcome first)
     {
-        var request = new ReadRequest(context.Keyspace, context.Table, command, context.Requirement, context.Timeout, context.Vote is not null)
+        var request = new ReadRequest(context.Keyspace, context.Table, command, context.Requirement, context.Timeout, context.Report is not null)
         {
             WithDeletions = context.WithDeletions,
         };
@@ -130,7 +130,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         return _cluster.RetryMovedAsync(request with { Timeout = left }, first, again => ReadAsync(again, choose, isRepeated: true));
     }
 
-    private async Task<ReadOutcome> GoOnAsync(ReadRoundResult round, RangeResult result, ReadCommand command, ReplicaSet replicas, ReadContext context)
+    private async Task<ReadOutcome> ContinueAsync(ReadRoundResult round, RangeResult result, ReadCommand command, ReplicaSet replicas, ReadContext context)
     {
         if (round.Verdict != ReadVerdict.Complete)
         {
@@ -139,12 +139,12 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 
         if (!result.Outcome.IsSuccess)
         {
-            return Failed(result.Outcome, context.Vote);
+            return Failed(result.Outcome, context.Report);
         }
 
-        return IsWhole(result, command)
+        return IsFinal(result, command)
             ? Answer(result, context)
-            : await new PartitionScan(_reader, _counters, _logger, command, context).GoOnAsync(replicas, result);
+            : await new PartitionScan(_reader, _counters, _logger, command, context).ContinueAsync(replicas, result);
     }
 
     private async Task<ReadOutcome> ScanAsync(ReadCommand command, IReadOnlyList<TokenRange> ranges, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose)
@@ -154,7 +154,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
             var outcome = await new RingScan(_reader, _counters, _logger, command, context).RunAsync(ranges);
             if (HasMoved(outcome.Outcome.Result, context))
             {
-                outcome = context.IsRepeated ? AsMoved(outcome) : await AgainAsync(command, context, choose, outcome);
+                outcome = context.IsRetry ? AsMoved(outcome) : await RetryAsync(command, context, choose, outcome);
             }
 
             _counters.ReadEnded(outcome.Outcome.Result);
@@ -170,7 +170,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     /// Whether the result can be returned as it is. One replica's rows respect the limit, but merged rows may not. After columns were
     /// dropped, a replica may have counted rows that no longer exist.
     /// </summary>
-    private static bool IsWhole(in RangeResult result, ReadCommand command) =>
+    private static bool IsFinal(in RangeResult result, ReadCommand command) =>
         result.Outcome.IsSuccess && !result.Reconciled && command.ResumeAfter is null
         && (result.StoppedAfter is null || (command.DroppedFrom is null && LiveRows.Of(result.Partitions, command) >= command.Limit));
 

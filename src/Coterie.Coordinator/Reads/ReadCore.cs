@@ -20,7 +20,7 @@ internal sealed class ReadCore
     private readonly ResponseTally _tally = new();
     private readonly List<SlotState> _slots = [];
     private readonly List<int> _ranked = [];
-    private readonly List<Ask> _asks = [];
+    private readonly List<ReplicaQuery> _asks = [];
     private ReadMode _mode;
     private int _dataOutstanding;
     private bool _slow;
@@ -80,7 +80,7 @@ internal sealed class ReadCore
         Span<int> chosen = stackalloc int[_tally.GroupCount];
         foreach (var slot in _ranked)
         {
-            if ((_tally.Wants(slot, chosen) || _mode is ReadMode.DigestsOfAll or ReadMode.RowsOfAll) && !Slot(slot).Answered)
+            if ((_tally.TrySelect(slot, chosen) || _mode is ReadMode.DigestsOfAll or ReadMode.RowsOfAll) && !Slot(slot).Answered)
             {
                 AskNow(slot);
             }
@@ -94,7 +94,7 @@ internal sealed class ReadCore
         Decide();
     }
 
-    public bool TryTake(out Ask ask)
+    public bool TryTake(out ReplicaQuery ask)
     {
         if (_asks.Count == 0)
         {
@@ -184,7 +184,7 @@ internal sealed class ReadCore
         ref var state = ref Slot(slot);
         state.Asked = true;
         state.AskedForData |= forData;
-        _asks.Add(new Ask(slot, forData));
+        _asks.Add(new ReplicaQuery(slot, forData));
     }
 
     /// <summary>Queries the best unused replica in place of <paramref name="instead"/>, or for any unmet group if that is -1.</summary>
@@ -231,7 +231,7 @@ internal sealed class ReadCore
         ref var chosen = ref Slot(found);
         chosen.Asked = chosen.AskedForData = true;
         _dataOutstanding++;
-        _asks.Add(new Ask(found, true));
+        _asks.Add(new ReplicaQuery(found, true));
         return true;
     }
 

@@ -153,7 +153,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
     /// <summary>Returns the live replicas' slots: the known participants first, then the others, best first.</summary>
     private ReadOnlySpan<int> SnapshotLiveness(IReadOnlyList<Participant>? known)
     {
-        _context.Vote?.Begin(_replicas);
+        _context.Report?.Begin(_replicas);
         var alive = _alive.AsSpan(0, _replicas.Count);
         for (var slot = 0; slot < alive.Length; slot++)
         {
@@ -179,8 +179,8 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
     /// <summary>Encodes both requests. Replies may be brief (live data only) unless they are merged or feed a replica report.</summary>
     private void Encode(ReadCommand command)
     {
-        var withNewest = _context.Vote is not null ? ReadRequestHead.WithNewest : 0;
-        var brief = _mode is ReadMode.Digests or ReadMode.DigestsOfAll && _context is { Vote: null, WithDeletions: false } ? ReadRequestHead.Brief : 0;
+        var withNewest = _context.Report is not null ? ReadRequestHead.WithNewest : 0;
+        var brief = _mode is ReadMode.Digests or ReadMode.DigestsOfAll && _context is { Report: null, WithDeletions: false } ? ReadRequestHead.Brief : 0;
         _dataRequest.WriteByte((byte)(ReadRequestHead.Data | brief));
         command.Encode(_dataRequest, isBrief: brief != 0);
         _digestRequest.WriteByte((byte)(ReadRequestHead.Digest | withNewest | brief | ReadRequestHead.ByMeaning));
@@ -210,7 +210,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         try
         {
             var hash = !isData ? ReadDigest.Decode(body).Hash : _core.ComparesAnswers ? ReadDigest.HashOf(ReadReply.ResponseOf(body), DigestForm.Meaning) : default;
-            _context.Vote?.Answered(_replicas.Nodes[slot], elapsed, isData, body.ToArray());
+            _context.Report?.Answered(_replicas.Nodes[slot], elapsed, isData, body.ToArray());
             if (isData && !_answered)
             {
                 _rows[slot] = body.ToArray();
@@ -231,7 +231,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         while (true)
         {
             bool hasAsk;
-            Ask ask;
+            ReplicaQuery ask;
             var decided = false;
             ReadRoundResult result = default;
             using (_lock.Enter())
@@ -264,14 +264,14 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         }
     }
 
-    private void Send(Ask ask)
+    private void Send(ReplicaQuery ask)
     {
         var node = _replicas.Nodes[ask.Slot];
         var now = _owner.Time.GetTimestamp();
         var timeout = _owner.Time.GetElapsedTime(now, _context.Deadline);
         Volatile.Write(ref _askedAt[ask.Slot], now);
         _owner.Latencies.Of(node).Asked();
-        _context.Vote?.Asked(node, ask.ForData);
+        _context.Report?.Asked(node, ask.ForData);
         var tag = (ask.Slot << 1) | (ask.ForData ? 1 : 0);
         if (timeout <= TimeSpan.Zero)
         {

@@ -64,10 +64,10 @@ internal sealed class ReadRoundSender : IDisposable
     public long DeadlineAfter(TimeSpan timeout) => Time.GetTimestamp() + Time.UnitsOf(timeout);
 
     /// <summary>When the read began, in whole seconds. It uses this node's clock, because the client may supply its own time.</summary>
-    public FormationTime BeganAt(in ReadContext context)
+    public CreationTime BeganAt(in ReadContext context)
     {
         var since = Time.GetElapsedTime(context.Deadline) + context.Timeout;
-        return new FormationTime((Time.GetUtcNow() - since).ToUnixTimeSeconds() * 1000);
+        return new CreationTime((Time.GetUtcNow() - since).ToUnixTimeSeconds() * 1000);
     }
 
     public void Dispose() => _ticker.Dispose();

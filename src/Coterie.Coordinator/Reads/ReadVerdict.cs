@@ -32,4 +32,4 @@ internal enum ReadMode : byte
 }
 
 /// <summary>A data or digest request to send to a replica.</summary>
-internal readonly record struct Ask(int Slot, bool ForData);
+internal readonly record struct ReplicaQuery(int Slot, bool ForData);

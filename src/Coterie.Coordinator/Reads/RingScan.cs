@@ -35,7 +35,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
         {
             var batch = Begin(next, resume);
             var step = await TakeAsync(batch, next, resume);
-            if (step.WasRefused && TryTakeApart(ring, step.Next, step.Resume))
+            if (step.WasRefused && TrySplitJoined(ring, step.Next, step.Resume))
             {
                 (next, resume) = (step.Next, step.Resume);
                 continue;
@@ -53,12 +53,12 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
                 return Done(step.Outcome, exhausted: next == _ranges.Count && resume is null);
             }
 
-            if (command.Tests.Count > 0 && resume is not null)
+            if (command.Filters.Count > 0 && resume is not null)
             {
                 return Done(step.Outcome, exhausted: false) with { StoppedAfter = resume };
             }
 
-            if (_progress.IsHopeless)
+            if (_progress.MustGiveUp)
             {
                 return Failed(step.Outcome with { Result = RequestResult.Failure, Failed = 1 });
             }
@@ -84,7 +84,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
     }
 
     /// <summary>Splits a joined range back into the ring's ranges. Returns false if it is a single range.</summary>
-    private bool TryTakeApart(IReadOnlyList<TokenRange> ring, int index, ResumePoint? resume)
+    private bool TrySplitJoined(IReadOnlyList<TokenRange> ring, int index, ResumePoint? resume)
     {
         var joined = _ranges[index];
         var parts = Within(ring, joined.Start, joined.End, resume).ToList();
@@ -180,7 +180,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
                 continue;
             }
 
-            _progress.Add(result, goesOn: result.StoppedAfter is not null);
+            _progress.Add(result, hasMore: result.StoppedAfter is not null);
             _rangesRead++;
             step = result.StoppedAfter is null
                 ? new Step(result.Outcome, step.Next + 1, null)
@@ -194,10 +194,10 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
     private ReadOutcome Done(RequestOutcome outcome, bool exhausted = true)
     {
         var partitions = _progress.Finish();
-        return new ReadOutcome(outcome, partitions, exhausted && !_progress.WasCut, context.Vote?.Cast(outcome.Required));
+        return new ReadOutcome(outcome, partitions, exhausted && !_progress.WasCut, context.Report?.Build(outcome.Required));
     }
 
-    private ReadOutcome Failed(RequestOutcome outcome) => new(outcome, [], Exhausted: false, context.Vote?.Cast(outcome.Required));
+    private ReadOutcome Failed(RequestOutcome outcome) => new(outcome, [], Exhausted: false, context.Report?.Build(outcome.Required));
 
     private readonly record struct Step(RequestOutcome Outcome, int Next, ResumePoint? Resume, bool WasRefused = false);
 }

@@ -24,17 +24,17 @@ internal sealed class ScanProgress(ReadCommand command, CoordinatorCounters coun
     public bool WasCut => _rows.WasCut;
 
     /// <summary>Whether the read must give up, because too many consecutive steps found only dead rows.</summary>
-    public bool IsHopeless { get; private set; }
+    public bool MustGiveUp { get; private set; }
 
     /// <summary>How many live rows to ask for next.</summary>
     public int NextLimit => (int)Math.Min(Math.Max((long)command.Limit - _rows.Live, _extra), Math.Max(command.Limit, Limits.PageRowsMax));
 
-    /// <param name="goesOn">Whether the range stopped short and will be read further.</param>
-    public void Add(in RangeResult result, bool goesOn)
+    /// <param name="hasMore">Whether the range stopped short and will be read further.</param>
+    public void Add(in RangeResult result, bool hasMore)
     {
         var before = _rows.Live;
         _rows.Add(result.Partitions);
-        if (!goesOn || _rows.IsFull)
+        if (!hasMore || _rows.IsFull)
         {
             return;
         }
@@ -45,7 +45,7 @@ internal sealed class ScanProgress(ReadCommand command, CoordinatorCounters coun
         if (_fruitless >= Limits.FruitlessReadsMax)
         {
             CoordinatorLog.Fruitless(logger, command.Table, _fruitless);
-            IsHopeless = true;
+            MustGiveUp = true;
         }
     }
 

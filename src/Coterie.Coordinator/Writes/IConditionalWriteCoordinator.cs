@@ -24,7 +24,7 @@ public readonly record struct ConditionalRequest(
     : IRequest<ConditionalRequest>
 {
     /// <summary>The Paxos quorum in a leaderless keyspace: a majority of all replicas (SERIAL) or of local ones (LOCAL_SERIAL).</summary>
-    public ReplicaRequirement Agreement { get; init; }
+    public ReplicaRequirement SerialRequirement { get; init; }
 
     /// <summary>In a leaderless keyspace, the replicas that must acknowledge the commit before the client is answered.</summary>
     public ReplicaRequirement Requirement { get; init; }

@@ -15,7 +15,7 @@ public interface IWriteCoordinator
 
 /// <param name="Mutation">The encoded mutation. Its buffer may be reused once the call has completed.</param>
 /// <param name="Timeout">How long to wait before reporting a timeout to the client.</param>
-/// <param name="WantVote">Whether to collect a replica report.</param>
+/// <param name="WantReport">Whether to collect a replica report.</param>
 public readonly record struct WriteRequest(
     KeyspaceSchema Keyspace,
     TableSchema Table,
@@ -23,14 +23,14 @@ public readonly record struct WriteRequest(
     ReadOnlyMemory<byte> Mutation,
     ReplicaRequirement Requirement,
     TimeSpan Timeout,
-    bool WantVote)
+    bool WantReport)
     : IRequest<WriteRequest>
 {
     /// <summary>Whether a node's clock assigned all its timestamps. Replicas then report any greater node-assigned timestamp.</summary>
     public bool IsStampedByClock { get; init; }
 
     /// <summary>For a Paxos commit, the encoded proposal, which replicas record as decided. Empty for other writes.</summary>
-    public ReadOnlyMemory<byte> Decree { get; init; }
+    public ReadOnlyMemory<byte> Proposal { get; init; }
 
     /// <summary>Whether the mutation holds <see cref="Model.Counters.CounterIncrements"/>, which one replica turns into a write.</summary>
     public bool IsIncrement { get; init; }
@@ -44,7 +44,7 @@ public readonly record struct WriteRequest(
     public WriteRequest In(TableSchema table) => this with { Table = table, Mutation = MutationWriter.In(table.StorageId, Mutation.Span) };
 }
 
-public readonly record struct WriteOutcome(RequestOutcome Outcome, Vote? Vote) : IOutcome
+public readonly record struct WriteOutcome(RequestOutcome Outcome, ReplicaReport? Report) : IOutcome
 {
     /// <summary>
     /// After a successful write with a node-assigned timestamp: the greatest such timestamp that a replica already had. Null if all were
@@ -56,7 +56,7 @@ public readonly record struct WriteOutcome(RequestOutcome Outcome, Vote? Vote) :
     /// This outcome with Unavailable and Overloaded turned into Timeout. Those two promise that nothing was applied, which may be false
     /// after an earlier attempt or a write to another partition.
     /// </summary>
-    public WriteOutcome WithoutPromise => Outcome.Result is RequestResult.Unavailable or RequestResult.Overloaded
+    public WriteOutcome AsPossiblyApplied => Outcome.Result is RequestResult.Unavailable or RequestResult.Overloaded
         ? this with { Outcome = Outcome with { Result = RequestResult.Timeout, Answered = 0 } }
         : this;
 }

@@ -14,7 +14,7 @@ namespace Coterie.Coordinator.Writes;
 /// </remarks>
 internal sealed class OwnReplica : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The timer's granularity: a wait may last this much longer.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(25);
@@ -60,7 +60,7 @@ internal sealed class OwnReplica : IDisposable
             if (!_isArmed)
             {
                 _isArmed = true;
-                _timer.Change(Patience, Timeout.InfiniteTimeSpan);
+                _timer.Change(MaxWait, Timeout.InfiniteTimeSpan);
             }
         }
 
@@ -84,7 +84,7 @@ internal sealed class OwnReplica : IDisposable
     {
         using (_lock.Enter())
         {
-            if (_waiting.TryPeek(out var first) && _time.GetElapsedTime(first.Since) >= Patience)
+            if (_waiting.TryPeek(out var first) && _time.GetElapsedTime(first.Since) >= MaxWait)
             {
                 (write, since) = _waiting.Dequeue();
                 return true;

@@ -29,7 +29,7 @@ public sealed class StoredTimestamps(IReadCoordinator reads, TimeProvider time)
         var requirement = write.Requirement with { HintSuffices = false };
         while (write.Timeout - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero)
         {
-            var read = await reads.ReadAsync(new ReadRequest(write.Keyspace, write.Table, command, requirement, left, WantVote: false) { WithDeletions = true });
+            var read = await reads.ReadAsync(new ReadRequest(write.Keyspace, write.Table, command, requirement, left, WantReport: false) { WithDeletions = true });
             if (!read.Outcome.IsSuccess)
             {
                 break;

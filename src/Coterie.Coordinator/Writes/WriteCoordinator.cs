@@ -25,7 +25,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
     private long _heldBytes;
 
     public WriteCoordinator(
-        ClusterContext cluster, HintKeeper hints, CoordinatorCounters counters, CoordinatorOptions options)
+        ClusterContext cluster, HintStore hints, CoordinatorCounters counters, CoordinatorOptions options)
     {
         _cluster = cluster;
         Own = new OwnReplica(cluster.Self, cluster.Time);
@@ -40,7 +40,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
 
     internal IMessenger Messenger { get; }
 
-    internal HintKeeper Hints { get; }
+    internal HintStore Hints { get; }
 
     internal ILiveness Liveness { get; }
 
@@ -63,7 +63,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
         var outcome = await StartAsync(request);
 
         // The first attempt may have been applied, so the retry must not report that nothing was.
-        return outcome.Outcome.Result == RequestResult.Moved ? (await _cluster.RetryMovedAsync(request, outcome, StartAsync)).WithoutPromise : outcome;
+        return outcome.Outcome.Result == RequestResult.Moved ? (await _cluster.RetryMovedAsync(request, outcome, StartAsync)).AsPossiblyApplied : outcome;
     }
 
     public void Dispose() => Own.Dispose();

@@ -22,9 +22,9 @@ internal sealed class WriteCore
     private readonly ResponseTally _tally = new();
     private bool _unavailable;
     private int _hintsSent;
-    private int _onTheWay;
+    private int _inFlight;
     private int _own;
-    private bool _ownIsOut;
+    private bool _ownIsPending;
     private bool _needsOwn;
     private bool _hasMoved;
 
@@ -37,7 +37,7 @@ internal sealed class WriteCore
     public bool WantsHints => HintSuffices && !IsDecided;
 
     /// <summary>Whether enough replicas have acknowledged, and the write is waiting only for the local one.</summary>
-    public bool WaitsForOwn => !IsDecided && _ownIsOut && !_needsOwn && _tally.IsMet;
+    public bool WaitsForOwn => !IsDecided && _ownIsPending && !_needsOwn && _tally.IsMet;
 
     private bool HintSuffices { get; set; }
 
@@ -48,18 +48,18 @@ internal sealed class WriteCore
     {
         _own = own;
         _needsOwn = needsOwn;
-        _ownIsOut = own >= 0 && alive[own];
+        _ownIsPending = own >= 0 && alive[own];
         _tally.Begin(replicas, requirement, alive);
         HintSuffices = requirement.HintSuffices;
         _hasMoved = false;
         _hintsSent = 0;
-        _onTheWay = 1;
+        _inFlight = 1;
         foreach (var one in alive)
         {
-            _onTheWay += one ? 1 : 0;
+            _inFlight += one ? 1 : 0;
         }
 
-        _unavailable = _tally.IsUnavailable(out var required, out var aliveCount) || (needsOwn && !_ownIsOut);
+        _unavailable = _tally.IsUnavailable(out var required, out var aliveCount) || (needsOwn && !_ownIsPending);
         IsDecided = _unavailable && !HintSuffices;
         Outcome = new RequestOutcome(RequestResult.Unavailable, required, aliveCount, 0, DataPresent: false);
         return !IsDecided;
@@ -82,8 +82,8 @@ internal sealed class WriteCore
                 break;
         }
 
-        _onTheWay--;
-        _ownIsOut &= slot != _own;
+        _inFlight--;
+        _ownIsPending &= slot != _own;
         return _needsOwn && slot == _own && status != ReplyStatus.Ok && !IsDecided
             ? Decide(status is ReplyStatus.Timeout or ReplyStatus.Unreachable or ReplyStatus.Lost ? RequestResult.Timeout : RequestResult.Failure)
             : Decide();
@@ -92,14 +92,14 @@ internal sealed class WriteCore
     /// <summary>Stops waiting for the local replica. Returns true if that decides the write.</summary>
     public bool OwnIsLate()
     {
-        _ownIsOut = false;
+        _ownIsPending = false;
         return Decide();
     }
 
     /// <summary>Records that all initial messages have been sent. Returns true if that decides the write.</summary>
     public bool EndSending()
     {
-        _onTheWay--;
+        _inFlight--;
         return HintSuffices && Decide();
     }
 
@@ -107,13 +107,13 @@ internal sealed class WriteCore
     public void HintSent()
     {
         _hintsSent++;
-        _onTheWay++;
+        _inFlight++;
     }
 
     /// <summary>Handles the result of storing a hint. Returns true if it decides the write.</summary>
     public bool OnHint(bool durable)
     {
-        _onTheWay--;
+        _inFlight--;
         return durable && WantsHints ? Decide(RequestResult.Success) : Decide();
     }
 
@@ -126,12 +126,12 @@ internal sealed class WriteCore
 
         if (_tally.IsMet)
         {
-            return !_ownIsOut && Decide(RequestResult.Success);
+            return !_ownIsPending && Decide(RequestResult.Success);
         }
 
         if (HintSuffices)
         {
-            return _onTheWay == 0 && Decide(
+            return _inFlight == 0 && Decide(
                 _unavailable && _hintsSent == 0 ? RequestResult.Unavailable : _tally.FailuresForbid && _hintsSent == 0 ? Refusal : RequestResult.Timeout);
         }
 

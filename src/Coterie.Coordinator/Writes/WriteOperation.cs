@@ -30,7 +30,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     private ManualResetValueTaskSourceCore<WriteOutcome> _completion;
     private bool[] _alive = [];
     private ReplicaSet _replicas = ReplicaSet.Empty;
-    private WriteVote? _vote;
+    private WriteReportBuilder? _report;
     private readonly PooledBuffer _copy = new();
     private ReadOnlyMemory<byte> _mutation;
     private int _outstanding;
@@ -53,18 +53,18 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         if (!_core.Begin(replicas, request.Requirement, alive, own, request.NeedsOwn && own >= 0))
         {
             var refusal = _owner.HasMovedSince(placed) ? _core.Outcome with { Result = RequestResult.Moved } : _core.Outcome;
-            var outcome = new WriteOutcome(refusal, request.WantVote ? WriteVote.NotAsked(replicas, _core.Outcome.Required) : null);
+            var outcome = new WriteOutcome(refusal, request.WantReport ? WriteReportBuilder.NotAsked(replicas, _core.Outcome.Required) : null);
             _owner.Answered(outcome.Outcome.Result);
             Release();
             return new ValueTask<WriteOutcome>(outcome);
         }
 
-        _vote = request.WantVote ? new WriteVote(replicas, alive, NewestTimestamp.OfMutation(request.Mutation.Span), _owner.Time) : null;
+        _report = request.WantReport ? new WriteReportBuilder(replicas, alive, NewestTimestamp.OfMutation(request.Mutation.Span), _owner.Time) : null;
         _outstanding = Count(alive);
         _references = 2 + _outstanding;
         _mutation = request.Mutation;
         _newerStamp = null;
-        var (verb, body) = !request.Decree.IsEmpty ? (Verb.PartitionSettle, request.Decree)
+        var (verb, body) = !request.Proposal.IsEmpty ? (Verb.PartitionSettle, request.Proposal)
             : request.IsStampedByClock ? (Verb.MutateStamped, request.Mutation)
             : (Verb.Mutate, request.Mutation);
         var answer = new ValueTask<WriteOutcome>(this, _completion.Version);
@@ -103,7 +103,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
             }
 
             _outstanding--;
-            _vote?.Answered(slot, status);
+            _report?.Answered(slot, status);
             decided = _core.OnReply(slot, status);
             if (decided)
             {
@@ -245,7 +245,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
             _mutation = default;
         }
 
-        return new WriteOutcome(_core.Outcome, _vote?.Cast(_core.Outcome.Required)) { NewerStamp = _core.Outcome.IsSuccess ? _newerStamp : null };
+        return new WriteOutcome(_core.Outcome, _report?.Build(_core.Outcome.Required)) { NewerStamp = _core.Outcome.IsSuccess ? _newerStamp : null };
     }
 
     private void Answer(bool decided, in WriteOutcome outcome)
@@ -296,7 +296,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
 
     private void Release()
     {
-        _vote = null;
+        _report = null;
         _replicas = ReplicaSet.Empty;
         _mutation = default;
         if (_copy.Length > 0)

@@ -57,7 +57,7 @@ internal static class ConditionBinder
             (_, var list) => ((ListType)list).Element,
         }).AsFrozen();
         var name = key is null ? FilterBinder.ComparedName(column, comparison.Operator) : comparison.Key is FieldName part ? $"{column.Name}.{part.Name}" : $"value({column.Name})";
-        if (type.Equals(NativeType.Duration) && comparison.Operator.IsEnd())
+        if (type.Equals(NativeType.Duration) && comparison.Operator.IsRangeBound())
         {
             throw new CqlInvalidException($"Slice conditions are not supported on durations ({column.Name})");
         }

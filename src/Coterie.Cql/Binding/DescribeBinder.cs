@@ -37,7 +37,7 @@ internal sealed class DescribeBinder
     private IEnumerable<Described> Items() => _describe.Kind switch
     {
         DescribedKind.Keyspaces => All.Select(Keyspace),
-        DescribedKind.Tables => Listed().SelectMany(keyspace => keyspace.Shown.OrderBy(static table => table.Name, ByName).Select(Table)),
+        DescribedKind.Tables => Listed().SelectMany(keyspace => keyspace.VisibleTables.OrderBy(static table => table.Name, ByName).Select(Table)),
         DescribedKind.Types => Listed().SelectMany(static keyspace => keyspace.Types.Values.OrderBy(static type => type.Name, ByName).Select(Type)),
         DescribedKind.Functions or DescribedKind.Aggregates => [],
         DescribedKind.Schema => All.Where(keyspace => _describe.IsFull || !_scope.System.IsSystemKeyspace(keyspace.Name)).SelectMany(Whole),
@@ -76,7 +76,7 @@ internal sealed class DescribeBinder
     /// <summary>A keyspace and its contents. Each user type follows the types that it depends on.</summary>
     private IEnumerable<Described> Whole(KeyspaceSchema keyspace) => _describe.IsOnly
         ? [Keyspace(keyspace)]
-        : [Keyspace(keyspace), .. InOrder(keyspace).Select(Type), .. keyspace.Shown.OrderBy(static table => table.Name, ByName).SelectMany(WithIndexes)];
+        : [Keyspace(keyspace), .. InOrder(keyspace).Select(Type), .. keyspace.VisibleTables.OrderBy(static table => table.Name, ByName).SelectMany(WithIndexes)];
 
     /// <summary>The user types in dependency order.</summary>
     private static List<Model.Types.UserType> InOrder(KeyspaceSchema keyspace)

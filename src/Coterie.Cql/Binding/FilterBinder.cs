@@ -32,7 +32,7 @@ internal static class FilterBinder
             throw new CqlInvalidException($"LIKE restriction is only supported on properly indexed columns. {column.Name} is not");
         }
 
-        if (relation.Operator.IsEnd())
+        if (relation.Operator.IsRangeBound())
         {
             DurationRules.Refuse(type, "Slice restrictions");
         }

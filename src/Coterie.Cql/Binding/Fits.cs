@@ -22,7 +22,7 @@ internal static class Fits
 {
     /// <summary>The same type fits exactly. A type with a compatible serialized form is a possible fit.</summary>
     public static Fit Of(CqlType value, CqlType type) =>
-        value.AsFrozen().Equals(type.AsFrozen()) ? Fit.Exact : HasBytesOf(type.CqlName, value.CqlName) ? Fit.Possible : Fit.None;
+        value.AsFrozen().Equals(type.AsFrozen()) ? Fit.Exact : IsValueCompatible(type.CqlName, value.CqlName) ? Fit.Possible : Fit.None;
 
     public static Fit Of(LiteralTerm literal, CqlType type)
     {
@@ -71,7 +71,7 @@ internal static class Fits
         return types.FirstOrDefault(type => types.All(other => Of(other, type) != Fit.None));
     }
 
-    private static bool HasBytesOf(string type, string other) => type switch
+    private static bool IsValueCompatible(string type, string other) => type switch
     {
         "blob" => true,
         "text" => other == "ascii",

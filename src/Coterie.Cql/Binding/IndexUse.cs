@@ -36,7 +36,7 @@ internal static class IndexUse
         ComparisonOperator.Contains => index.Target == IndexTarget.Values && column.Type is CollectionType,
         ComparisonOperator.ContainsKey => index.Target == IndexTarget.Keys,
         ComparisonOperator.Like => index.Kind == IndexKind.Patterns && IsText(column.Type),
-        var comparison when comparison.IsEnd() => index.Target == IndexTarget.Values && column.Type is not CollectionType && index.Kind switch
+        var comparison when comparison.IsRangeBound() => index.Target == IndexTarget.Values && column.Type is not CollectionType && index.Kind switch
         {
             IndexKind.Plain => false,
             IndexKind.Attached => !IsText(column.Type) && !column.Type.Equals(NativeType.Boolean) && !column.Type.Equals(NativeType.Uuid) && column.Type is not FieldsType,

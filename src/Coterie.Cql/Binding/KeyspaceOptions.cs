@@ -116,7 +116,7 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
 
         foreach (var (datacenter, factor) in map)
         {
-            if (metadata.IsFormed && !datacenters.Contains(datacenter))
+            if (metadata.IsBootstrapped && !datacenters.Contains(datacenter))
             {
                 throw new CqlConfigurationException($"Unrecognized strategy option {{{datacenter}}} passed to NetworkTopologyStrategy: there is no such data centre");
             }

@@ -59,7 +59,7 @@ internal sealed record Restriction(ImmutableArray<ColumnSchema> Columns, Immutab
 
     public static bool IsLower(Relation relation) => relation.Operator is ComparisonOperator.Greater or ComparisonOperator.GreaterOrEqual;
 
-    private static bool IsEnd(Relation relation) => relation.Key is null && relation.Operator.IsEnd();
+    private static bool IsEnd(Relation relation) => relation.Key is null && relation.Operator.IsRangeBound();
 
     private static bool IsOfElements(Relation relation) => relation.Key is not null || relation.Operator.IsOfElements();
 }

@@ -35,7 +35,7 @@ internal static class SchemaBinder
     public static SchemaPlan Bind(AlterKeyspaceStatement alter, Scope scope)
     {
         scope.RefuseSystem(alter.Name);
-        var before = scope.Metadata.Keyspaces.GetValueOrDefault(alter.Name)?.Asked;
+        var before = scope.Metadata.Keyspaces.GetValueOrDefault(alter.Name)?.RequestedReplication;
         var options = KeyspaceOptions.Bind(alter.Options, scope.Metadata, before);
         if (before is null && !alter.IfExists && options.Replication is not null)
         {

@@ -13,7 +13,7 @@ internal sealed class SelectBinder
     private readonly MarkerList _markers;
     private readonly TermBinder _terms;
     private readonly SelectionBinder _selection;
-    private readonly bool _replicasTest;
+    private readonly bool _replicasFilter;
     private readonly bool _isVirtual;
 
     private SelectBinder(SelectStatement select, Scope scope)
@@ -22,7 +22,7 @@ internal sealed class SelectBinder
         _table = scope.Table(select.Table);
         _markers = new MarkerList(_table.Keyspace, _table.Name, 0, select.MarkerCount);
         _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(_table.Keyspace), _table);
-        _replicasTest = !scope.System.IsSystemKeyspace(_table.Keyspace);
+        _replicasFilter = !scope.System.IsSystemKeyspace(_table.Keyspace);
 
         // Virtual tables are small, so they can be scanned without ALLOW FILTERING.
         _isVirtual = scope.System.IsVirtualKeyspace(_table.Keyspace);
@@ -80,7 +80,7 @@ internal sealed class SelectBinder
             Rows = where.Rows,
             Order = order,
             Reversed = reversed,
-            ReplicasTest = _replicasTest,
+            ReplicasFilter = _replicasFilter,
             Distinct = _select.Distinct,
             PartitionLimitTerm = partitionLimit,
             LimitTerm = limit,

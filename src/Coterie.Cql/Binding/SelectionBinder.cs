@@ -71,7 +71,7 @@ internal sealed class SelectionBinder : ISelection
 
     BoundTerm ISelection.BindColumn(string name) => Value(Column(name));
 
-    BoundTerm ISelection.BindCount() => Folded(new Projected(ProjectedKind.CountOfRows, 0), NativeType.BigInt);
+    BoundTerm ISelection.BindCount() => Aggregated(new Projected(ProjectedKind.CountOfRows, 0), NativeType.BigInt);
 
     BoundTerm? ISelection.TryBindFunction(FunctionTerm function)
     {
@@ -118,7 +118,7 @@ internal sealed class SelectionBinder : ISelection
     {
         _isOfOutcome = HasAggregate(term);
         var bound = _terms.Infer(term);
-        return isFolded && !_isOfOutcome ? Folded(Place(bound), bound.Type) : bound;
+        return isFolded && !_isOfOutcome ? Aggregated(Place(bound), bound.Type) : bound;
     }
 
     private RowValue BindAggregate(FunctionTerm function, AggregateFunction aggregate)
@@ -141,7 +141,7 @@ internal sealed class SelectionBinder : ISelection
 
         // Rejects an unsupported type at bind time rather than at the first row.
         _ = Accumulator.Of(projected);
-        return Folded(projected, aggregate == AggregateFunction.Count ? NativeType.BigInt : value.Type);
+        return Aggregated(projected, aggregate == AggregateFunction.Count ? NativeType.BigInt : value.Type);
     }
 
     /// <summary>Binds writetime, maxwritetime and ttl. A multi-cell column has one value per cell.</summary>
@@ -177,7 +177,7 @@ internal sealed class SelectionBinder : ISelection
         };
     }
 
-    private static bool IsEmptySlice(Term part, ColumnSchema column, byte[]? value) => part is SliceTerm && CollectionBytes.IsNothing(column.Type, value);
+    private static bool IsEmptySlice(Term part, ColumnSchema column, byte[]? value) => part is SliceTerm && CollectionBytes.IsEmpty(column.Type, value);
 
     private ComputedTerm BindSliceStamp(string function, ColumnSchema column, RowValue all, SliceTerm slice)
     {
@@ -211,9 +211,9 @@ internal sealed class SelectionBinder : ISelection
     }
 
     /// <summary>A value of the current row or, in an aggregate query, of the first row.</summary>
-    private RowValue Leaf(Projected place, CqlType type) => _isOfOutcome ? Folded(place, type) : new RowValue(place, type);
+    private RowValue Leaf(Projected place, CqlType type) => _isOfOutcome ? Aggregated(place, type) : new RowValue(place, type);
 
-    private RowValue Folded(Projected place, CqlType type)
+    private RowValue Aggregated(Projected place, CqlType type)
     {
         _projected.Add(place);
         return new RowValue(new Projected(ProjectedKind.Outcome, _projected.Count - 1), type);

@@ -213,6 +213,6 @@ internal sealed class WhereBinder
         var at = prefix.Count;
         var hasTuples = prefix.Any(static part => part.Tuples is not null);
         var rows = new ClusteringFilter(columns, prefix.DrainToImmutable(), ranged ? _lower[at] : null, ranged ? _upper[at] : null) { IsOfRead = isOfRead };
-        return hasTuples && rows.MustLook ? throw new CqlInvalidException("IN on a tuple of columns is not supported together with a decimal before the last column that is restricted") : rows;
+        return hasTuples && rows.NeedsScan ? throw new CqlInvalidException("IN on a tuple of columns is not supported together with a decimal before the last column that is restricted") : rows;
     }
 }

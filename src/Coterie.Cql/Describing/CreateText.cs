@@ -10,7 +10,7 @@ internal static class CreateText
     /// <param name="isSystem">True for a system keyspace, which is local to each node.</param>
     public static string Of(KeyspaceSchema keyspace, bool isSystem)
     {
-        KeyValuePair<string, string>[] replication = keyspace.Asked switch
+        KeyValuePair<string, string>[] replication = keyspace.RequestedReplication switch
         {
             _ when isSystem => [new("class", "LocalStrategy")],
             SimpleStrategy simple => [new("class", nameof(SimpleStrategy)), new("replication_factor", Number(simple.ReplicationFactor))],
@@ -19,7 +19,7 @@ internal static class CreateText
                 new("class", nameof(NetworkTopologyStrategy)),
                 .. network.ReplicationFactors.Select(static factor => KeyValuePair.Create(factor.Key, Number(factor.Value))),
             ],
-            _ => throw new InvalidOperationException($"The strategy {keyspace.Asked} has no name."),
+            _ => throw new InvalidOperationException($"The strategy {keyspace.RequestedReplication} has no name."),
         };
         var consistency = keyspace.IsLeaderBased ? " AND consistency = 'global'" : "";
         return $"CREATE KEYSPACE {CqlText.Name(keyspace.Name)} WITH replication = {CqlText.Map(replication)}  AND durable_writes = {(keyspace.DurableWrites ? "true" : "false")}{consistency};";

@@ -67,7 +67,7 @@ internal sealed class AggregateProjector(
             }
         }
 
-        _last = (partition, LookedAt);
+        _last = (partition, RowsExamined);
 
         for (var i = 0; i < _accumulators!.Length; i++)
         {
@@ -151,7 +151,7 @@ internal sealed class AggregateProjector(
             return;
         }
 
-        var folded = new FoldedRow(accumulators);
+        var folded = new AggregatedRow(accumulators);
         foreach (var term in Projection.Outcome)
         {
             Evaluate(term, folded, destination);
@@ -159,7 +159,7 @@ internal sealed class AggregateProjector(
     }
 
     /// <summary>The aggregated values of a group, as input to the terms computed from them.</summary>
-    private sealed class FoldedRow(Accumulator[] accumulators) : IRowValues
+    private sealed class AggregatedRow(Accumulator[] accumulators) : IRowValues
     {
         private readonly ArrayBufferWriter<byte> _value = new(64);
 

@@ -5,24 +5,24 @@ namespace Coterie.Cql.Plans;
 
 /// <summary>The timestamp and expiry that all cells of one statement share.</summary>
 /// <param name="expiresAtSeconds">Used only if there is a TTL.</param>
-internal readonly struct CellStamp(WriteTimestamp timestamp, FormationTime formed, int timeToLiveSeconds, long expiresAtSeconds)
+internal readonly struct CellStamp(WriteTimestamp timestamp, CreationTime created, int timeToLiveSeconds, long expiresAtSeconds)
 {
     public WriteTimestamp Timestamp { get; } = timestamp;
 
-    public FormationTime Formed { get; } = formed;
+    public CreationTime Created { get; } = created;
 
     /// <summary>The time used to decide whether existing elements have expired.</summary>
-    public long NowSeconds { get; init; } = formed.Milliseconds / 1000;
+    public long NowSeconds { get; init; } = created.Milliseconds / 1000;
 
     public bool IsConditional { get; init; }
 
-    public Deletion Deletion => new(Timestamp, Formed);
+    public Deletion Deletion => new(Timestamp, Created);
 
     /// <summary>A partition or range deletion. As in Cassandra, in a conditional write it spares the other statements' cells.</summary>
     public Deletion RangeDeletion => IsConditional ? DeletionBefore : Deletion;
 
     /// <summary>A deletion one microsecond earlier, as in Cassandra: it covers older data, but not this statement's writes.</summary>
-    public Deletion DeletionBefore => new(new WriteTimestamp(Timestamp.Microseconds - 1), Formed);
+    public Deletion DeletionBefore => new(new WriteTimestamp(Timestamp.Microseconds - 1), Created);
 
     public Cell Live(ReadOnlySpan<byte> value) => timeToLiveSeconds == 0
         ? new Cell { Kind = CellKind.Plain, Timestamp = Timestamp, Value = value }
@@ -35,5 +35,5 @@ internal readonly struct CellStamp(WriteTimestamp timestamp, FormationTime forme
             ExpiresAtSeconds = expiresAtSeconds,
         };
 
-    public Cell Tombstone() => new() { Kind = CellKind.Tombstone, Timestamp = Timestamp, Formed = Formed };
+    public Cell Tombstone() => new() { Kind = CellKind.Tombstone, Timestamp = Timestamp, Created = Created };
 }

@@ -35,7 +35,7 @@ internal sealed class ClusteringFilter
         IsSingleRow = prefix.Length == columns.Length && prefix.All(p => p.IsSingle);
         _restricted = prefix.Length + Math.Max(lower?.Values.Length ?? 0, upper?.Values.Length ?? 0);
         HasSpellings = columns.Take(_restricted).Any(static c => c.Type.SpellingBytes > 0);
-        MustLook = columns.Take(_restricted - 1).Any(static c => c.Type.SpellingBytes > 0);
+        NeedsScan = columns.Take(_restricted - 1).Any(static c => c.Type.SpellingBytes > 0);
     }
 
     /// <summary>The filter of a table without restrictions on clustering columns.</summary>
@@ -62,7 +62,7 @@ internal sealed class ClusteringFilter
     /// True if a restricted column other than the last can store equal values as different keys. Matching rows are then not adjacent, and
     /// must be found by scanning (<see cref="OtherSpellings"/>).
     /// </summary>
-    public bool MustLook { get; }
+    public bool NeedsScan { get; }
 
     /// <summary>True for a read, which may name a key that is too long to be stored; it then finds no row.</summary>
     public bool IsOfRead { get; init; }
@@ -111,7 +111,7 @@ internal sealed class ClusteringFilter
         return key.WrittenSpan.ToArray();
     }
 
-    /// <summary>The matching slices of entry keys, sorted and non-empty. If <see cref="MustLook"/>, they miss some matching rows.</summary>
+    /// <summary>The matching slices of entry keys, sorted and non-empty. If <see cref="NeedsScan"/>, they miss some matching rows.</summary>
     public List<RowSlice> Slices(scoped in TermContext context)
     {
         if (!HasRange && EndsInSpelling)
@@ -138,11 +138,11 @@ internal sealed class ClusteringFilter
     }
 
     /// <summary>
-    /// The slices that cover all matching rows. If <see cref="MustLook"/>, they also cover other rows, which <see cref="Check"/> filters
+    /// The slices that cover all matching rows. If <see cref="NeedsScan"/>, they also cover other rows, which <see cref="Check"/> filters
     /// out.
     /// </summary>
     public List<RowSlice> SlicesToRead(scoped in TermContext context) =>
-        RowSlices.Shortened(MustLook ? RowSlices.Checked(RowSlice.Union([.. Slices(context), .. OtherSpellings(context)])) : Slices(context));
+        RowSlices.Shortened(NeedsScan ? RowSlices.Checked(RowSlice.Union([.. Slices(context), .. OtherSpellings(context)])) : Slices(context));
 
     /// <summary>
     /// The slices that hold rows with equal values in another encoding, before the last restricted column: d = 1.00 AND e = 5 when d = 1.0

@@ -18,7 +18,7 @@ internal static class CollectionBytes
     };
 
     /// <summary>Whether a value has no elements, or only null fields. In a multi-cell column, that equals null.</summary>
-    public static bool IsNothing(CqlType type, ReadOnlySpan<byte> value)
+    public static bool IsEmpty(CqlType type, ReadOnlySpan<byte> value)
     {
         if (type is not FieldsType fields)
         {

@@ -99,7 +99,7 @@ internal sealed class ColumnComparer
 
     private bool Compare(bool isThere, ReadOnlySpan<byte> value, ComparisonOperator comparison, bool givenIsNull, ReadOnlySpan<byte> given)
     {
-        var isNothing = givenIsNull || (Key is null && !comparison.IsOfElements() && Column.Type.IsMultiCell && CollectionBytes.IsNothing(Type, given));
+        var isNothing = givenIsNull || (Key is null && !comparison.IsOfElements() && Column.Type.IsMultiCell && CollectionBytes.IsEmpty(Type, given));
         if (isNothing)
         {
             return comparison is ComparisonOperator.Equal or ComparisonOperator.NotEqual

@@ -33,7 +33,7 @@ internal sealed class BoundFilter(ColumnSchema column, Projected place, Comparis
     public CqlType Type => type;
 
     /// <summary>The equivalent row filter for replicas to apply to their local data; null if they cannot evaluate it.</summary>
-    public RowTest? Test()
+    public RowFilter? ToRowFilter()
     {
         // A counter's value is the sum over all replicas, so one replica cannot filter on it.
         if (column.Kind == ColumnKind.Static || column.IsCounter || values.Count > Limits.TestedRangesMax
@@ -44,7 +44,7 @@ internal sealed class BoundFilter(ColumnSchema column, Projected place, Comparis
 
         if (Texts is { } texts)
         {
-            return texts.Range is { } range ? new RowTest(column.Kind, column.IsKey ? (ushort)column.Position : column.Id.Value, TestedPart.Value, default, [range]) : null;
+            return texts.Range is { } range ? new RowFilter(column.Kind, column.IsKey ? (ushort)column.Position : column.Id.Value, TestedPart.Value, default, [range]) : null;
         }
 
         var part = comparison switch { ComparisonOperator.Contains => TestedPart.Element, ComparisonOperator.ContainsKey => TestedPart.Key, _ => key is null ? TestedPart.Value : TestedPart.Entry };
@@ -54,7 +54,7 @@ internal sealed class BoundFilter(ColumnSchema column, Projected place, Comparis
             ComparisonOperator.Greater or ComparisonOperator.GreaterOrEqual => [new ValueRange(values[0], comparison == ComparisonOperator.GreaterOrEqual, null, false)],
             _ => [.. values.Select(static value => ValueRange.Of(value))],
         };
-        return ranges.Length == 0 ? null : new RowTest(column.Kind, column.IsKey ? (ushort)column.Position : column.Id.Value, part, key, ranges);
+        return ranges.Length == 0 ? null : new RowFilter(column.Kind, column.IsKey ? (ushort)column.Position : column.Id.Value, part, key, ranges);
     }
 
     /// <summary>The filter for analyzed text or LIKE; null if values are compared unchanged.</summary>

@@ -3,7 +3,7 @@ namespace Coterie.Cql.Plans;
 internal static class ComparisonOperators
 {
     /// <summary>Whether the operator gives one bound of a range.</summary>
-    public static bool IsEnd(this ComparisonOperator comparison) =>
+    public static bool IsRangeBound(this ComparisonOperator comparison) =>
         comparison is ComparisonOperator.Less or ComparisonOperator.LessOrEqual or ComparisonOperator.Greater or ComparisonOperator.GreaterOrEqual;
 
     /// <summary>Whether the operator tests the elements of a collection.</summary>

@@ -33,7 +33,7 @@ public sealed class ConditionalWrite
     /// </param>
     /// <param name="nowSeconds">The request's own time for deciding which cells have expired; null to use <paramref name="now"/>.</param>
     /// <exception cref="CqlInvalidException">The statements span several tables or partitions, or a bound value is invalid.</exception>
-    public ConditionalWrite(IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch, FormationTime now, bool isLeaderBased = false, int? nowSeconds = null)
+    public ConditionalWrite(IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch, CreationTime now, bool isLeaderBased = false, int? nowSeconds = null)
     {
         Check.Request(statements.Any(static one => one.Plan.IsConditional));
         Table = statements[0].Plan.Table;
@@ -56,7 +56,7 @@ public sealed class ConditionalWrite
 
         Read = PartitionRead.Of(
             Table, key, Slices(), _nowSeconds, reversed: false, withStatic: !Table.Statics.IsEmpty, int.MaxValue, int.MaxValue);
-        ShownBeside = _parts.All(static part => part.EntryKey.Length == 0)
+        ReadForResult = _parts.All(static part => part.EntryKey.Length == 0)
             ? PartitionRead.Of(Table, key, [RowSlice.All], Read.NowSeconds, reversed: false, withStatic: false, int.MaxValue, partitionLimit: 1)
             : null;
         if (!isLeaderBased)
@@ -72,7 +72,7 @@ public sealed class ConditionalWrite
     public TableSchema Table { get; }
 
     /// <summary>The execution time, which decides which cells have expired.</summary>
-    public FormationTime Now { get; }
+    public CreationTime Now { get; }
 
     /// <summary>The read that fetches the rows needed to evaluate the conditions.</summary>
     public ReadCommand Read { get; }
@@ -81,7 +81,7 @@ public sealed class ConditionalWrite
     /// An extra read, used only for the "not applied" result. As in Cassandra, it fetches the partition's first row if no condition tests a
     /// row; otherwise it is null.
     /// </summary>
-    public ReadCommand? ShownBeside { get; }
+    public ReadCommand? ReadForResult { get; }
 
     /// <summary>True if every condition is IF NOT EXISTS and no statement needs a prior read, so it can be tried without reading.</summary>
     public bool ExpectsNothing { get; }
@@ -120,18 +120,18 @@ public sealed class ConditionalWrite
 
     /// <summary>Writes the rows of a "not applied" result, in the order of <see cref="Columns"/>. Returns the row count.</summary>
     /// <param name="decidedOn">The result of <see cref="Read"/>.</param>
-    /// <param name="beside">The result of <see cref="ShownBeside"/>, if there is such a read.</param>
+    /// <param name="beside">The result of <see cref="ReadForResult"/>, if there is such a read.</param>
     public int ShowRefusal(IReadOnlyList<PartitionRows> decidedOn, IReadOnlyList<PartitionRows> beside, IBufferWriter<byte> destination)
     {
         var partition = decidedOn.Count > 0 ? decidedOn[0] : null;
-        var shown = ShownBeside is null ? partition : beside.Count > 0 ? beside[0] : partition;
+        var shown = ReadForResult is null ? partition : beside.Count > 0 ? beside[0] : partition;
         return shown is null ? 0 : _refusal.Value.Show(
             new PartitionRows
             {
                 Token = Read.Token,
                 PartitionKey = shown.PartitionKey,
                 Static = partition?.Static ?? default,
-                Rows = ShownBeside is null ? [.. shown.Rows.Where(IsCompared)] : shown.Rows,
+                Rows = ReadForResult is null ? [.. shown.Rows.Where(IsCompared)] : shown.Rows,
             },
             destination);
     }

@@ -17,7 +17,7 @@ internal sealed class DeletionPlan : KeyedPlan
 
     public override IReadOnlyList<ReadCommand> PriorReads(BoundValues values, long nowSeconds)
     {
-        if (!FindsSpellings || !Deleted.MustLook)
+        if (!FindsSpellings || !Deleted.NeedsScan)
         {
             return [];
         }
@@ -50,7 +50,7 @@ internal sealed class DeletionPlan : KeyedPlan
 
     private void AppendPartition(MutationSet mutations, ReadOnlySpan<byte> partitionKey, in TermContext context, in CellStamp cells, PartitionRows? prior)
     {
-        if (FindsSpellings && Deleted.MustLook && prior is not null)
+        if (FindsSpellings && Deleted.NeedsScan && prior is not null)
         {
             AppendFound(mutations, partitionKey, Deleted.Check(context), cells, prior);
         }
@@ -128,6 +128,6 @@ internal sealed class DeletionPlan : KeyedPlan
         }
 
         row.Finish();
-        mutations.Add(Table, partitionKey, cells.Formed, entryKey, mutations.RowBuffer.WrittenSpan);
+        mutations.Add(Table, partitionKey, cells.Created, entryKey, mutations.RowBuffer.WrittenSpan);
     }
 }

@@ -22,7 +22,7 @@ public sealed class MutationSet(Action<long>? charge = null)
     private const long UnchargedBytes = 1024 * 1024;
 
     // Up to this many partitions, a linear search is faster than hashing.
-    private const int LookThroughMax = 8;
+    private const int LinearSearchMax = 8;
     private const int KeptBufferBytesMax = 1024 * 1024;
 
     private readonly List<PartitionMutation> _mutations = [];
@@ -67,7 +67,7 @@ public sealed class MutationSet(Action<long>? charge = null)
     /// <summary>Adds an entry to the partition's mutation.</summary>
     /// <param name="isIncrement">True for a counter increment. A partition's increments form a separate mutation.</param>
     /// <exception cref="CqlInvalidException">A size limit is exceeded.</exception>
-    public void Add(TableSchema table, ReadOnlySpan<byte> partitionKey, FormationTime formed, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, bool isIncrement = false)
+    public void Add(TableSchema table, ReadOnlySpan<byte> partitionKey, CreationTime created, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, bool isIncrement = false)
     {
         var charged = Math.Max(Bytes, UnchargedBytes);
         Bytes += entryKey.Length + row.Length;
@@ -82,14 +82,14 @@ public sealed class MutationSet(Action<long>? charge = null)
         var found = Find(table, token, partitionKey, isIncrement);
         if (found < 0)
         {
-            found = Begin(table, token, partitionKey, formed, isIncrement);
+            found = Begin(table, token, partitionKey, created, isIncrement);
         }
 
         _mutations[found].Add(entryKey, row);
     }
 
     /// <summary>Records a statement's timestamp. Must be called before the statement's entries are added.</summary>
-    public void Stamped(in StampContext stamp) => ClockStamp = stamp.IsOfClock && (Count == 0 || ClockStamp is not null) ? stamp.Timestamp : null;
+    public void RecordTimestamp(in StampContext stamp) => ClockStamp = stamp.IsOfClock && (Count == 0 || ClockStamp is not null) ? stamp.Timestamp : null;
 
     /// <summary>Gives one mutation a later timestamp. List elements keep their keys, so that a retry cannot duplicate them.</summary>
     /// <param name="microseconds">The amount added to the timestamp.</param>
@@ -128,7 +128,7 @@ public sealed class MutationSet(Action<long>? charge = null)
 
     private int Find(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, bool isIncrement)
     {
-        if (Count <= LookThroughMax)
+        if (Count <= LinearSearchMax)
         {
             return FindFrom(0, table, token, partitionKey, isIncrement);
         }
@@ -150,15 +150,15 @@ public sealed class MutationSet(Action<long>? charge = null)
         return -1;
     }
 
-    private int Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, FormationTime formed, bool isIncrement)
+    private int Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, CreationTime created, bool isIncrement)
     {
         if (Count == _mutations.Count)
         {
             _mutations.Add(new PartitionMutation());
         }
 
-        _mutations[Count].Begin(table, token, partitionKey, formed, isIncrement);
-        if (Count == LookThroughMax)
+        _mutations[Count].Begin(table, token, partitionKey, created, isIncrement);
+        if (Count == LinearSearchMax)
         {
             for (var i = 0; i < Count; i++)
             {
@@ -166,7 +166,7 @@ public sealed class MutationSet(Action<long>? charge = null)
             }
         }
 
-        if (Count >= LookThroughMax)
+        if (Count >= LinearSearchMax)
         {
             _byPartition.TryAdd((table.StorageId, token), Count);
         }

@@ -29,7 +29,7 @@ internal sealed class PartitionMutation
     public bool IsOf(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey) =>
         Token == token && Table.StorageId == table.StorageId && _partitionKey.WrittenSpan.SequenceEqual(partitionKey);
 
-    public void Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, FormationTime formed, bool isIncrement)
+    public void Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, CreationTime created, bool isIncrement)
     {
         IsIncrement = isIncrement;
         _table = table;
@@ -39,7 +39,7 @@ internal sealed class PartitionMutation
         _partitionKey.ResetWrittenCount();
         _partitionKey.Write(partitionKey);
         _encoded.ResetWrittenCount();
-        _ = new MutationWriter(_encoded, table.StorageId, token, formed, partitionKey);
+        _ = new MutationWriter(_encoded, table.StorageId, token, created, partitionKey);
     }
 
     public void Add(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)

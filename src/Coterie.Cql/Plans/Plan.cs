@@ -43,7 +43,7 @@ public sealed record ResultColumn(string Keyspace, string Table, string Name, Cq
 
 /// <summary>The timestamp and creation time of a write.</summary>
 /// <param name="Timestamp">Used unless the statement says USING TIMESTAMP.</param>
-public readonly record struct StampContext(WriteTimestamp Timestamp, FormationTime Formed)
+public readonly record struct StampContext(WriteTimestamp Timestamp, CreationTime Created)
 {
     /// <summary>True if the table orders writes by server clocks, and the statement gives no timestamp of its own.</summary>
     public bool IsOfClock { get; init; }
@@ -120,7 +120,7 @@ public interface IRowProjector
     bool IsFiltering { get; }
 
     /// <summary>The number of rows of the last partition that were examined before the limit was reached.</summary>
-    int LookedAt { get; }
+    int RowsExamined { get; }
 
     /// <summary>Appends the partition's live rows in order, up to the limit. Returns how many it appended or aggregated.</summary>
     int Project(PartitionRows partition, int limit, IBufferWriter<byte> destination);

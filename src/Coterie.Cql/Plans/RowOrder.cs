@@ -24,7 +24,7 @@ internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSche
         _bytes += row.Length;
         if (_bytes > Limits.CqlResponseBytesMax)
         {
-            Cut();
+            SortAndTrim();
         }
 
         if (_bytes > Limits.CqlResponseBytesMax)
@@ -36,7 +36,7 @@ internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSche
     /// <returns>The number of rows written.</returns>
     public int Write(IBufferWriter<byte> destination)
     {
-        Cut();
+        SortAndTrim();
         foreach (var row in _rows)
         {
             destination.Write(row.Bytes);
@@ -46,7 +46,7 @@ internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSche
     }
 
     /// <summary>Sorts the rows and keeps those within the limit. The sort is stable.</summary>
-    private void Cut()
+    private void SortAndTrim()
     {
         _rows = [.. _rows.Order(Comparer<Row>.Create(Compare)).Take(limit)];
         _bytes = _rows.Sum(static row => (long)row.Bytes.Length);

@@ -35,7 +35,7 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
 
     public bool IsFiltering => Filters.Length > 0;
 
-    public int LookedAt { get; private set; }
+    public int RowsExamined { get; private set; }
 
     private protected Projection Projection => projection;
 
@@ -47,9 +47,9 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
         SplitPartitionKey(partition.PartitionKey.Span);
         var (written, live) = (0, 0);
         var most = OnePerPartition ? Math.Min(limit, 1) : limit;
-        for (LookedAt = 0; LookedAt < partition.Rows.Count && written < most; LookedAt++)
+        for (RowsExamined = 0; RowsExamined < partition.Rows.Count && written < most; RowsExamined++)
         {
-            var entry = partition.Rows[LookedAt];
+            var entry = partition.Rows[RowsExamined];
             if (Check?.Includes(entry.EntryKey.Span) != false && _row.Read(entry.Row))
             {
                 live++;

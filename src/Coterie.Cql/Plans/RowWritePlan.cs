@@ -164,7 +164,7 @@ internal sealed class RowWritePlan : KeyedPlan
         if (!row.IsEmpty)
         {
             row.Finish();
-            mutations.Add(Table, partitionKey, cells.Formed, entryKey, mutations.RowBuffer.WrittenSpan, isIncrement: Table.IsCounter && !IsDeletion);
+            mutations.Add(Table, partitionKey, cells.Created, entryKey, mutations.RowBuffer.WrittenSpan, isIncrement: Table.IsCounter && !IsDeletion);
         }
     }
 }

@@ -19,10 +19,10 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
     {
         var seconds = TimeToLive(context);
         var given = Timestamp(timestamp, context);
-        return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Formed, seconds, ExpiresAt(seconds, stamp))
+        return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Created, seconds, ExpiresAt(seconds, stamp))
         {
             IsConditional = stamp.IsConditional,
-            NowSeconds = stamp.NowSeconds ?? (stamp.Formed.Milliseconds / 1000),
+            NowSeconds = stamp.NowSeconds ?? (stamp.Created.Milliseconds / 1000),
         };
     }
 
@@ -55,11 +55,11 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
     /// </summary>
     private static long ExpiresAt(int timeToLiveSeconds, in StampContext stamp)
     {
-        var formed = stamp.Formed.Milliseconds / 1000;
-        var expires = (stamp.NowSeconds ?? formed) + timeToLiveSeconds;
-        return expires >= formed || timeToLiveSeconds == 0
+        var created = stamp.Created.Milliseconds / 1000;
+        var expires = (stamp.NowSeconds ?? created) + timeToLiveSeconds;
+        return expires >= created || timeToLiveSeconds == 0
             ? expires
-            : throw new CqlInvalidException($"By the request's own time, {stamp.NowSeconds}, the value would have expired {formed - expires} seconds before it is written");
+            : throw new CqlInvalidException($"By the request's own time, {stamp.NowSeconds}, the value would have expired {created - expires} seconds before it is written");
     }
 
     /// <summary>The TTL in seconds; 0 means no expiry.</summary>

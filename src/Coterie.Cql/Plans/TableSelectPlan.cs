@@ -26,7 +26,7 @@ internal sealed class TableSelectPlan : SelectPlan
     public required ImmutableArray<ColumnFilter> Filters { get; init; }
 
     /// <summary>True if all members support row filters, so that filtering can be pushed down to the replicas.</summary>
-    public required bool ReplicasTest { get; init; }
+    public required bool ReplicasFilter { get; init; }
 
     public required bool Reversed { get; init; }
 
@@ -82,7 +82,7 @@ internal sealed class TableSelectPlan : SelectPlan
     {
         CheckCount(values);
         var context = new TermContext(values);
-        var check = Rows.MustLook ? Rows.Check(context) : null;
+        var check = Rows.NeedsScan ? Rows.Check(context) : null;
         var filters = Filters.IsEmpty ? [] : new BoundFilter[Filters.Length];
         for (var i = 0; i < filters.Length; i++)
         {
@@ -159,8 +159,8 @@ internal sealed class TableSelectPlan : SelectPlan
             return [];
         }
 
-        var tests = new RowTests();
-        if (ReplicasTest)
+        var tests = new RowFilters();
+        if (ReplicasFilter)
         {
             foreach (var filter in Filters)
             {
@@ -178,8 +178,8 @@ internal sealed class TableSelectPlan : SelectPlan
         [
             new ReadCommand
             {
-                Tests = tests.Tests,
-                TestsSuffice = suffices,
+                Filters = tests.Tests,
+                FiltersSuffice = suffices,
                 Table = Table.StorageId,
                 NowSeconds = nowSeconds,
                 Token = start,

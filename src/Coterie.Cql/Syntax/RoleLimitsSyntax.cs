@@ -31,7 +31,7 @@ internal static class RoleLimitsSyntax
 
     /// <summary>Parses a number, either quoted (as LIST ROLES shows it) or unquoted.</summary>
     private static int Number(string name, LiteralTerm value) =>
-        int.TryParse(value.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= RoleLimits.Most
+        int.TryParse(value.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= RoleLimits.MaxValue
             ? number
-            : throw new CqlInvalidException($"{name} is a number from 1 to {RoleLimits.Most}, not {Quoted.Of(value.Text)}; without it there is no limit");
+            : throw new CqlInvalidException($"{name} is a number from 1 to {RoleLimits.MaxValue}, not {Quoted.Of(value.Text)}; without it there is no limit");
 }

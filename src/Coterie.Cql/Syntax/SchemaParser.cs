@@ -64,7 +64,7 @@ internal sealed class SchemaParser(Cursor cursor, TermParser terms)
 
         if (!cursor.TryTakeKeyword("table") && !cursor.TryTakeKeyword("columnfamily"))
         {
-            return TryParseDropOfNothing() ?? new AccessParser(cursor, this).TryParseDrop() ?? throw Refused("DROP");
+            return TryParseDropOfUnsupported() ?? new AccessParser(cursor, this).TryParseDrop() ?? throw Refused("DROP");
         }
 
         var ifExists = ParseIfExists();
@@ -83,7 +83,7 @@ internal sealed class SchemaParser(Cursor cursor, TermParser terms)
     }
 
     /// <summary>Parses DROP of an unsupported kind of object (function, aggregate, trigger, view); null for other kinds.</summary>
-    private DropNothingStatement? TryParseDropOfNothing()
+    private DropNothingStatement? TryParseDropOfUnsupported()
     {
         var kind = cursor.Current switch
         {

@@ -7,7 +7,7 @@ namespace Coterie.Dynamo.Answers;
 
 /// <summary>Capacity units consumed by a table or one of its indexes.</summary>
 /// <param name="Index">Null for the table itself.</param>
-internal readonly record struct Spent(DynamoTable Table, DynamoIndex? Index, double Units);
+internal readonly record struct ConsumedUnits(DynamoTable Table, DynamoIndex? Index, double Units);
 
 /// <summary>
 /// Computes the capacity units that DynamoDB would charge: one per 4 KB read (half if eventually consistent) and one per 1 KB written.
@@ -17,39 +17,39 @@ internal static class ConsumedCapacity
 {
     private const string Property = "ConsumedCapacity";
 
-    public static IEnumerable<Spent> OfRead(ItemRead read, Item? item)
+    public static IEnumerable<ConsumedUnits> OfRead(ItemRead read, Item? item)
     {
-        yield return new Spent(read.Table, null, ReadUnits(item?.Size ?? 0, read.IsConsistent));
+        yield return new ConsumedUnits(read.Table, null, ReadUnits(item?.Size ?? 0, read.IsConsistent));
     }
 
     /// <summary>An index is charged for its projection of the page, and its table for each item fetched from it.</summary>
-    public static IEnumerable<Spent> OfPage(Page page)
+    public static IEnumerable<ConsumedUnits> OfPage(Page page)
     {
         var (table, index, _, isConsistent) = page.Plan;
-        yield return new Spent(table, index, ReadUnits(index is null ? page.Bytes : page.Read.Sum(item => index.Project(item).Size), isConsistent));
+        yield return new ConsumedUnits(table, index, ReadUnits(index is null ? page.Bytes : page.Read.Sum(item => index.Project(item).Size), isConsistent));
         if (page.Plan.Fetches)
         {
-            yield return new Spent(table, null, page.Read.Sum(item => ReadUnits(item.Size, isConsistent)));
+            yield return new ConsumedUnits(table, null, page.Read.Sum(item => ReadUnits(item.Size, isConsistent)));
         }
     }
 
     /// <summary>An index is charged if its projected attributes changed, and twice if its key changed.</summary>
-    public static IEnumerable<Spent> OfWrite(DynamoTable table, Item? before, Item? after)
+    public static IEnumerable<ConsumedUnits> OfWrite(DynamoTable table, Item? before, Item? after)
     {
-        yield return new Spent(table, null, Math.Max(1, Math.Max(WriteUnits(before), WriteUnits(after))));
+        yield return new ConsumedUnits(table, null, Math.Max(1, Math.Max(WriteUnits(before), WriteUnits(after))));
         foreach (var index in table.Indexes)
         {
             var (old, next) = (index.Has(before) ? index.Project(before) : null, index.Has(after) ? index.Project(after) : null);
             if (!Equals(old, next))
             {
                 var hasMoved = !Equals(old?.Where(index.IsKey), next?.Where(index.IsKey));
-                yield return new Spent(table, index, hasMoved ? WriteUnits(old) + WriteUnits(next) : Math.Max(WriteUnits(old), WriteUnits(next)));
+                yield return new ConsumedUnits(table, index, hasMoved ? WriteUnits(old) + WriteUnits(next) : Math.Max(WriteUnits(old), WriteUnits(next)));
             }
         }
     }
 
     /// <summary>Writes the consumed capacity of a single-table request.</summary>
-    public static void Write(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> parts)
+    public static void Write(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<ConsumedUnits> parts)
     {
         if (plan.Report != CapacityReport.None)
         {
@@ -59,7 +59,7 @@ internal static class ConsumedCapacity
     }
 
     /// <summary>Writes the consumed capacity of a multi-table request, summed by table.</summary>
-    public static void WriteAll(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> parts)
+    public static void WriteAll(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<ConsumedUnits> parts)
     {
         if (plan.Report == CapacityReport.None)
         {
@@ -79,7 +79,7 @@ internal static class ConsumedCapacity
 
     private static double WriteUnits(Item? item) => Math.Ceiling((item?.Size ?? 0) / 1024.0);
 
-    private static void WriteTable(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<Spent> spent)
+    private static void WriteTable(Utf8JsonWriter writer, DynamoPlan plan, IEnumerable<ConsumedUnits> spent)
     {
         // Only transactions report whether their units are read units or write units.
         var kind = plan is TransactGetPlan ? "ReadCapacityUnits" : plan is TransactWritePlan ? "WriteCapacityUnits" : null;
@@ -104,14 +104,14 @@ internal static class ConsumedCapacity
 
         writer.WriteEndObject();
 
-        void WritePart(string name, IEnumerable<Spent> some)
+        void WritePart(string name, IEnumerable<ConsumedUnits> some)
         {
             writer.WriteStartObject(name);
             WriteSum(some);
             writer.WriteEndObject();
         }
 
-        void WriteSum(IEnumerable<Spent> some)
+        void WriteSum(IEnumerable<ConsumedUnits> some)
         {
             var units = some.Sum(part => kind is not null && part.Index is null ? 2 * part.Units : part.Units);
             writer.WriteNumber("CapacityUnits", units);

@@ -32,7 +32,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
 
             // DynamoDB's service model capitalizes "Message" for these errors, and some SDKs follow the model.
             writer.WriteString(error.Type is "TransactionCanceledException" or "IdempotentParameterMismatchException" or "TransactionInProgressException" ? "Message" : "message", error.Message);
-            WriteShown(writer, error);
+            WriteErrorItem(writer, error);
             if (error.Reasons is { } reasons)
             {
                 WriteReasons(writer, reasons);
@@ -64,7 +64,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
             if (reason is not null)
             {
                 writer.WriteString("Message", reason.Message);
-                WriteShown(writer, reason);
+                WriteErrorItem(writer, reason);
             }
 
             writer.WriteEndObject();
@@ -73,7 +73,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
         writer.WriteEndArray();
     }
 
-    private static void WriteShown(Utf8JsonWriter writer, DynamoException error)
+    private static void WriteErrorItem(Utf8JsonWriter writer, DynamoException error)
     {
         if (error.Item is { } item)
         {

@@ -36,7 +36,7 @@ public static class ItemAnswers
 
     public static DynamoAnswer Answer(this Page page) => DynamoAnswer.Of(writer =>
     {
-        if (page.Plan.Show is not null)
+        if (page.Plan.Project is not null)
         {
             WriteItems(writer, "Items", page.Items);
         }
@@ -68,7 +68,7 @@ public static class ItemAnswers
         {
             writer.WriteStartObject(table.Key);
             WriteItems(writer, "Keys", table.Select(static one => one.Read.Key.Attributes));
-            foreach (var (name, value) in plan.Asked[table.Key])
+            foreach (var (name, value) in plan.TableParameters[table.Key])
             {
                 writer.WritePropertyName(name);
                 value!.WriteTo(writer);
@@ -100,7 +100,7 @@ public static class ItemAnswers
         }
 
         writer.WriteEndObject();
-        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Where((_, place) => parts[place].IsProcessed).SelectMany(SpentOn));
+        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.Where((_, place) => parts[place].IsProcessed).SelectMany(UnitsConsumedBy));
         CollectionMetrics.WriteAll(writer, plan);
     });
 
@@ -129,12 +129,12 @@ public static class ItemAnswers
 
     public static DynamoAnswer Answer(this TransactWritePlan plan) => DynamoAnswer.Of(writer =>
     {
-        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.SelectMany(SpentOn));
+        ConsumedCapacity.WriteAll(writer, plan, plan.Actions.SelectMany(UnitsConsumedBy));
         CollectionMetrics.WriteAll(writer, plan);
     });
 
     /// <summary>Estimates the consumed capacity from the request alone, without the previous item.</summary>
-    private static IEnumerable<Spent> SpentOn(ItemAction action) => ConsumedCapacity.OfWrite(action.Table, before: null, action.Item);
+    private static IEnumerable<ConsumedUnits> UnitsConsumedBy(ItemAction action) => ConsumedCapacity.OfWrite(action.Table, before: null, action.Item);
 
     private static void WriteItems(Utf8JsonWriter writer, string property, IEnumerable<Item> items)
     {

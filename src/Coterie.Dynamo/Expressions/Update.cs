@@ -19,9 +19,9 @@ internal enum UpdateVerb : byte
 internal sealed record UpdateAction(UpdateVerb Verb, AttributePath Path, Operand? Value)
 {
     /// <summary>Returns the new value at the path, or null if there is to be none.</summary>
-    /// <param name="there">The current value at the path.</param>
+    /// <param name="current">The current value at the path.</param>
     /// <param name="item">The item before the update, which is the state that all actions read.</param>
-    public ItemValue? Apply(ItemValue? there, Item item)
+    public ItemValue? Apply(ItemValue? current, Item item)
     {
         var value = Value?.Require(item);
         if (value is null || Verb == UpdateVerb.Set)
@@ -29,16 +29,16 @@ internal sealed record UpdateAction(UpdateVerb Verb, AttributePath Path, Operand
             return value;
         }
 
-        if (there is null)
+        if (current is null)
         {
             return Verb == UpdateVerb.Add ? value : null;
         }
 
-        Operand.Require(there, value.Kind);
-        return Verb == UpdateVerb.Delete ? ItemValue.OfSet(value.Kind, there.Elements.Except(value.Elements)) is { Elements.IsEmpty: false } left ? left : null
-            : value.Kind == ItemKind.N ? Sum.Add(there.Number, value.Number)
-            : value.Kind == ItemKind.L ? ItemValue.OfList(there.Elements.AddRange(value.Elements))
-            : ItemValue.OfSet(value.Kind, there.Elements.Concat(value.Elements));
+        Operand.Require(current, value.Kind);
+        return Verb == UpdateVerb.Delete ? ItemValue.OfSet(value.Kind, current.Elements.Except(value.Elements)) is { Elements.IsEmpty: false } left ? left : null
+            : value.Kind == ItemKind.N ? Sum.Add(current.Number, value.Number)
+            : value.Kind == ItemKind.L ? ItemValue.OfList(current.Elements.AddRange(value.Elements))
+            : ItemValue.OfSet(value.Kind, current.Elements.Concat(value.Elements));
     }
 }
 
@@ -59,7 +59,7 @@ internal sealed class Update
     public PathTree Paths { get; }
 
     /// <summary>True if all actions are REMOVE or DELETE. Such an update does not create a missing item.</summary>
-    public bool OnlyTakesAway => _actions.Count > 0 && _actions.Values.All(static action => action.Verb is UpdateVerb.Remove or UpdateVerb.Delete);
+    public bool OnlyRemoves => _actions.Count > 0 && _actions.Values.All(static action => action.Verb is UpdateVerb.Remove or UpdateVerb.Delete);
 
     /// <summary>The total size of the constant values that the update writes.</summary>
     public int GivenBytes => _actions.Values.Sum(static action => (action.Value as Constant)?.Value.Size ?? 0);
@@ -81,18 +81,18 @@ internal sealed class Update
     }
 
     /// <param name="written">Bytes written so far, so that setting one large value in hundreds of places fails early.</param>
-    private ItemValue? Apply(PathTree node, ItemValue? there, Item item, ref int written)
+    private ItemValue? Apply(PathTree node, ItemValue? current, Item item, ref int written)
     {
         if (node.End is { } path)
         {
-            var value = _actions[path].Apply(there, item);
+            var value = _actions[path].Apply(current, item);
             written += value?.Size ?? 0;
             return written <= DynamoLimits.ItemBytesMax ? value : throw TooLarge();
         }
 
-        return there?.Kind != (node.IsOfList ? ItemKind.L : ItemKind.M) ? throw DynamoException.Validation("The document path provided in the update expression is invalid for update")
-            : node.IsOfList ? ApplyToList(node, there, item, ref written)
-            : ItemValue.Of(ApplyToMap(node, there.Members, item, ref written));
+        return current?.Kind != (node.IsOfList ? ItemKind.L : ItemKind.M) ? throw DynamoException.Validation("The document path provided in the update expression is invalid for update")
+            : node.IsOfList ? ApplyToList(node, current, item, ref written)
+            : ItemValue.Of(ApplyToMap(node, current.Members, item, ref written));
     }
 
     private Item ApplyToMap(PathTree node, Item map, Item item, ref int written)

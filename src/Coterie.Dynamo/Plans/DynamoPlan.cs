@@ -56,7 +56,7 @@ public sealed record GetPlan(ItemRead Read) : ReadsPlan([Read]);
 public sealed record BatchGetPlan(ImmutableArray<ItemRead> Reads) : ReadsPlan(Reads)
 {
     /// <summary>Each table's request parameters other than its keys, to be echoed with unprocessed keys.</summary>
-    internal IReadOnlyDictionary<string, JsonObject> Asked { get; init; } = ImmutableDictionary<string, JsonObject>.Empty;
+    internal IReadOnlyDictionary<string, JsonObject> TableParameters { get; init; } = ImmutableDictionary<string, JsonObject>.Empty;
 }
 
 public sealed record TransactGetPlan(ImmutableArray<ItemRead> Reads) : ReadsPlan(Reads);

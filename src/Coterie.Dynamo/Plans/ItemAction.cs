@@ -42,7 +42,7 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
     internal ReturnValues Returns { get; init; }
 
     /// <summary>True if the error for a failed condition includes the item.</summary>
-    internal bool ShowsOnFailure { get; init; }
+    internal bool ReturnsItemOnFailure { get; init; }
 
     /// <summary>True if the response reveals something about the stored item.</summary>
     internal bool Reveals => Condition is not null || Returns != ReturnValues.None;
@@ -54,7 +54,7 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
     {
         if (Condition?.Holds(before ?? Item.Empty) == false)
         {
-            throw DynamoException.ConditionFailed(ShowsOnFailure ? before : null);
+            throw DynamoException.ConditionFailed(ReturnsItemOnFailure ? before : null);
         }
 
         if (Update is null)
@@ -62,7 +62,7 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
             return Kind == ActionKind.Check ? before : Item;
         }
 
-        if (before is null && Update.OnlyTakesAway)
+        if (before is null && Update.OnlyRemoves)
         {
             return null;
         }

@@ -22,7 +22,7 @@ public sealed record PagePlan(DynamoTable Table, DynamoIndex? Index, ReadCommand
     internal bool Fetches { get; init; }
 
     /// <summary>Projects an item to the requested attributes. Null if only the count is requested.</summary>
-    internal Func<Item, Item>? Show { get; init; }
+    internal Func<Item, Item>? Project { get; init; }
 }
 
 /// <summary>Accumulates one page of Query or Scan results.</summary>
@@ -69,7 +69,7 @@ public sealed class Page(PagePlan plan)
         if (plan.Filter?.Holds(seen) != false)
         {
             Count++;
-            if (plan.Show is { } show)
+            if (plan.Project is { } show)
             {
                 Items.Add(show(seen));
             }

@@ -28,7 +28,7 @@ internal static class BatchBinder
 
         var reads = parsed.ConvertAll(one => one.Read.Bind(scope.Table(one.Name)) with { Named = one.Name });
         CheckDistinct(reads.ConvertAll(static read => read.Key));
-        return new BatchGetPlan([.. reads]) { Asked = parameters };
+        return new BatchGetPlan([.. reads]) { TableParameters = parameters };
     }
 
     public static BatchWritePlan Write(Fields request, DynamoScope scope)

@@ -14,7 +14,7 @@ internal static class CreateTableBinder
 
     public static CreateTablePlan Bind(Fields request, DynamoScope scope)
     {
-        LeftOut.CheckTable(request);
+        UnsupportedFeatures.CheckTable(request);
         var named = request.Required("TableName").AsString();
         var name = DynamoScope.CheckName(DynamoScope.NameInArn(named) ?? named);
         var parts = new TableParts(request.Required("AttributeDefinitions"));

@@ -43,7 +43,7 @@ internal static class ItemBinder
         var action = ParsedAction.Of(kind, request).Bind(scope.Table(request)) with { Returns = returns };
         if (!action.IsBlind)
         {
-            LeftOut.CheckNotEventual(action.Table, kind == ActionKind.Update ? "UpdateItem" : action.Condition is null ? "ReturnValues" : "conditions (ConditionExpression, Expected)");
+            UnsupportedFeatures.CheckNotEventual(action.Table, kind == ActionKind.Update ? "UpdateItem" : action.Condition is null ? "ReturnValues" : "conditions (ConditionExpression, Expected)");
         }
 
         return new WritePlan(action);
@@ -63,7 +63,7 @@ internal readonly record struct ParsedRead(Item Key, PathTree? Projection, bool 
 
 /// <summary>A parsed write, validated as far as is possible without its table.</summary>
 /// <param name="Given">The item for a put; otherwise the key.</param>
-internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update = null, Condition? Condition = null, bool ShowsOnFailure = false)
+internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update = null, Condition? Condition = null, bool ReturnsItemOnFailure = false)
 {
     public static ParsedAction Of(ActionKind kind, Fields request)
     {
@@ -72,7 +72,7 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
         {
             Update = kind == ActionKind.Update ? clauses.Update() : null,
             Condition = clauses.Condition(),
-            ShowsOnFailure = request.Choice("ReturnValuesOnConditionCheckFailure", "NONE", "ALL_OLD") == "ALL_OLD",
+            ReturnsItemOnFailure = request.Choice("ReturnValuesOnConditionCheckFailure", "NONE", "ALL_OLD") == "ALL_OLD",
         };
         clauses.Finish();
         return parsed;
@@ -100,6 +100,6 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
 
         return table.Key.All.FirstOrDefault(part => Update?.Paths.Children.ContainsKey(new PathStep(part.Name)) == true) is { } updated
             ? throw ItemParser.Invalid($"Cannot update attribute {Quoted.Of(updated.Name)}. This attribute is part of the key")
-            : new ItemAction(Kind, table, key) { Item = isPut ? Given : null, Update = Update, Condition = Condition, ShowsOnFailure = ShowsOnFailure };
+            : new ItemAction(Kind, table, key) { Item = isPut ? Given : null, Update = Update, Condition = Condition, ReturnsItemOnFailure = ReturnsItemOnFailure };
     }
 }

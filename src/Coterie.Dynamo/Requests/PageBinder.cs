@@ -152,7 +152,7 @@ internal sealed class PageBinder
         {
             Limit = _limit,
             Filter = _filter,
-            Show = Selection(),
+            Project = Selection(),
             Fetches = _index is { Definition: { IsGlobal: false, Projected: not null } } index && (_select == "ALL_ATTRIBUTES" || Paths.Any(path => !index.Projects(path.Attribute))),
         };
 

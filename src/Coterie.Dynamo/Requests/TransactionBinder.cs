@@ -82,7 +82,7 @@ internal static class TransactionBinder
             throw DynamoException.Validation("Transaction request cannot include multiple operations on one item");
         }
 
-        items.ForEach(item => LeftOut.CheckNotEventual(item.Table, operation));
+        items.ForEach(item => UnsupportedFeatures.CheckNotEventual(item.Table, operation));
         if (items.Find(static item => item.Table.Mode == TableMode.Agreed).Table is { } agreed && !items.TrueForAll(item => item.Key.Row.IsInPartitionOf(items[0].Key.Row)))
         {
             throw DynamoException.NotSupported($"{operation} over several partitions with the agreed table {agreed.Name}", "keep it to one partition, or use global tables");

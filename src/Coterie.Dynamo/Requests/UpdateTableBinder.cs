@@ -22,7 +22,7 @@ internal static class UpdateTableBinder
 
     public static AlterTablePlan Bind(Fields request, DynamoScope scope)
     {
-        LeftOut.CheckTable(request);
+        UnsupportedFeatures.CheckTable(request);
         if (!Changes.Any(request.Has))
         {
             throw DynamoException.Validation($"At least one of {string.Join(", ", Changes)} is required");

@@ -51,7 +51,7 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
     /// transaction's write intent.
     /// </summary>
     internal RowKey[] EntriesOf(StoredItem stored, long basis) =>
-        [.. new[] { EntryOf(stored.Item, basis), definition.IsGlobal ? null : EntryOf(stored.Hold?.Item, basis) }.OfType<RowKey>().Distinct()];
+        [.. new[] { EntryOf(stored.Item, basis), definition.IsGlobal ? null : EntryOf(stored.Intent?.Item, basis) }.OfType<RowKey>().Distinct()];
 
     /// <summary>Returns the index entries that are currently valid for a row.</summary>
     internal RowKey[] EntriesOf(StoredItem stored) => MarkOf(stored) is { } mark ? EntriesOf(stored, mark.Basis) : [];
@@ -77,8 +77,8 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
 /// <param name="Mark">The index id and basis, which the item also stores if the entry is valid.</param>
 public sealed record IndexEntry(DynamoIndex Index, RowKey Row, ItemKey Key, EntryMark Mark, WriteTimestamp Written)
 {
-    public bool IsInForce(StoredItem stored) => Index.EntriesOf(stored).Contains(Row);
+    public bool IsValidFor(StoredItem stored) => Index.EntriesOf(stored).Contains(Row);
 
     /// <summary>True if the write that this entry was created for can never apply, or was overwritten. Once true, it stays true.</summary>
-    public bool IsDead(ItemRow row) => row.Version >= Index.DecidedFrom(Mark.Basis) && !IsInForce(row.Stored);
+    public bool IsDead(ItemRow row) => row.Version >= Index.DecidedFrom(Mark.Basis) && !IsValidFor(row.Stored);
 }

@@ -13,7 +13,7 @@ namespace Coterie.Dynamo.Tables;
 /// that no item is ever missing an entry; <see cref="Dropped"/> may be deleted after them.
 /// </summary>
 /// <param name="timestamp">The write timestamp. A Raft leader or Paxos replaces it with its own.</param>
-public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, FormationTime formed)
+public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, CreationTime created)
 {
     private readonly ArrayBufferWriter<byte> _mutation = new();
 
@@ -27,13 +27,13 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
     private bool IsEmpty => _mutation.WrittenCount == 0;
 
     /// <summary>Builds the mutation that writes or deletes one index entry.</summary>
-    public static ReadOnlyMemory<byte> OfEntry(RowKey entry, bool isRemoved, WriteTimestamp timestamp, FormationTime formed)
+    public static ReadOnlyMemory<byte> OfEntry(RowKey entry, bool isRemoved, WriteTimestamp timestamp, CreationTime created)
     {
         var bytes = new ArrayBufferWriter<byte>(32);
         var row = new RowWriter(bytes);
         if (isRemoved)
         {
-            row.RowDeletion(new Deletion(timestamp, formed));
+            row.RowDeletion(new Deletion(timestamp, created));
         }
         else
         {
@@ -42,7 +42,7 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
 
         row.Finish();
         var mutation = new ArrayBufferWriter<byte>();
-        var writer = new MutationWriter(mutation, entry.Table.StorageId, entry.Token, formed, entry.Partition.Span);
+        var writer = new MutationWriter(mutation, entry.Table.StorageId, entry.Token, created, entry.Partition.Span);
         writer.Entry(entry.Entry.Span, bytes.WrittenSpan);
         writer.Finish();
         return mutation.WrittenMemory;
@@ -80,7 +80,7 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
         next = next with { Entries = EntriesOf(before, next) };
         if (next.IsNothing)
         {
-            row.RowDeletion(new Deletion(timestamp, formed));
+            row.RowDeletion(new Deletion(timestamp, created));
         }
         else
         {
@@ -96,7 +96,7 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Fo
         }
 
         row.Finish();
-        var writer = IsEmpty ? new MutationWriter(_mutation, table.Schema.StorageId, key.Row.Token, formed, key.Row.Partition.Span) : MutationWriter.Resume(_mutation);
+        var writer = IsEmpty ? new MutationWriter(_mutation, table.Schema.StorageId, key.Row.Token, created, key.Row.Partition.Span) : MutationWriter.Resume(_mutation);
         writer.Entry(key.Row.Entry.Span, bytes.WrittenSpan);
         return next;
     }

@@ -28,7 +28,7 @@ internal sealed partial class AuditFile : IAuditLog, IAsyncDisposable
         _writing = WriteAllAsync();
     }
 
-    public void Note(in AuditEvent happened)
+    public void Record(in AuditEvent happened)
     {
         var text = happened.Text.Length <= TextMax ? happened.Text : $"{happened.Text.AsSpan(0, TextMax)}…";
         if (!_lines.Writer.TryWrite(new AuditLine(_time.GetUtcNow(), happened.Kind, happened.Role, happened.From.ToString(), text)))

@@ -20,7 +20,7 @@ internal sealed partial class BcryptHasher : IPasswordHasher, IDisposable
 
     private const int WaitingMax = 4_096;
 
-    private readonly SemaphoreSlim _turns = new(Math.Max(1, Environment.ProcessorCount / 2));
+    private readonly SemaphoreSlim _permits = new(Math.Max(1, Environment.ProcessorCount / 2));
     private int _waiting;
 
     public ValueTask<string> HashAsync(string password) => new(RunAsync(() => BCrypt.Net.BCrypt.HashPassword(password, Cost)));
@@ -41,7 +41,7 @@ internal sealed partial class BcryptHasher : IPasswordHasher, IDisposable
         : int.Parse(hash.AsSpan(4, 2), CultureInfo.InvariantCulture) is var cost and > CostMax ? $"a cost of {cost} takes too long at each login: the maximum is {CostMax}"
         : null;
 
-    public void Dispose() => _turns.Dispose();
+    public void Dispose() => _permits.Dispose();
 
     private async Task<T> RunAsync<T>(Func<T> work)
     {
@@ -53,14 +53,14 @@ internal sealed partial class BcryptHasher : IPasswordHasher, IDisposable
 
         try
         {
-            await _turns.WaitAsync();
+            await _permits.WaitAsync();
             try
             {
                 return await Task.Run(work);
             }
             finally
             {
-                _turns.Release();
+                _permits.Release();
             }
         }
         finally

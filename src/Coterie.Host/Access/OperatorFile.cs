@@ -44,7 +44,7 @@ public sealed record OperatorFile(string Admin, string Secret)
         }
     }
 
-    internal bool IsShown(string? secret) =>
+    internal bool Matches(string? secret) =>
         secret is not null && CryptographicOperations.FixedTimeEquals(System.Text.Encoding.UTF8.GetBytes(secret), System.Text.Encoding.UTF8.GetBytes(Secret));
 
     /// <summary>Omits the secret, which a record's default ToString would print.</summary>

@@ -19,14 +19,14 @@ namespace Coterie.Host.Admin;
 public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials = null, CertificateTrust? trust = null, AskedFor? askedFor = null) : IDisposable
 {
     /// <summary>The query parameter for the forwarding timeout (ms), so that the contact node is the one to report a silent peer.</summary>
-    internal const string PatienceName = "patience_ms";
+    internal const string TimeoutName = "patience_ms";
 
     public static TimeSpan UsualPatience { get; } = TimeSpan.FromSeconds(5);
 
     private const double PeerPart = 0.9;
     private const int AnswerBytesMax = 64 << 20;
 
-    private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private readonly HttpClient _client = CreateClient(patience, credentials, trust, askedFor);
 
     public AdminClient()
@@ -56,12 +56,12 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
 
     public void Dispose() => _client.Dispose();
 
-    private static HttpClient CreateClient(TimeSpan patience, CqlCredentials? credentials, CertificateTrust? trust, AskedFor? askedFor)
+    private static HttpClient CreateClient(TimeSpan maxWait, CqlCredentials? credentials, CertificateTrust? trust, AskedFor? askedFor)
     {
-        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = patience < ConnectPatience ? patience : ConnectPatience };
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = maxWait < ConnectTimeout ? maxWait : ConnectTimeout };
         handler.SslOptions.CertificateChainPolicy = CertificateTrust.SystemPolicy;
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) => trust?.Problem(certificate, chain, errors, CertificateTrust.OfServers) is null;
-        var client = new HttpClient(handler) { Timeout = patience, MaxResponseContentBufferSize = AnswerBytesMax };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) => trust?.Problem(certificate, chain, errors, CertificateTrust.ServerAuthOid) is null;
+        var client = new HttpClient(handler) { Timeout = maxWait, MaxResponseContentBufferSize = AnswerBytesMax };
         client.DefaultRequestHeaders.Authorization = credentials is null ? null : BasicCredentials.Header(credentials);
         if (askedFor is not null)
         {
@@ -89,10 +89,10 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
 
         try
         {
-            var passed = string.Create(CultureInfo.InvariantCulture, $"{PeerDesk.PathOf(peer.Id)}{path}?{PatienceName}={patience.TotalMilliseconds * PeerPart:0}");
+            var passed = string.Create(CultureInfo.InvariantCulture, $"{PeerAdminProxy.PathOf(peer.Id)}{path}?{TimeoutName}={patience.TotalMilliseconds * PeerPart:0}");
             return await AskAtAsync(target.Contact, passed, send, read, cancellationToken);
         }
-        catch (AdminRefusedException refusal) when (refusal.IsNotPassedOn)
+        catch (AdminRefusedException refusal) when (refusal.IsForwardingUnsupported)
         {
             // The contact node or the target runs an earlier version, so contact the target directly.
         }
@@ -119,7 +119,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
                 var reason = (await reply.Content.ReadAsStringAsync(cancellationToken)).Trim();
                 throw reply.StatusCode == HttpStatusCode.GatewayTimeout
                     ? new IOException(reason)
-                    : new AdminRefusedException(admin, (int)reply.StatusCode, reason) { IsPassedOn = reply.Headers.Contains(AdminAnswer.ByHeader) };
+                    : new AdminRefusedException(admin, (int)reply.StatusCode, reason) { IsFromPeer = reply.Headers.Contains(AdminAnswer.ByHeader) };
             }
 
             return await read(reply.Content) ?? throw new IOException($"{admin} sent an empty answer");
@@ -153,8 +153,8 @@ public sealed class AdminRefusedException(IPEndPoint admin, int status, string r
     public bool IsOfAccess => Status is (int)HttpStatusCode.Unauthorized or (int)HttpStatusCode.Forbidden;
 
     /// <summary>True if the rejection came from a peer to which the contact node forwarded the request.</summary>
-    internal bool IsPassedOn { get; init; }
+    internal bool IsFromPeer { get; init; }
 
     /// <summary>True if the contact node cannot forward requests to the target node.</summary>
-    internal bool IsNotPassedOn => !IsPassedOn && (Status is (int)HttpStatusCode.NotFound or (int)HttpStatusCode.NotImplemented);
+    internal bool IsForwardingUnsupported => !IsFromPeer && (Status is (int)HttpStatusCode.NotFound or (int)HttpStatusCode.NotImplemented);
 }

@@ -11,20 +11,20 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.Host.Admin;
 
 /// <summary>Dispatches HTTP requests that the gate admits to the admin endpoints, whichever server received them.</summary>
-/// <param name="desk">This node's GET and POST endpoints.</param>
+/// <param name="service">This node's GET and POST endpoints.</param>
 /// <param name="peers">Forwards requests to other nodes' endpoints. Null if this address does not forward.</param>
-/// <param name="takesNames">Whether <c>Host</c> may be any name. Without a login, that lets web pages in through DNS rebinding.</param>
+/// <param name="allowsAnyHost">Whether <c>Host</c> may be any name. Without a login, that lets web pages in through DNS rebinding.</param>
 /// <param name="audit">Records which role started which job. Null if this address starts no jobs.</param>
-internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate gate, bool takesNames, IAuditLog? audit = null)
+internal sealed class AdminRequests(AdminEndpoints service, PeerAdminProxy? peers, AdminGate gate, bool allowsAnyHost, IAuditLog? audit = null)
 {
     /// <summary>The timeout for a forwarded request, unless the client specifies one.</summary>
-    private static readonly TimeSpan PeerPatience = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan PeerPatienceMax = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan PeerTimeoutMax = TimeSpan.FromMinutes(10);
 
     public async Task AnswerAsync(HttpContext context)
     {
         var path = context.Request.Path.Value ?? "";
-        if (!takesNames && !IsOwnAddress(context))
+        if (!allowsAnyHost && !IsOwnAddress(context))
         {
             await AnswerAsync(context, new AdminAnswer(StatusCodes.Status403Forbidden, AdminAnswer.PlainText, "Only loopback hosts are served here.\n"));
             return;
@@ -32,13 +32,13 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
 
         var peer = default(Model.Ids.NodeId);
         string? there = null;
-        _ = peers is not null && PeerDesk.TryRead(path, out peer, out there);
+        _ = peers is not null && PeerAdminProxy.TryRead(path, out peer, out there);
         var need = AdminNeeds.Of(there ?? path);
         var (by, refusal) = await gate.AdmitAsync(context, need);
         var from = new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort);
         if (by is not null && need != AdminNeed.LoginOrPresence && (refusal is not null || HttpMethods.IsPost(context.Request.Method)))
         {
-            audit?.Note(new AuditEvent(refusal is null ? AuditKind.Changed : AuditKind.Refused, by.Name, from, $"{context.Request.Method} {path}"));
+            audit?.Record(new AuditEvent(refusal is null ? AuditKind.Changed : AuditKind.Refused, by.Name, from, $"{context.Request.Method} {path}"));
         }
 
         if (refusal is { } refused)
@@ -54,15 +54,15 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
         else if (there is not null)
         {
             // Forward only the paths that this node itself serves.
-            var patience = Patience(context.Request.Query);
+            var maxWait = MaxWait(context.Request.Query);
             await AnswerAsync(
                 context,
-                desk.Reading(there) is null ? null : (_, gone) => peers!.AskAsync(peer, there, default, patience, gone),
-                desk.Beginning(there) is null ? null : body => peers!.AskAsync(peer, there, body, patience, context.RequestAborted));
+                service.FindGetHandler(there) is null ? null : (_, gone) => peers!.AskAsync(peer, there, default, maxWait, gone),
+                service.FindPostHandler(there) is null ? null : body => peers!.AskAsync(peer, there, body, maxWait, context.RequestAborted));
         }
         else
         {
-            await AnswerAsync(context, desk.Reading(path), desk.Beginning(path, new AdminCaller(by, from)));
+            await AnswerAsync(context, service.FindGetHandler(path), service.FindPostHandler(path, new AdminCaller(by, from)));
         }
     }
 
@@ -70,15 +70,15 @@ internal sealed class AdminRequests(AdminDesk desk, PeerDesk? peers, AdminGate g
         ? new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, "Authentication is not enabled here.\n")
         : new AdminAnswer(StatusCodes.Status200OK, AdminAnswer.Json, JsonSerializer.Serialize(new SelfReport(by.Name, by.IsSuperuser), AdminJson.Default.SelfReport));
 
-    private static TimeSpan Patience(IQueryCollection query) =>
-        int.TryParse(query[AdminClient.PatienceName], NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
-            ? TimeSpan.FromMilliseconds(Math.Min(milliseconds, PeerPatienceMax.TotalMilliseconds))
-            : PeerPatience;
+    private static TimeSpan MaxWait(IQueryCollection query) =>
+        int.TryParse(query[AdminClient.TimeoutName], NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
+            ? TimeSpan.FromMilliseconds(Math.Min(milliseconds, PeerTimeoutMax.TotalMilliseconds))
+            : PeerTimeout;
 
     private Task AnswerAsync(HttpContext context, AdminRoute? route, Func<ReadOnlyMemory<byte>, ValueTask<AdminAnswer>>? begin) =>
         route is not null ? GetAsync(context, route)
         : begin is not null ? PostAsync(context, begin)
-        : AnswerAsync(context, new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, $"Available paths: {string.Join(' ', desk.Paths)}\n"));
+        : AnswerAsync(context, new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, $"Available paths: {string.Join(' ', service.Paths)}\n"));
 
     private static async Task GetAsync(HttpContext context, AdminRoute route)
     {

@@ -17,7 +17,7 @@ namespace Coterie.Host.Admin;
 /// <summary>Builds the admin address's handlers, keyed by path.</summary>
 internal static class AdminRoutes
 {
-    private static readonly TimeSpan ProgressPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(1);
 
     public static SortedDictionary<string, AdminRoute> Create(CoterieNode node, HostOptions options, IStorageEngine engine, NodeMeter meter, NodeCertificates? certificates, TimeProvider time)
     {
@@ -39,14 +39,14 @@ internal static class AdminRoutes
             ["/api/format"] = (_, _) => new(new FormatJobs(node, engine).Report()),
             ["/api/dropped"] = (_, _) => new(new DropRoutes(node, engine, options.Drops.KeepFor).List()),
             ["/api/ring"] = (_, _) => new(Json(
-                JsonSerializer.Serialize(ClusterReports.Ring(node.Metadata, Opinions(node)), AdminJson.Default.RingReport))),
+                JsonSerializer.Serialize(ClusterReports.Ring(node.Metadata, LivenessOf(node)), AdminJson.Default.RingReport))),
         };
         new TreeRoutes(node, options.Datacenter).AddTo(routes);
         new PartitionRoutes(node).AddTo(routes);
         return routes;
     }
 
-    public static SortedDictionary<string, AdminJob> CreateJobs(CoterieNode node, HostOptions options, IStorageEngine engine, PeerCable? cable, RoleSetting roles, TimeProvider time)
+    public static SortedDictionary<string, AdminJob> CreateJobs(CoterieNode node, HostOptions options, IStorageEngine engine, PeerCable? faults, RoleSetting roles, TimeProvider time)
     {
         var repairs = new RepairJobs(() => node.Repair, () => node.Metadata);
         var members = new MembershipJobs(node);
@@ -61,14 +61,14 @@ internal static class AdminRoutes
             ["/role"] = new AdminJob { Begin = roles.SetAsync },
             ["/format/raise"] = new AdminJob { Begin = new FormatJobs(node, engine).RaiseAsync },
             ["/lab/diverge"] = new AdminJob { Begin = new LabDivergence(node, options.IsLab, time).DivergeAsync },
-            ["/lab/cable"] = new AdminJob { Begin = new LabCable(cable).SetAsync },
+            ["/lab/cable"] = new AdminJob { Begin = new LabFaults(faults).SetAsync },
         };
     }
 
     private static async Task<StatusReport> StatusAsync(CoterieNode node, IStorageEngine engine, TimeProvider time, long started, CancellationToken gone)
     {
         var report = ClusterReports.Status(
-            node.Metadata, Opinions(node), node.Id, Environment.ProcessId, node.IsServing, time.GetElapsedTime(started), engine.ApproximateBytes(),
+            node.Metadata, LivenessOf(node), node.Id, Environment.ProcessId, node.IsServing, time.GetElapsedTime(started), engine.ApproximateBytes(),
             node.HintsWaiting, time.GetUtcNow());
         return report with
         {
@@ -90,7 +90,7 @@ internal static class AdminRoutes
             return null;
         }
 
-        var reply = await messenger.AskAsync(node.Id, Verb.RingProgress, [], ProgressPatience, gone);
+        var reply = await messenger.AskAsync(node.Id, Verb.RingProgress, [], ProgressTimeout, gone);
         return reply.Status == ReplyStatus.Ok ? RingProgress.Read(reply.Body) : null;
     }
 
@@ -114,14 +114,14 @@ internal static class AdminRoutes
             return new AdminAnswer(503, AdminAnswer.PlainText, $"not ready: this node has not recovered all the data it lost, and refuses reads of {incomplete} tables and groups of replicas\n");
         }
 
-        return ClusterReports.SeesMajority(node.Metadata, Opinions(node))
+        return ClusterReports.SeesMajority(node.Metadata, LivenessOf(node))
             ? new AdminAnswer(200, AdminAnswer.PlainText, "ready\n")
             : new AdminAnswer(503, AdminAnswer.PlainText, "not ready: fewer than a majority of the nodes are seen alive\n");
     }
 
     private static AdminAnswer Json(string body) => new(200, AdminAnswer.Json, body);
 
-    private static ILiveness Opinions(CoterieNode node) => node.Liveness as ILiveness ?? new OnlySelf(node);
+    private static ILiveness LivenessOf(CoterieNode node) => node.Liveness as ILiveness ?? new OnlySelf(node);
 
     /// <summary>The liveness view used before failure detection starts: only this node is alive.</summary>
     private sealed class OnlySelf(CoterieNode node) : ILiveness

@@ -44,7 +44,7 @@ internal static class ClusterReports
     public static MovingReport? Moving(ClusterMetadata metadata, RingProgress? progress) =>
         Membership.IsChanging(metadata)
             ? new MovingReport(
-                metadata.Ring.Change?.Step.ToString() ?? (Membership.AreSeatsMoving(metadata) ? MovingReport.Seats : "None"),
+                metadata.Ring.Change?.Step.ToString() ?? (Membership.AreRaftMembersMoving(metadata) ? MovingReport.Seats : "None"),
                 progress?.All ?? 0,
                 progress is null ? 0 : Math.Max(0, progress.All - progress.Unready))
             : null;
@@ -114,7 +114,7 @@ internal static class ClusterReports
     public static bool SeesMajority(ClusterMetadata metadata, ILiveness liveness)
     {
         var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Gone.Contains(node.Id)).ToList();
-        return metadata.IsFormed && members.Count(node => liveness.IsAlive(node.Id)) > members.Count / 2;
+        return metadata.IsBootstrapped && members.Count(node => liveness.IsAlive(node.Id)) > members.Count / 2;
     }
 
     /// <summary>Returns each node's share of the ring. A token owns the range from the previous token (exclusive) to itself.</summary>

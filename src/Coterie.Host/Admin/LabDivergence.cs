@@ -19,7 +19,7 @@ namespace Coterie.Host.Admin;
 /// </summary>
 internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
 
     public async ValueTask<AdminAnswer> DivergeAsync(ReadOnlyMemory<byte> body)
     {
@@ -41,13 +41,13 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
             return Text(404, unknown);
         }
 
-        return Unfit(metadata, metadata.Table(keyspace, name)!, cell) is { } unfit ? Text(409, unfit)
+        return UnsupportedReason(metadata, metadata.Table(keyspace, name)!, cell) is { } unfit ? Text(409, unfit)
             : node.Messenger is not { } messenger ? Text(503, "not ready: this node is not yet a member of its cluster")
             : await WriteAsync(messenger, metadata.Table(keyspace, name)!, request);
     }
 
     /// <summary>Returns why this column cannot be used for a divergent write, or null if it can.</summary>
-    internal static string? Unfit(ClusterMetadata metadata, TableSchema table, string column) =>
+    internal static string? UnsupportedReason(ClusterMetadata metadata, TableSchema table, string column) =>
         metadata.Keyspaces[table.Keyspace].IsLeaderBased ? $"the keyspace {table.Keyspace} is leader-based: its replicas are kept in sync by their log"
         : table.PartitionKey is not [{ Type.CqlName: "text" }] || table.Clustering.Length > 0 ? $"the key of {table.Keyspace}.{table.Name} is not a single text column"
         : table.Regulars.Any(one => one.Name == column && one.Type.CqlName == "text") ? null
@@ -57,14 +57,14 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
     {
         var now = time.GetUtcNow();
         var timestamp = new WriteTimestamp(now.Microseconds());
-        var mutation = Mutation(table, request, timestamp, new FormationTime(now.ToUnixTimeMilliseconds()));
-        var reply = await messenger.AskAsync(node.Id, Verb.Mutate, mutation, Patience, CancellationToken.None);
+        var mutation = Mutation(table, request, timestamp, new CreationTime(now.ToUnixTimeMilliseconds()));
+        var reply = await messenger.AskAsync(node.Id, Verb.Mutate, mutation, MaxWait, CancellationToken.None);
         return reply.Status == ReplyStatus.Ok
             ? new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new DivergeAnswer(timestamp.Microseconds.ToString(CultureInfo.InvariantCulture)), RepairJson.Default.DivergeAnswer))
             : Text(503, $"it was not written: {reply.Status}");
     }
 
-    private static byte[] Mutation(TableSchema table, DivergeRequest request, WriteTimestamp timestamp, FormationTime formed)
+    private static byte[] Mutation(TableSchema table, DivergeRequest request, WriteTimestamp timestamp, CreationTime created)
     {
         var row = new ArrayBufferWriter<byte>();
         var writer = new RowWriter(row);
@@ -74,7 +74,7 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
         var entry = new ArrayBufferWriter<byte>();
         EntryKey.BeginRow(entry);
         var destination = new ArrayBufferWriter<byte>();
-        var mutation = new MutationWriter(destination, table.StorageId, Partitioner.TokenOf(key), formed, key);
+        var mutation = new MutationWriter(destination, table.StorageId, Partitioner.TokenOf(key), created, key);
         mutation.Entry(entry.WrittenSpan, row.WrittenSpan);
         mutation.Finish();
         return destination.WrittenSpan.ToArray();

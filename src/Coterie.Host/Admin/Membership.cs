@@ -18,14 +18,14 @@ public static class Membership
         metadata.Ring.Leaving.Contains(node.Id) ? Leaving : node.Tokens.IsEmpty ? Joining : Member;
 
     /// <summary>Whether members are being replaced in any Raft group of the leader-based keyspaces.</summary>
-    internal static bool AreSeatsMoving(ClusterMetadata metadata) => metadata.Ring.Leaders?.Groups.Values.Any(static seats => seats.IsMoving) == true;
+    internal static bool AreRaftMembersMoving(ClusterMetadata metadata) => metadata.Ring.Leaders?.Groups.Values.Any(static roster => roster.IsMoving) == true;
 
     /// <summary>
     /// Whether ranges are moving or due to move: nodes are joining, leaving or changing rack, a keyspace's replication is changing, or a
     /// node was unreachable during an earlier move.
     /// </summary>
     internal static bool IsChanging(ClusterMetadata metadata) =>
-        metadata.Ring.IsMoving || !metadata.Ring.Racks.IsEmpty || AreSeatsMoving(metadata)
+        metadata.Ring.IsMoving || !metadata.Ring.Racks.IsEmpty || AreRaftMembersMoving(metadata)
             || metadata.Nodes.Values.Any(node => Of(node, metadata) != Member)
-            || metadata.Stored.Values.Any(static keyspace => keyspace.ToCome is not null);
+            || metadata.Stored.Values.Any(static keyspace => keyspace.PendingReplication is not null);
 }

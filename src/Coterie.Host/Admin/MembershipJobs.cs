@@ -98,13 +98,13 @@ internal sealed class MembershipJobs(CoterieNode node)
         ];
     }
 
-    private static bool IsLost(IReadOnlyCollection<NodeId> keepers, bool isLeaderBased, ImmutableSortedSet<NodeId> gone) =>
-        keepers.Count(node => !gone.Contains(node)) < (isLeaderBased ? ReplicaCounts.Majority(keepers.Count) : 1);
+    private static bool IsLost(IReadOnlyCollection<NodeId> replicas, bool isLeaderBased, ImmutableSortedSet<NodeId> gone) =>
+        replicas.Count(node => !gone.Contains(node)) < (isLeaderBased ? ReplicaCounts.Majority(replicas.Count) : 1);
 
     /// <returns>The error response, or null if the change was committed; and whether it changed anything.</returns>
     private async Task<(AdminAnswer? Refusal, bool Changed)> ChangeAsync(MembershipChange change)
     {
-        if (node.MetadataChanger is not { } changer || !node.Metadata.IsFormed)
+        if (node.MetadataChanger is not { } changer || !node.Metadata.IsBootstrapped)
         {
             return (NotReady, false);
         }

@@ -3,7 +3,7 @@ namespace Coterie.Host.Admin;
 /// <summary>Starts a repair on one node and polls it to completion. A busy node may miss a poll; several misses mean it is down.</summary>
 public sealed class NodeRepair(AdminClient client, TimeProvider time)
 {
-    private const int SilencesMax = 5;
+    private const int FailedPollsMax = 5;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <param name="request">What to compare.</param>
@@ -35,7 +35,7 @@ public sealed class NodeRepair(AdminClient client, TimeProvider time)
             {
                 return await client.GetAsync(node, $"/repair/{id}", RepairJson.Default.RepairProgress, cancellationToken);
             }
-            catch (IOException) when (silences < SilencesMax)
+            catch (IOException) when (silences < FailedPollsMax)
             {
                 await Task.Delay(Pause, time, cancellationToken);
             }

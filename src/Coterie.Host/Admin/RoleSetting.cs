@@ -22,7 +22,7 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
             return Text(400, "not a request to set a role: expected a JSON object with secret, name and password");
         }
 
-        if (!file.IsShown(request.Secret))
+        if (!file.Matches(request.Secret))
         {
             return Text(403, "the secret is not the one in this node's data directory");
         }
@@ -68,7 +68,7 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
                 return Text(409, result.Outcome.Message);
             }
 
-            audit.Note(new AuditEvent(AuditKind.Changed, null, new IPEndPoint(IPAddress.Loopback, 0), $"coterie role {(request.Create ? "create" : "password")} {name}"));
+            audit.Record(new AuditEvent(AuditKind.Changed, null, new IPEndPoint(IPAddress.Loopback, 0), $"coterie role {(request.Create ? "create" : "password")} {name}"));
             var answer = new SetRoleAnswer(result.Outcome.Metadata.Roles[name].IsSuperuser, result.Warning);
             return new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, RepairJson.Default.SetRoleAnswer));
         }

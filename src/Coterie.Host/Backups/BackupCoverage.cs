@@ -14,13 +14,13 @@ internal static class BackupCoverage
     /// <param name="moments">The replica placements seen during the backup, in time order.</param>
     /// <param name="isThere">Whether the backup has a node's complete rows for the table's range that ends at the token.</param>
     public static IReadOnlyList<RangeGap> GapsOf(
-        IReadOnlyList<KeptRanges> moments, ClusterMetadata metadata, IEnumerable<TableSchema> tables, Func<NodeId, TableSchema, Token, bool> isThere)
+        IReadOnlyList<BackupPlacement> moments, ClusterMetadata metadata, IEnumerable<TableSchema> tables, Func<NodeId, TableSchema, Token, bool> isThere)
     {
         var gaps = new List<RangeGap>();
         foreach (var keyspace in tables.GroupBy(static table => table.Keyspace))
         {
             var schema = metadata.Keyspaces[keyspace.Key];
-            var ranges = KeptRanges.During(moments, keyspace.Key).ToList();
+            var ranges = BackupPlacement.During(moments, keyspace.Key).ToList();
             var byTable = keyspace.Select(table => (table.Name, Gaps: GapsOf(schema, ranges, (node, end) => isThere(node, table, end)))).ToList();
             var isOfAll = byTable.Count == schema.Tables.Count && byTable.TrueForAll(one => one.Gaps.SequenceEqual(byTable[0].Gaps));
             gaps.AddRange((isOfAll ? byTable[..1] : byTable).SelectMany(one =>

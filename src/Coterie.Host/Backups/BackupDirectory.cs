@@ -54,7 +54,7 @@ internal sealed class BackupDirectory(string root, string node)
     }
 
     /// <summary>Abandons an unfinished part and deletes its files.</summary>
-    public void GiveUp(string name)
+    public void Abandon(string name)
     {
         Remove(Path.Combine(root, name, Hidden(Coming)));
         RemoveIfEmpty(Path.Combine(root, name));

@@ -56,7 +56,7 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
     private const int Version = 1;
 
     /// <summary>The replica placement when the part was written.</summary>
-    public KeptRanges Kept { get; } = new(Metadata);
+    public BackupPlacement Kept { get; } = new(Metadata);
 
     public string StorePath => StoreIn(Path);
 

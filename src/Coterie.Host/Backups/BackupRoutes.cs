@@ -21,12 +21,12 @@ internal sealed class BackupRoutes : IAsyncDisposable
     private readonly List<(string Id, Func<AdminAnswer> Progress, Task Running)> _runs = [];
     private readonly PartJobs _parts;
     private readonly CoterieNode _node;
-    private readonly PeerDesk _peers;
+    private readonly PeerAdminProxy _peers;
     private readonly string _datacenter;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
-    public BackupRoutes(CoterieNode node, RocksEngine engine, PeerDesk peers, string datacenter, TimeProvider time, ILogger<BackupRoutes> logger)
+    public BackupRoutes(CoterieNode node, RocksEngine engine, PeerAdminProxy peers, string datacenter, TimeProvider time, ILogger<BackupRoutes> logger)
     {
         _node = node;
         _peers = peers;
@@ -68,7 +68,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
             return Text(400, $"not a request for a backup: expected a JSON object with a directory (to), a name, and how many to keep; {SnapshotName.Rule}");
         }
 
-        var run = new BackupRun(request, () => _node.Metadata, (node, path, part, patience) => _peers.AskAsync(node, path, part, patience, _stopping.Token), _time);
+        var run = new BackupRun(request, () => _node.Metadata, (node, path, part, maxWait) => _peers.AskAsync(node, path, part, maxWait, _stopping.Token), _time);
         return Begin(() => Json(run.Progress, BackupJson.Default.BackupProgress), run.RunAsync);
     }
 

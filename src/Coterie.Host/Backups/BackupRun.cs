@@ -12,12 +12,12 @@ namespace Coterie.Host.Backups;
 /// <param name="ask">Sends a request (path, body, timeout) to a member, which may be this node.</param>
 internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> metadata, Func<NodeId, string, ReadOnlyMemory<byte>, TimeSpan, ValueTask<AdminAnswer>> ask, TimeProvider time)
 {
-    private const int SilencesMax = 10;
+    private const int FailedPollsMax = 10;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
     /// <summary>The timeout for deleting old parts, which may have many files.</summary>
-    private static readonly TimeSpan KeepPatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan KeepTimeout = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -58,9 +58,9 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
             await Task.WhenAll(members.Values.Select(HoldAsync));
             await Task.WhenAll(members.Values.Where(IsUnderWay).Select(node => TakeAsync(node, cancellationToken)));
             var after = metadata();
-            var kept = new KeptRanges(after);
+            var kept = new BackupPlacement(after);
             var gaps = BackupCoverage.GapsOf(
-                [new KeptRanges(before), kept],
+                [new BackupPlacement(before), kept],
                 after,
                 after.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values),
                 (node, table, end) => IsThere(node, table, end) && kept.Has(node, table.Keyspace, end));
@@ -85,7 +85,7 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
 
     private async Task HoldAsync(NodeInfo node)
     {
-        var (_, problem) = await AskAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, Patience);
+        var (_, problem) = await AskAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, MaxWait);
         if (problem is not null)
         {
             Fail(node, problem);
@@ -94,12 +94,12 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
 
     private async Task TakeAsync(NodeInfo node, CancellationToken cancellationToken)
     {
-        var (begun, problem) = await AskAsync(node, PartJobs.PartPath, BackupJson.Default.RunBegun, Patience);
+        var (begun, problem) = await AskAsync(node, PartJobs.PartPath, BackupJson.Default.RunBegun, MaxWait);
         var silences = 0;
-        while (begun is not null && silences < SilencesMax)
+        while (begun is not null && silences < FailedPollsMax)
         {
             await Task.Delay(Pause, time, cancellationToken);
-            (var part, problem) = await AskAsync(node, $"{PartJobs.PartPath}/{begun.Id}", BackupJson.Default.PartProgress, Patience, isQuestion: true);
+            (var part, problem) = await AskAsync(node, $"{PartJobs.PartPath}/{begun.Id}", BackupJson.Default.PartProgress, MaxWait, isQuestion: true);
             silences = part is null ? silences + 1 : 0;
             if (part is not null)
             {
@@ -116,18 +116,18 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
 
     private async Task KeepAsync(NodeInfo node)
     {
-        var (_, problem) = await AskAsync(node, PartJobs.KeepPath, BackupJson.Default.RunBegun, KeepPatience);
+        var (_, problem) = await AskAsync(node, PartJobs.KeepPath, BackupJson.Default.RunBegun, KeepTimeout);
         if (problem is not null && Part(node.Id) is { Problem: null } part)
         {
             Set(node, part with { Problem = $"its part is there, but older ones could not be removed: {problem}" });
         }
     }
 
-    private async Task<(T? Answer, string? Problem)> AskAsync<T>(NodeInfo node, string path, JsonTypeInfo<T> type, TimeSpan patience, bool isQuestion = false)
+    private async Task<(T? Answer, string? Problem)> AskAsync<T>(NodeInfo node, string path, JsonTypeInfo<T> type, TimeSpan maxWait, bool isQuestion = false)
         where T : class
     {
         var body = isQuestion ? [] : JsonSerializer.SerializeToUtf8Bytes(request, BackupJson.Default.BackupRequest);
-        var answer = await ask(node.Id, path, body, patience);
+        var answer = await ask(node.Id, path, body, maxWait);
         return answer.Status == 200 ? (JsonSerializer.Deserialize(answer.Body, type), null) : (null, answer.Body.Trim());
     }
 

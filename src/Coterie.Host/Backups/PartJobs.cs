@@ -16,7 +16,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     public const string KeepPath = "/backup-keep";
 
     /// <summary>How long sweeps stay paused. The store must be checkpointed within this time.</summary>
-    private static readonly TimeSpan HoldPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan HoldTimeout = TimeSpan.FromMinutes(1);
 
     private readonly TrackedLock _lock = new();
     private PartWriter? _last;
@@ -78,7 +78,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
             return BackupRoutes.Text(409, "this node is still writing its part of another backup");
         }
 
-        sweeps.Hold(HoldPatience);
+        sweeps.Hold(HoldTimeout);
         return BackupRoutes.Json(new RunBegun(""), BackupJson.Default.RunBegun);
     }
 

@@ -13,7 +13,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
     /// <summary>The disk space that a backup leaves free. The node's own store rejects writes below a quarter of this.</summary>
     private const long FreeBytesMin = 256L * 1024 * 1024;
 
-    private static readonly TimeSpan CatchUpPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     private volatile PartProgress _progress = new(false, null, 0, 0, []);
@@ -30,7 +30,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
             var before = node.Metadata;
             var (doubtful, behind) = (InDoubtAsync(node.Metadata, cancellationToken), BehindAsync(node.Metadata));
             var lacks = Incomplete(node.Metadata).Concat(await doubtful).Concat(await behind).ToList();
-            using var lent = await engine.LendAsync();
+            using var lent = await engine.TemporarySnapshotAsync();
             var (taken, metadata) = (time.GetUtcNow(), node.Metadata);
             if (node.Sweeps is not { IsHeld: true } sweeps)
             {
@@ -62,7 +62,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or StorageFullException or OperationCanceledException)
         {
-            directory.GiveUp(name);
+            directory.Abandon(name);
             throw;
         }
     }
@@ -84,11 +84,11 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
     private async Task<IEnumerable<LackingRange>> InDoubtAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        var left = node.Doubts?.LeftOf(began) ?? [];
-        while (left.Count > 0 && time.GetElapsedTime(began) < CatchUpPatience)
+        var left = node.PendingProposals?.PendingSince(began) ?? [];
+        while (left.Count > 0 && time.GetElapsedTime(began) < CatchUpTimeout)
         {
             await Task.Delay(Pause, time, cancellationToken);
-            left = node.Doubts?.LeftOf(began) ?? [];
+            left = node.PendingProposals?.PendingSince(began) ?? [];
         }
 
         return left.SelectMany(doubt =>
@@ -111,7 +111,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
             .SelectMany(keyspace => ReplicaMap.Create(metadata, keyspace, datacenter).Ranges.Select(range => (keyspace.Name, Range: range)))
             .Where(one => one.Range.Replicas.Contains(node.Id)).ToList();
         var groups = ranges.Select(static one => one.Range.Replicas).DistinctBy(static members => members.Group).ToList();
-        var caughtUp = await Task.WhenAll(groups.Select(members => node.CatchUpAsync(members, CatchUpPatience)));
+        var caughtUp = await Task.WhenAll(groups.Select(members => node.CatchUpAsync(members, CatchUpTimeout)));
         closed.UnionWith(groups.Where((_, i) => !caughtUp[i]).Select(static members => members.Group));
         return ranges.Where(one => closed.Contains(one.Range.Replicas.Group))
             .Select(static one => new LackingRange(one.Name, null, one.Range.Start.Value, one.Range.End.Value));

@@ -9,7 +9,7 @@ namespace Coterie.Host.Backups;
 internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
 {
     private readonly Dictionary<NodeId, BackupPart> _parts = parts.ToDictionary(static part => part.Node);
-    private readonly List<KeptRanges> _moments = [.. parts.Select(static part => part.Kept).DistinctBy(static moment => moment.Epoch).OrderBy(static moment => moment.Epoch)];
+    private readonly List<BackupPlacement> _moments = [.. parts.Select(static part => part.Kept).DistinctBy(static moment => moment.Epoch).OrderBy(static moment => moment.Epoch)];
 
     /// <summary>The tables to restore: their schemas in the backup, and their final names.</summary>
     public IReadOnlyList<RestoredTable> Tables { get; } = Chosen(request, parts, metadata);
@@ -27,14 +27,14 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     public IEnumerable<string> Notes =>
         from table in RestoreMark.TablesOf(metadata)
         let isChosen = Tables.Any(chosen => chosen.Schema == table)
-        where (isChosen || request.Tables.Count == 0) && IsHalf(parts, table)
+        where (isChosen || request.Tables.Count == 0) && IsPartlyRestored(parts, table)
         select $"{WasHalf(table)}: {(isChosen ? "rows may be missing" : "it is left out")}";
 
     /// <summary>Checks that no table that was itself only partly restored is taken for complete or replaces another.</summary>
     /// <exception cref="BackupException">The check failed; the message says what to do.</exception>
     public void CheckTables()
     {
-        if ((!request.Incomplete || request.Replace) && Tables.FirstOrDefault(table => IsHalf(parts, table.Schema))?.Schema is { } half)
+        if ((!request.Incomplete || request.Replace) && Tables.FirstOrDefault(table => IsPartlyRestored(parts, table.Schema))?.Schema is { } half)
         {
             throw new BackupException(
                 $"{WasHalf(half)}, so rows may be missing: restore it from "
@@ -75,7 +75,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         var chosen = _parts.Keys.ToDictionary(static node => node, static _ => new List<(Token After, Token End)>());
         var isLeaderBased = metadata.Keyspaces[table.Keyspace].IsLeaderBased;
         var after = Token.Minimum;
-        foreach (var range in KeptRanges.During(_moments, table.Keyspace))
+        foreach (var range in BackupPlacement.During(_moments, table.Keyspace))
         {
             var there = range.All.Where(member => _parts.ContainsKey(member.Id)).Select(static member => member.Id).ToList();
             var whole = there.Where(member => IsThere(member, table, range.End)).ToList();
@@ -103,7 +103,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     private string WasHalf(TableSchema table) => $"{table.Keyspace}.{table.Name} was still being restored when the backup {Backup} was taken";
 
     /// <summary>Whether the table was partly restored when any one of the parts, which differ in time, was written.</summary>
-    private static bool IsHalf(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
+    private static bool IsPartlyRestored(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
 
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
     {
@@ -115,9 +115,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             : throw new BackupException("only one table can be renamed: choose it with --table");
 
         // A partly restored replacement can safely be skipped, because the backup has the table it was to replace.
-        bool IsLeftOut(TableSchema table) => IsHalf(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
+        bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
 
-        string CommentOf(TableSchema table) => IsHalf(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}" : RestoreMark.Of(table) is null ? table.Options.Comment : "";
+        string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}" : RestoreMark.Of(table) is null ? table.Options.Comment : "";
     }
 }
 

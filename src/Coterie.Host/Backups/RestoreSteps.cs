@@ -30,8 +30,8 @@ internal sealed class RestoreSteps
         (_plan, _cluster) = (plan, cluster);
         var begun = plan.Tables.ToDictionary(static table => table, table => MarkedFor(table).FirstOrDefault(there => IsOf(there.Id, table, there)));
         var runs = begun.Values.OfType<TableSchema>().Select(static there => there.Id).ToList();
-        GoesOn = runs.Count > 0;
-        var run = GoesOn ? runs[0] : Guid.NewGuid();
+        IsResumed = runs.Count > 0;
+        var run = IsResumed ? runs[0] : Guid.NewGuid();
         var names = plan.Tables.Select(static table => (table.Schema.Keyspace, table.Name)).ToHashSet();
         foreach (var table in plan.Tables)
         {
@@ -45,7 +45,7 @@ internal sealed class RestoreSteps
             }
             else
             {
-                _left.Add(new RestoreStep(table, plan.Replaces ? Beside(table, names) : table.Name, IdOf(run, table), MarkOf(table), HasRows: false));
+                _left.Add(new RestoreStep(table, plan.Replaces ? TemporaryNameFor(table, names) : table.Name, IdOf(run, table), MarkOf(table), HasRows: false));
             }
         }
     }
@@ -53,14 +53,14 @@ internal sealed class RestoreSteps
     public RestorePlan Plan => _plan;
 
     /// <summary>Whether this resumes an interrupted restore.</summary>
-    public bool GoesOn { get; }
+    public bool IsResumed { get; }
 
     public IReadOnlyList<RestoreStep> Left => _left;
 
     /// <summary>Notes on results that the operator may not expect.</summary>
     public IReadOnlyList<string> Notes =>
     [
-        .. GoesOn ? [$"resuming an interrupted restore from the backup {_plan.Backup}"] : Array.Empty<string>(),
+        .. IsResumed ? [$"resuming an interrupted restore from the backup {_plan.Backup}"] : Array.Empty<string>(),
         .. _finished.Select(static table => $"{table.FullName} was already restored, and is left as it is"),
         .. _plan.Notes,
         .. _plan.Tables.Select(static table => table.Schema.Keyspace).Distinct().Select(ReplicationNote).OfType<string>(),
@@ -75,7 +75,7 @@ internal sealed class RestoreSteps
         {
             try
             {
-                if (From(read(backup)) is { GoesOn: true } begun)
+                if (From(read(backup)) is { IsResumed: true } begun)
                 {
                     return begun;
                 }
@@ -176,7 +176,7 @@ internal sealed class RestoreSteps
     private Guid IdOf(Guid run, RestoredTable table) => RestoreMark.IdOf(run, $"{_plan.Backup} {table.Schema.Id} {table.Schema.StorageId.Value} {table.FullName}");
 
     /// <param name="names">The names that the restore already uses. The new name is added to them.</param>
-    private string Beside(RestoredTable table, HashSet<(string Keyspace, string Name)> names)
+    private string TemporaryNameFor(RestoredTable table, HashSet<(string Keyspace, string Name)> names)
     {
         for (var number = 1; ; number++)
         {
@@ -195,8 +195,8 @@ internal sealed class RestoreSteps
     /// </summary>
     private string? ReplicationNote(string keyspace)
     {
-        var then = _plan.Metadata.Keyspaces[keyspace].Asked;
-        var now = _cluster.Keyspaces.GetValueOrDefault(keyspace)?.Asked ?? ReplicationFit.Of(then, _cluster);
+        var then = _plan.Metadata.Keyspaces[keyspace].RequestedReplication;
+        var now = _cluster.Keyspaces.GetValueOrDefault(keyspace)?.RequestedReplication ?? ReplicationFit.Of(then, _cluster);
         return now == then ? null : $"keyspace {keyspace} has {ReplicationFit.Describe(now)} here, and had {ReplicationFit.Describe(then)} in the backup: ALTER KEYSPACE changes that";
     }
 }

@@ -27,7 +27,7 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How long to retry a write. A cluster that rejects writes for this long needs an operator.</summary>
-    private static readonly TimeSpan PatienceMax = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(2);
 
     private ReplicaMap? _map;
     private ClusterMetadata? _mapped;
@@ -82,19 +82,19 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
         while (true)
         {
             var writes = node.Writes ?? throw new BackupException("this node is stopping");
-            var result = (await writes.WriteAsync(new WriteRequest(keyspace, table, rows.Token, mutation, RequirementOf(rows), Timeout, WantVote: false))).Outcome.Result;
+            var result = (await writes.WriteAsync(new WriteRequest(keyspace, table, rows.Token, mutation, RequirementOf(rows), Timeout, WantReport: false))).Outcome.Result;
             if (result == RequestResult.Success)
             {
                 return;
             }
 
-            if (time.GetElapsedTime(began) > PatienceMax)
+            if (time.GetElapsedTime(began) > TimeoutMax)
             {
                 throw new BackupException($"{table.Keyspace}.{table.Name} is not accepting rows: {Describe(result)}. Once it is, run the same command to resume");
             }
 
             await Task.Delay(Pause, time, cancellationToken);
-            mutation = FormedNow(mutation);
+            mutation = CreatedNow(mutation);
         }
     }
 
@@ -129,11 +129,11 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
     }
 
     /// <summary>Copies the mutation with the current creation time, so that replicas do not reject it as too old.</summary>
-    private byte[] FormedNow(ReadOnlyMemory<byte> mutation)
+    private byte[] CreatedNow(ReadOnlyMemory<byte> mutation)
     {
         var reader = new MutationReader(mutation.Span);
         var destination = new ArrayBufferWriter<byte>(mutation.Length);
-        var writer = new MutationWriter(destination, reader.Table, reader.Token, new FormationTime(time.GetUtcNow().ToUnixTimeMilliseconds()), reader.PartitionKey);
+        var writer = new MutationWriter(destination, reader.Table, reader.Token, new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds()), reader.PartitionKey);
         while (reader.MoveNext())
         {
             writer.Entry(reader.EntryKey, reader.Row);

@@ -19,14 +19,14 @@ namespace Coterie.Host.Backups;
 /// <param name="table">The table's schema in the backup.</param>
 /// <param name="counted">The counting identity. It is fixed per backup, so that a sum written twice counts once.</param>
 /// <param name="written">The placeholder time for all cells, which a leader will replace. Null keeps each cell's timestamp.</param>
-internal sealed class RowContent(TableSchema table, CountingId counted, FormationTime? written)
+internal sealed class RowContent(TableSchema table, CountingId counted, CreationTime? written)
 {
     private readonly HashSet<ColumnId> _columns = [.. table.Statics.Concat(table.Regulars).Select(static column => column.Id)];
     private readonly byte[] _element = CounterElement.KeyOf(counted);
     private readonly WriteTimestamp? _time = written is { } formed ? new WriteTimestamp(formed.Milliseconds * 1_000) : null;
 
     /// <summary>Returns the transform for a table, or null if its rows need none.</summary>
-    public static RowContent? Of(TableSchema table, CountingId counted, FormationTime? written) =>
+    public static RowContent? Of(TableSchema table, CountingId counted, CreationTime? written) =>
         table.IsCounter || !table.Dropped.IsEmpty || written is not null ? new RowContent(table, counted, written) : null;
 
     /// <param name="row">A row that contains only live data.</param>
@@ -88,7 +88,7 @@ internal sealed class RowContent(TableSchema table, CountingId counted, Formatio
         Timestamp = time,
         ExpiresAtSeconds = cell.ExpiresAtSeconds,
         TtlSeconds = cell.TtlSeconds,
-        Formed = cell.Formed,
+        Created = cell.Created,
         Value = cell.Value,
     };
 

@@ -11,7 +11,7 @@ namespace Coterie.Host.Certificates;
 /// </summary>
 public sealed class CertificateMaker(TimeProvider time)
 {
-    private static readonly TimeSpan ClocksApart = TimeSpan.FromHours(1);
+    private static readonly TimeSpan ClockSkewAllowance = TimeSpan.FromHours(1);
 
     /// <summary>Creates a certificate authority with its private key. That key's holder can issue node certificates.</summary>
     public X509Certificate2 MakeAuthority(string name, TimeSpan lasts)
@@ -22,14 +22,14 @@ public sealed class CertificateMaker(TimeProvider time)
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         var now = time.GetUtcNow();
-        return request.CreateSelfSigned(now - ClocksApart, now + lasts);
+        return request.CreateSelfSigned(now - ClockSkewAllowance, now + lasts);
     }
 
     /// <param name="hosts">All addresses and host names by which the node is reached.</param>
     public X509Certificate2 MakeNode(X509Certificate2 authority, IReadOnlyList<string> hosts, TimeSpan lasts) =>
-        Make(authority, hosts[0], hosts, lasts, CertificateTrust.OfServers, CertificateTrust.OfClients);
+        Make(authority, hosts[0], hosts, lasts, CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid);
 
-    public X509Certificate2 MakeUser(X509Certificate2 authority, string name, TimeSpan lasts) => Make(authority, name, [], lasts, CertificateTrust.OfClients);
+    public X509Certificate2 MakeUser(X509Certificate2 authority, string name, TimeSpan lasts) => Make(authority, name, [], lasts, CertificateTrust.ClientAuthOid);
 
     private static X500DistinguishedName NameOf(string name)
     {
@@ -66,7 +66,7 @@ public sealed class CertificateMaker(TimeProvider time)
 
         // Limit the validity to that of the authority, outside which the certificate would not be trusted.
         var now = time.GetUtcNow();
-        var (from, until) = (now - ClocksApart, now + lasts);
+        var (from, until) = (now - ClockSkewAllowance, now + lasts);
         using var made = request.Create(
             authority, from < authority.NotBefore ? authority.NotBefore : from,
             until > authority.NotAfter ? authority.NotAfter : until, RandomNumberGenerator.GetBytes(16));

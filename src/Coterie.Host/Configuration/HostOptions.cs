@@ -131,7 +131,7 @@ public sealed record HostOptions
 
     public RepairOptions Repair { get; init; } = new();
 
-    public TreeOptions Trees { get; init; } = new();
+    public MerkleOptions Trees { get; init; } = new();
 
     /// <summary>The thresholds for reporting outlier partitions.</summary>
     public OutlierOptions Outliers { get; init; } = new();

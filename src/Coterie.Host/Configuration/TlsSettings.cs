@@ -79,12 +79,12 @@ internal static class TlsSettings
     {
         const string Key = "Tls:Certificate";
         var own = loaded.Own.TargetCertificate;
-        string[] usages = options.Peers == PeerTls.Off ? [CertificateTrust.OfServers] : [CertificateTrust.OfServers, CertificateTrust.OfClients];
+        string[] usages = options.Peers == PeerTls.Off ? [CertificateTrust.ServerAuthOid] : [CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid];
         if (!Array.TrueForAll(usages, usage => IsFor(own, usage)))
         {
             var isUseless = options.Peers == PeerTls.Required && !isAlone;
             Action<string, string> tell = isUseless ? settings.Report : settings.Doubt;
-            tell(Key, $"is not a node certificate: it is for {(IsFor(own, CertificateTrust.OfServers) ? "servers only" : "a user")}, "
+            tell(Key, $"is not a node certificate: it is for {(IsFor(own, CertificateTrust.ServerAuthOid) ? "servers only" : "a user")}, "
                 + "and is refused where a node certificate is needed ('coterie cert node' creates one)");
         }
         else if (TimeProvider.System.GetUtcNow() is var now && (now >= loaded.FirstEnd.At || now < own.NotBefore))

@@ -68,7 +68,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
             await body.ReadAsync(context.Request);
             var login = gate?.Admit(claim!, context.Request, from, body.Bytes.Span);
             var memory = DynamoCompiler.MemoryFor(body.Bytes.Span);
-            charged = memory == 0 || _objects.TryTake(memory) ? memory : throw RequestBody.Crowded();
+            charged = memory == 0 || _objects.TryTake(memory) ? memory : throw RequestBody.Overloaded();
             var target = context.Request.Headers["X-Amz-Target"].ToString();
             var operation = HttpMethods.IsPost(context.Request.Method) && target.StartsWith("DynamoDB", StringComparison.Ordinal) ? target.Replace(TargetPrefix, "", StringComparison.Ordinal) : "";
             return await Frontend.AnswerAsync(new DynamoRequest(

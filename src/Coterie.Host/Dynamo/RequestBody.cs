@@ -40,7 +40,7 @@ internal sealed class RequestBody(RequestBudget budget)
         }
     }
 
-    public static DynamoException Crowded() => DynamoException.Throttled("This node has too many large requests under way");
+    public static DynamoException Overloaded() => DynamoException.Throttled("This node has too many large requests under way");
 
     public void Release() => budget.Return(_taken);
 
@@ -55,7 +55,7 @@ internal sealed class RequestBody(RequestBudget budget)
 
         if (needed > 0 && !budget.TryTake(needed))
         {
-            return Crowded();
+            return Overloaded();
         }
 
         _taken += needed;

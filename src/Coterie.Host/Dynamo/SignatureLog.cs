@@ -15,13 +15,13 @@ internal sealed partial class SignatureLog(ServerCounters counters, IAuditLog au
 
     private readonly OncePerPeriod<(IPAddress From, string? Key, string Error)> _refusals = new(TimeSpan.FromMinutes(1), RefusalsPerMinuteMax, time);
     private readonly OncePerPeriod<(IPAddress From, string Key)> _logins = new(TimeSpan.FromHours(1), LoginsPerHourMax, time);
-    private long _untold;
+    private long _suppressed;
 
     public void Admitted(IPEndPoint from, Signer signer)
     {
         if (_logins.IsFirst((from.Address, signer.Key.Id)))
         {
-            audit.Note(new AuditEvent(AuditKind.Login, signer.Role.Name, from, $"access key {signer.Key.Id}"));
+            audit.Record(new AuditEvent(AuditKind.Login, signer.Role.Name, from, $"access key {signer.Key.Id}"));
         }
     }
 
@@ -31,15 +31,15 @@ internal sealed partial class SignatureLog(ServerCounters counters, IAuditLog au
         counters.SignaturesRefused.Increment();
         if (!_refusals.IsFirst((from.Address, signer?.Key.Id, error.Type)))
         {
-            Interlocked.Increment(ref _untold);
+            Interlocked.Increment(ref _suppressed);
             return;
         }
 
         var key = signer is null ? "" : $"access key {signer.Key.Id}{(signer.Role.CanLogin ? "" : ", whose role may not log in")}: ";
-        var others = Interlocked.Exchange(ref _untold, 0) is > 0 and var untold ? $" ({untold} other requests were refused since the last such line)" : "";
+        var others = Interlocked.Exchange(ref _suppressed, 0) is > 0 and var untold ? $" ({untold} other requests were refused since the last such line)" : "";
         var reason = $"{key}{error.Type}: {error.Message}{others}";
         LogRefused(from, reason);
-        audit.Note(new AuditEvent(AuditKind.LoginRefused, signer?.Role.Name, from, reason));
+        audit.Record(new AuditEvent(AuditKind.LoginRefused, signer?.Role.Name, from, reason));
     }
 
     [LoggerMessage(

@@ -49,12 +49,12 @@ public class Cable(INetwork network, IPEndPoint listening) : INetwork
 
     public async ValueTask<INetworkConnection> ConnectAsync(IPEndPoint local, IPEndPoint remote, CancellationToken cancellationToken)
     {
-        await InAsync(cancellationToken);
-        return new CabledConnection(this, await network.ConnectAsync(local, remote, cancellationToken));
+        await WaitUntilConnectedAsync(cancellationToken);
+        return new FaultyConnection(this, await network.ConnectAsync(local, remote, cancellationToken));
     }
 
     public ValueTask<IAsyncDisposable> ListenAsync(IPEndPoint local, Func<INetworkConnection, Task> handler, CancellationToken cancellationToken) =>
-        network.ListenAsync(local, local.Equals(listening) ? connection => handler(new CabledConnection(this, connection)) : handler, cancellationToken);
+        network.ListenAsync(local, local.Equals(listening) ? connection => handler(new FaultyConnection(this, connection)) : handler, cancellationToken);
 
     /// <summary>Completes when the delay has elapsed or was changed, or on cancellation.</summary>
     internal async ValueTask DelayAsync(CancellationToken cancellationToken) =>
@@ -62,7 +62,7 @@ public class Cable(INetwork network, IPEndPoint listening) : INetwork
 
     /// <summary>Completes when the network is connected.</summary>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
-    internal async ValueTask InAsync(CancellationToken cancellationToken)
+    internal async ValueTask WaitUntilConnectedAsync(CancellationToken cancellationToken)
     {
         while (Volatile.Read(ref _out) is { } isOut)
         {

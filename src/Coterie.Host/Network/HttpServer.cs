@@ -33,9 +33,9 @@ internal sealed class HttpServer : IAsyncDisposable
     public Task StartAsync(CancellationToken cancellationToken) => _server.StartAsync(cancellationToken);
 
     /// <summary>Stops accepting requests, and waits up to the timeout for those in flight.</summary>
-    public async Task StopAsync(TimeSpan patience)
+    public async Task StopAsync(TimeSpan maxWait)
     {
-        using var late = new CancellationTokenSource(patience);
+        using var late = new CancellationTokenSource(maxWait);
         await _server.StopAsync(late.Token);
     }
 

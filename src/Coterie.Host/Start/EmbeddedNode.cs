@@ -54,7 +54,7 @@ public sealed class EmbeddedNode
     {
         try
         {
-            _node.SetCables(arePeersOut: false, areClientsOut: false, TimeSpan.Zero);
+            _node.InjectFaults(arePeersOut: false, areClientsOut: false, TimeSpan.Zero);
             await _node.DisposeAsync();
         }
         finally
@@ -70,8 +70,8 @@ public sealed class EmbeddedNode
         return StopAsync();
     }
 
-    /// <inheritdoc cref="RunningNode.SetCables"/>
-    internal void SetCables(bool arePeersOut, bool areClientsOut, TimeSpan delay) => _node.SetCables(arePeersOut, areClientsOut, delay);
+    /// <inheritdoc cref="RunningNode.InjectFaults"/>
+    internal void InjectFaults(bool arePeersOut, bool areClientsOut, TimeSpan delay) => _node.InjectFaults(arePeersOut, areClientsOut, delay);
 
     /// <summary>Returns a digest of the local rows per table and replica group. A group has the same name on all its replicas.</summary>
     internal List<(string Table, UInt128 Group, UInt128 Digest)> Digests() =>

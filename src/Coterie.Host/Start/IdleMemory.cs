@@ -21,11 +21,11 @@ internal sealed class IdleMemory : IDisposable
     private int _collections;
     private int _tries;
 
-    public IdleMemory(TimeProvider time) => _timer = time.CreateTimer(static self => ((IdleMemory)self!).Look(), this, Interval, Interval);
+    public IdleMemory(TimeProvider time) => _timer = time.CreateTimer(static self => ((IdleMemory)self!).TrimIfIdle(), this, Interval, Interval);
 
     public void Dispose() => _timer.Dispose();
 
-    private void Look()
+    private void TrimIfIdle()
     {
         var collections = GC.CollectionCount(GC.MaxGeneration);
         if (collections != _collections)
@@ -36,7 +36,7 @@ internal sealed class IdleMemory : IDisposable
         else if (_tries < TriesMax && GC.GetGCMemoryInfo(GCKind.Any).TotalCommittedBytes > KeptBytes)
         {
             _tries++;
-            PooledArray.ForgetLarge();
+            PooledArray.ReleaseLarge();
             GCSettings.LargeObjectHeapCompactionMode = GCLargeObjectHeapCompactionMode.CompactOnce;
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             _collections = GC.CollectionCount(GC.MaxGeneration);

@@ -33,7 +33,7 @@ public static partial class NodeHost
         var problems = new List<string>();
         var options = HostOptionsReader.Read(
             arguments.ConfigFile, Environment.GetEnvironmentVariables(), arguments.Settings, problems, out var targets);
-        CheckWorld(targets, problems);
+        CheckEnvironment(targets, problems);
         using var directory = options is not null && problems.Count == 0 ? DataDirectory.TryOpen(options, problems) : null;
         if (options is null || directory is null)
         {
@@ -85,7 +85,7 @@ public static partial class NodeHost
         return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Configuration;
     }
 
-    private static void CheckWorld(StartTargets targets, List<string> problems)
+    private static void CheckEnvironment(StartTargets targets, List<string> problems)
     {
         if (DescriptorBudget.SystemLimit() is var limit && limit < DescriptorBudget.LeastLimit)
         {
@@ -165,10 +165,10 @@ public static partial class NodeHost
         {
             // The node was removed while it was down and never started, so this is reported as a failure.
             directory.NoteLeft();
-            return (new FormationException([left.Message]), false);
+            return (new BootstrapException([left.Message]), false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StorageFailedException or StorageCorruptException or StorageFullException
-            or StorageTooNewException or UnreadableFormatException or FormationException or SecondClusterException or MalformedDataException or BrokenInvariantException)
+            or StorageTooNewException or UnreadableFormatException or BootstrapException or SecondClusterException or MalformedDataException or BrokenInvariantException)
         {
             // The node never started, so it serves nothing anyway, and its store cannot tell whether other nodes exist.
             return (e, new KnownPeers(directory.PeersPath, options, log).Options().HasOthers);
@@ -219,7 +219,7 @@ public static partial class NodeHost
         return error switch
         {
             LeftClusterException => (ExitCodes.Success, [text]),
-            FormationException => (ExitCodes.Configuration, error.Message.Split(Environment.NewLine)),
+            BootstrapException => (ExitCodes.Configuration, error.Message.Split(Environment.NewLine)),
             StorageTooNewException or UnreadableFormatException => (ExitCodes.Configuration, [text]),
             StorageCorruptException => (ExitCodes.Storage, [$"stored data is damaged, and will not be served: {text}"]),
             MalformedDataException => (ExitCodes.Storage, [$"stored data cannot be read: {text}"]),

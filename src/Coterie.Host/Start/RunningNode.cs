@@ -40,12 +40,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly SocketNetwork _network;
     private readonly IStorageEngine _engine;
     private readonly Task<StorageCorruptException> _damaged;
-    private readonly PeerCable? _peerCable;
-    private readonly Cable? _clientCable;
+    private readonly PeerCable? _peerFaults;
+    private readonly Cable? _clientFaults;
     private readonly CoterieNode _node;
     private readonly NodeMeter _meter;
     private readonly NodeTelemetry? _telemetry;
-    private readonly PeerQuestions _questions = new();
+    private readonly PeerAdminHandler _questions = new();
     private readonly BackupRoutes? _backups;
     private readonly NodeHistory _history;
     private readonly AdminServer _admin;
@@ -88,15 +88,15 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var certificates = options.Tls.Files is { } pem ? new NodeCertificates(pem, time, logging.CreateLogger<NodeCertificates>()) : null;
         INetwork Secured(TlsOptions tls) => certificates is null ? _network : new TlsNetwork(_network, tls, certificates, options.PeerAddress, time, logging.CreateLogger<TlsNetwork>());
         var (peerNetwork, clientNetwork) = (Secured(options.Tls), Secured(options.Tls with { Peers = PeerTls.Off }));
-        _peerCable = options.IsLab || rig is not null ? new PeerCable(peerNetwork, options.PeerAddress) : null;
-        _clientCable = rig is null ? null : new Cable(clientNetwork, options.CqlAddress);
+        _peerFaults = options.IsLab || rig is not null ? new PeerCable(peerNetwork, options.PeerAddress) : null;
+        _clientFaults = rig is null ? null : new Cable(clientNetwork, options.CqlAddress);
         var traces = options.Telemetry is { } traced ? new TraceQueue(traced.TracesPerSecond) : null;
         _node = new CoterieNode(new NodeParts
         {
             Time = time,
             ExpiryTime = rig?.Expiry,
-            Network = _peerCable ?? peerNetwork,
-            ClientNetwork = _clientCable ?? clientNetwork,
+            Network = _peerFaults ?? peerNetwork,
+            ClientNetwork = _clientFaults ?? clientNetwork,
             Engine = _engine,
             Ids = new SystemIdSource(),
             Random = new Random(),
@@ -117,9 +117,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var file = OperatorFile.Create(options.DataDirectory, options.AdminAddress);
         var roles = new RoleSetting(_node, file, _hasher, audit, time);
         _firstRole = new FirstRole(options.FirstRoleFile, _node, roles, time, logging.CreateLogger<FirstRole>());
-        var jobs = AdminRoutes.CreateJobs(_node, options, _engine, options.IsLab ? _peerCable : null, roles, time);
+        var jobs = AdminRoutes.CreateJobs(_node, options, _engine, options.IsLab ? _peerFaults : null, roles, time);
         new AccessKeyRoutes(_node, file, options.KeyFile, audit, time).AddTo(jobs);
-        var peers = new PeerDesk(() => _node.Metadata, () => _node.Messenger);
+        var peers = new PeerAdminProxy(() => _node.Metadata, () => _node.Messenger);
         if (files is not null)
         {
             _scrubber = new Scrubber(files, directory, options.ScrubInterval, options.ScrubBytesPerSecond, time, logging.CreateLogger<Scrubber>());
@@ -130,22 +130,22 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
         _history = new NodeHistory(new NodeReader(_node, _engine, time).Read, time);
         _history.AddTo(routes);
-        var desk = new AdminDesk(routes, jobs);
-        _questions.Open(desk);
+        var service = new AdminEndpoints(routes, jobs);
+        _questions.Open(service);
         var token = options.MetricsTokenFile is { } tokenFile ? File.ReadLines(tokenFile).First().Trim() : null;
         if (options.MetricsAddress is { } watched)
         {
             // Without a token, the address is either loopback or the operator has explicitly allowed insecure access.
             var gate = Gate(isLocal: token is null);
-            _remote.Add(Remote(watched, new AdminRequests(desk.ForWatching(), peers: null, gate, takesNames: token is not null || !IPAddress.IsLoopback(watched.Address))));
+            _remote.Add(Remote(watched, new AdminRequests(service.ForMonitoring(), peers: null, gate, allowsAnyHost: token is not null || !IPAddress.IsLoopback(watched.Address))));
         }
 
         if (options.RemoteAdminAddress is { } remote)
         {
-            _remote.Add(Remote(remote, new AdminRequests(desk, peers, Gate(isLocal: false), takesNames: true, audit)));
+            _remote.Add(Remote(remote, new AdminRequests(service, peers, Gate(isLocal: false), allowsAnyHost: true, audit)));
         }
 
-        _admin = new AdminServer(options.AdminAddress, new AdminRequests(desk, peers, Gate(isLocal: true), takesNames: false, audit), descriptors.AdminConnections, logging);
+        _admin = new AdminServer(options.AdminAddress, new AdminRequests(service, peers, Gate(isLocal: true), allowsAnyHost: false, audit), descriptors.AdminConnections, logging);
         _drainTimeout = options.DrainTimeout;
         if (options.Dynamo is { } dynamo)
         {
@@ -165,7 +165,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _watchdog = new WatchdogThread(_node.Watchdog, Watchdog.Interval, giveUp, _log);
 
         HttpServer Remote(IPEndPoint address, AdminRequests requests) =>
-            new(address, requests.AnswerAsync, listen => certificates?.Serve(listen, takesUsers: true), AdminBody.DroppedBytesMax, descriptors.AdminConnections, logging);
+            new(address, requests.AnswerAsync, listen => certificates?.Serve(listen, acceptsUserCertificates: true), AdminBody.DroppedBytesMax, descriptors.AdminConnections, logging);
 
         AdminGate Gate(bool isLocal) => new(() => _node.Logins, () => _node.Metadata, options.NeedsLogin, isLocal, file, token);
     }
@@ -226,9 +226,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
     public IStorageEngine Engine => _engine;
 
     /// <summary>Sets the injected network faults. Has no effect unless the node has a <see cref="TestRig"/>.</summary>
-    public void SetCables(bool arePeersOut, bool areClientsOut, TimeSpan delay)
+    public void InjectFaults(bool arePeersOut, bool areClientsOut, TimeSpan delay)
     {
-        if ((_peerCable, _clientCable) is ({ } peers, { } clients))
+        if ((_peerFaults, _clientFaults) is ({ } peers, { } clients))
         {
             (peers.Delay, clients.Delay) = (delay, delay);
             peers.Set(arePeersOut);

@@ -11,13 +11,13 @@ internal static class ServiceManager
 {
     private const string SocketVariable = "NOTIFY_SOCKET";
 
-    public static void Ready() => Say("READY=1\nSTATUS=waiting for the other nodes");
+    public static void Ready() => Notify("READY=1\nSTATUS=waiting for the other nodes");
 
-    public static void Serving() => Say("STATUS=serving clients");
+    public static void Serving() => Notify("STATUS=serving clients");
 
-    public static void Stopping() => Say("STOPPING=1\nSTATUS=finishing requests in flight");
+    public static void Stopping() => Notify("STOPPING=1\nSTATUS=finishing requests in flight");
 
-    private static void Say(string state)
+    private static void Notify(string state)
     {
         if (Environment.GetEnvironmentVariable(SocketVariable) is not { Length: > 0 } path)
         {

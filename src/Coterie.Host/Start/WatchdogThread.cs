@@ -19,8 +19,8 @@ internal sealed partial class WatchdogThread : IDisposable
         while (!_stopped.Task.Wait(interval))
         {
             var before = watchdog.Problem;
-            watchdog.Look();
-            if (watchdog is { IsHopeless: true, Problem: { } hopeless })
+            watchdog.CheckProgress();
+            if (watchdog is { NeedsRestart: true, Problem: { } hopeless })
             {
                 giveUp?.Invoke(hopeless);
             }

@@ -11,9 +11,9 @@ internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
     private bool _isFailing;
     private string _reason = "it was refused";
 
-    public HttpClient CreateClient(IEnumerable<KeyValuePair<string, string>> headers, TimeSpan patience)
+    public HttpClient CreateClient(IEnumerable<KeyValuePair<string, string>> headers, TimeSpan maxWait)
     {
-        var client = new HttpClient(new ReasonHandler(this)) { Timeout = patience };
+        var client = new HttpClient(new ReasonHandler(this)) { Timeout = maxWait };
         foreach (var (name, value) in headers)
         {
             client.DefaultRequestHeaders.Add(name, value);
@@ -52,11 +52,11 @@ internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
         {
             try
             {
-                return Look(base.Send(request, cancellationToken));
+                return RecordReason(base.Send(request, cancellationToken));
             }
             catch (Exception e)
             {
-                Look(e);
+                RecordReason(e);
                 throw;
             }
         }
@@ -65,16 +65,16 @@ internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
         {
             try
             {
-                return Look(await base.SendAsync(request, cancellationToken));
+                return RecordReason(await base.SendAsync(request, cancellationToken));
             }
             catch (Exception e)
             {
-                Look(e);
+                RecordReason(e);
                 throw;
             }
         }
 
-        private HttpResponseMessage Look(HttpResponseMessage response)
+        private HttpResponseMessage RecordReason(HttpResponseMessage response)
         {
             delivery._reason = response.StatusCode != HttpStatusCode.OK ? $"{(int)response.StatusCode} {response.ReasonPhrase}"
                 : response.Headers.TryGetValues("grpc-message", out var message) ? string.Join(' ', message)
@@ -82,6 +82,6 @@ internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
             return response;
         }
 
-        private void Look(Exception error) => delivery._reason = error is OperationCanceledException ? "no answer in time" : error.Message;
+        private void RecordReason(Exception error) => delivery._reason = error is OperationCanceledException ? "no answer in time" : error.Message;
     }
 }

@@ -63,8 +63,8 @@ internal sealed class LatencyHistogram : IDisposable
 
     private sealed class Series(string kind, RequestLatencies latencies)
     {
-        private readonly long[] _told = new long[Bounds.Length + 1];
-        private double _toldSeconds;
+        private readonly long[] _recorded = new long[Bounds.Length + 1];
+        private double _recordedSeconds;
 
         public void Update(Histogram<double> histogram)
         {
@@ -72,19 +72,19 @@ internal sealed class LatencyHistogram : IDisposable
             var (least, span) = (0.0, 0.0);
             for (var i = 0; i < counts.Count; i++)
             {
-                least += (counts[i] - _told[i]) * Begin(i);
-                span += (counts[i] - _told[i]) * (End(i) - Begin(i));
+                least += (counts[i] - _recorded[i]) * Begin(i);
+                span += (counts[i] - _recorded[i]) * (End(i) - Begin(i));
             }
 
             // The total and the counts are not read atomically; the next update compensates for any excess.
-            var place = span > 0 ? Math.Clamp((latencies.Total.TotalSeconds - _toldSeconds - least) / span, 0.001, 1) : 1;
+            var place = span > 0 ? Math.Clamp((latencies.Total.TotalSeconds - _recordedSeconds - least) / span, 0.001, 1) : 1;
             for (var i = 0; i < counts.Count; i++)
             {
                 var seconds = place < 1 ? Begin(i) + (place * (End(i) - Begin(i))) : End(i);
-                for (; _told[i] < counts[i]; _told[i]++)
+                for (; _recorded[i] < counts[i]; _recorded[i]++)
                 {
                     histogram.Record(seconds, new KeyValuePair<string, object?>("kind", kind));
-                    _toldSeconds += seconds;
+                    _recordedSeconds += seconds;
                 }
             }
         }

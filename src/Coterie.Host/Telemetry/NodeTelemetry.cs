@@ -15,10 +15,10 @@ namespace Coterie.Host.Telemetry;
 internal sealed partial class NodeTelemetry : IAsyncDisposable
 {
     /// <summary>The timeout for an export request.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     /// <summary>The timeout for the final export at shutdown.</summary>
-    private static readonly TimeSpan LastPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LastTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TelemetryOptions _options;
     private readonly CoterieNode _node;
@@ -59,7 +59,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
     {
         _traces.End();
         await _sendingMetrics;
-        await Task.WhenAll(_sendingTraces, Task.Run(() => _metricProvider?.Shutdown((int)LastPatience.TotalMilliseconds)));
+        await Task.WhenAll(_sendingTraces, Task.Run(() => _metricProvider?.Shutdown((int)LastTimeout.TotalMilliseconds)));
         _metricProvider?.Dispose();
         _spans.Dispose();
         _latencies.Dispose();
@@ -109,7 +109,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
             _spans.Send(trace);
         }
 
-        provider.Shutdown((int)LastPatience.TotalMilliseconds);
+        provider.Shutdown((int)LastTimeout.TotalMilliseconds);
     }
 
     private OtlpExporterOptions Exporter(string path, Delivery delivery) => new()
@@ -119,8 +119,8 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
 #pragma warning restore CS0618
         Endpoint = _options.IsGrpc ? _options.Endpoint : new Uri($"{_options.Endpoint.AbsoluteUri.TrimEnd('/')}/{path}"),
         Headers = null,
-        TimeoutMilliseconds = (int)Patience.TotalMilliseconds,
-        HttpClientFactory = () => delivery.CreateClient(_options.Headers, Patience),
+        TimeoutMilliseconds = (int)MaxWait.TotalMilliseconds,
+        HttpClientFactory = () => delivery.CreateClient(_options.Headers, MaxWait),
     };
 
     /// <summary>Returns the attributes that identify this node. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES take precedence.</summary>

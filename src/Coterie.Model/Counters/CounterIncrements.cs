@@ -122,11 +122,11 @@ public sealed class CounterIncrements
     /// <param name="own">The element key of the replica's sums (<see cref="CounterElement.KeyOf(CountingId)"/>).</param>
     /// <param name="stamp">Must be later than the replica's own elements and all known deletions; see <see cref="Floor"/>.</param>
     /// <param name="mutation">Any one of the added mutations; it identifies the partition.</param>
-    public void Write(PartitionRows? known, ReadOnlyMemory<byte> own, WriteTimestamp stamp, FormationTime formed, ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
+    public void Write(PartitionRows? known, ReadOnlyMemory<byte> own, WriteTimestamp stamp, CreationTime created, ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
     {
         Sort();
         var partition = new MutationReader(mutation);
-        var writer = new MutationWriter(destination, partition.Table, partition.Token, formed, partition.PartitionKey);
+        var writer = new MutationWriter(destination, partition.Table, partition.Token, created, partition.PartitionKey);
         var row = new ArrayBufferWriter<byte>(64);
         var place = 0;
         for (var i = 0; i < _increments.Count;)

@@ -44,7 +44,7 @@ public readonly record struct IdFold(int Place, int Replicas, WriteTimestamp Bef
         }
 
         var timestamp = NewestTimestamp.Later(new WriteTimestamp(now.Microseconds()), NewestTimestamp.Of(row).Next());
-        var tombstone = new Cell { Kind = CellKind.Tombstone, Timestamp = timestamp, Formed = new FormationTime(now.ToUnixTimeMilliseconds()) };
+        var tombstone = new Cell { Kind = CellKind.Tombstone, Timestamp = timestamp, Created = new CreationTime(now.ToUnixTimeMilliseconds()) };
         var writer = new RowWriter(destination);
         foreach (var column in columns)
         {

@@ -8,7 +8,7 @@ namespace Coterie.Model.Deletes;
 /// <summary>Serializes tombstone GC state: member count, incarnations, each replica pair's cut, and the horizon.</summary>
 public static class DeletesCodec
 {
-    public static void Write(PairCuts cuts, FormationTime horizon, IBufferWriter<byte> destination)
+    public static void Write(PairCuts cuts, CreationTime horizon, IBufferWriter<byte> destination)
     {
         destination.WriteVariable((uint)cuts.Members);
         foreach (var incarnation in cuts.Incarnations())
@@ -26,7 +26,7 @@ public static class DeletesCodec
 
     /// <param name="members">The number of replicas in the group.</param>
     /// <exception cref="MalformedDataException">The data is invalid or has a different member count.</exception>
-    public static (PairCuts Cuts, FormationTime Horizon) Read(ref ByteReader reader, int members)
+    public static (PairCuts Cuts, CreationTime Horizon) Read(ref ByteReader reader, int members)
     {
         var count = reader.ReadVariable();
         if (count != members || members is <= 0 or > Limits.NodesMax)
@@ -37,7 +37,7 @@ public static class DeletesCodec
         var incarnations = ReadAll(ref reader, members);
         var cuts = PairCuts.From(incarnations, ReadAll(ref reader, PairCuts.PairsOf(members)));
         var horizon = reader.ReadInt64();
-        return horizon >= 0 ? (cuts, new FormationTime(horizon)) : throw new MalformedDataException($"a horizon of {horizon}");
+        return horizon >= 0 ? (cuts, new CreationTime(horizon)) : throw new MalformedDataException($"a horizon of {horizon}");
     }
 
     private static ImmutableArray<long> ReadAll(ref ByteReader reader, int count)

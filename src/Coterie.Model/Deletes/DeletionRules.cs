@@ -32,18 +32,18 @@ public readonly record struct DeletionRules
     public long AgeMaxMilliseconds { get; }
 
     /// <summary>The floor (oldest accepted mutation creation time) that both replicas set when a repair exchange begins.</summary>
-    public FormationTime FloorOf(FormationTime begun) => new(Math.Max(0, begun.Milliseconds - AgeMaxMilliseconds));
+    public CreationTime FloorOf(CreationTime begun) => new(Math.Max(0, begun.Milliseconds - AgeMaxMilliseconds));
 
     /// <summary>
     /// The replica pair's cut once the repair exchange has finished. It rises in steps, because a sweep also reads rows that are too recent
     /// to remove: sweeping after every exchange would read an expiring row many times.
     /// </summary>
-    public FormationTime CutOf(FormationTime begun)
+    public CreationTime CutOf(CreationTime begun)
     {
         var behind = AgeMaxMilliseconds + (2 * _skewMaxMilliseconds);
         var cut = Math.Max(0, begun.Milliseconds - behind);
-        return new FormationTime(cut - (cut % Math.Max(1, behind / StepsBehind)));
+        return new CreationTime(cut - (cut % Math.Max(1, behind / StepsBehind)));
     }
 
-    public bool IsTooOld(FormationTime formed, long nowMilliseconds) => nowMilliseconds - formed.Milliseconds > AgeMaxMilliseconds;
+    public bool IsTooOld(CreationTime created, long nowMilliseconds) => nowMilliseconds - created.Milliseconds > AgeMaxMilliseconds;
 }

@@ -22,13 +22,13 @@ public sealed class PairCuts : IEquatable<PairCuts>
     {
         _incarnations = incarnations;
         _cuts = cuts;
-        Horizon = new FormationTime(cuts.Min());
+        Horizon = new CreationTime(cuts.Min());
     }
 
     public int Members => _incarnations.Length;
 
     /// <summary>Deletions created before this are on every replica or were swept there; no shadowed data can still arrive.</summary>
-    public FormationTime Horizon { get; }
+    public CreationTime Horizon { get; }
 
     public static PairCuts None(int members)
     {
@@ -55,17 +55,17 @@ public sealed class PairCuts : IEquatable<PairCuts>
 
     public ImmutableArray<long> ToArray() => _cuts;
 
-    public FormationTime Of(int left, int right) => new(_cuts[Index(left, right)]);
+    public CreationTime Of(int left, int right) => new(_cuts[Index(left, right)]);
 
     /// <summary>Raises a pair's cut after its repair exchange has finished and all data sent is durable on both sides.</summary>
-    public PairCuts Raise(int left, int right, FormationTime cut)
+    public PairCuts Raise(int left, int right, CreationTime cut)
     {
         var index = Index(left, right);
         return cut.Milliseconds <= _cuts[index] ? this : new PairCuts(_incarnations, _cuts.SetItem(index, cut.Milliseconds));
     }
 
     /// <summary>Starts a new incarnation for a member that lost writes, resetting all cuts. No-op unless it is newer.</summary>
-    public PairCuts Reborn(int member, long incarnation) =>
+    public PairCuts WithIncarnation(int member, long incarnation) =>
         incarnation <= _incarnations[member] ? this : Merge(new PairCuts(_incarnations.SetItem(member, incarnation), [.. new long[_cuts.Length]]));
 
     public PairCuts Merge(PairCuts other)

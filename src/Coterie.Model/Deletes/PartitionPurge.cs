@@ -114,7 +114,7 @@ public sealed class PartitionPurge
             return PurgeAction.Remove;
         }
 
-        return RowPurge.IsPurgeable(deletion, _limit) && WasShown(entryKey, deletion) ? PurgeAction.Remove : PurgeAction.Keep;
+        return RowPurge.IsPurgeable(deletion, _limit) && WasRegistered(entryKey, deletion) ? PurgeAction.Remove : PurgeAction.Keep;
     }
 
     /// <summary>Purges the header, after all ranges. On <see cref="PurgeAction.Replace"/>, the remainder is appended.</summary>
@@ -138,7 +138,7 @@ public sealed class PartitionPurge
         return PurgeAction.Replace;
     }
 
-    private bool WasShown(ReadOnlySpan<byte> entryKey, Deletion deletion)
+    private bool WasRegistered(ReadOnlySpan<byte> entryKey, Deletion deletion)
     {
         // Binary search: range tombstones are stored and registered in key order.
         int low = 0, high = _ranges.Count;

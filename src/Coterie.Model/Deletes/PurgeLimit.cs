@@ -7,10 +7,10 @@ namespace Coterie.Model.Deletes;
 /// If a log orders the writes, the timestamp up to which it is applied: no older write can follow. Otherwise the maximum timestamp, since
 /// the horizon gives that guarantee.
 /// </param>
-public readonly record struct PurgeLimit(FormationTime Horizon, WriteTimestamp Newest)
+public readonly record struct PurgeLimit(CreationTime Horizon, WriteTimestamp Newest)
 {
-    public static implicit operator PurgeLimit(FormationTime horizon) => FromFormationTime(horizon);
+    public static implicit operator PurgeLimit(CreationTime horizon) => FromCreationTime(horizon);
 
     /// <summary>Creates a limit with no bound on write timestamps.</summary>
-    public static PurgeLimit FromFormationTime(FormationTime horizon) => new(horizon, new WriteTimestamp(long.MaxValue));
+    public static PurgeLimit FromCreationTime(CreationTime horizon) => new(horizon, new WriteTimestamp(long.MaxValue));
 }

@@ -71,7 +71,7 @@ public static class RowPurge
     public static long OldestPurgeable(ReadOnlySpan<byte> row)
     {
         var reader = new RowReader(row);
-        var oldest = reader.RowDeletion.IsNone ? long.MaxValue : reader.RowDeletion.Formed.Milliseconds;
+        var oldest = reader.RowDeletion.IsNone ? long.MaxValue : reader.RowDeletion.Created.Milliseconds;
         if (reader.HasMarker)
         {
             oldest = Math.Min(oldest, PurgeableFrom(reader.Marker));
@@ -80,7 +80,7 @@ public static class RowPurge
         while (reader.MoveNext())
         {
             oldest = reader.Part == RowPart.Collection
-                ? reader.CollectionDeletion.IsNone ? oldest : Math.Min(oldest, reader.CollectionDeletion.Formed.Milliseconds)
+                ? reader.CollectionDeletion.IsNone ? oldest : Math.Min(oldest, reader.CollectionDeletion.Created.Milliseconds)
                 : Math.Min(oldest, PurgeableFrom(reader.CurrentCell));
         }
 
@@ -89,7 +89,7 @@ public static class RowPurge
 
     /// <summary>Whether the limit allows this deletion to be swept.</summary>
     public static bool IsPurgeable(Deletion deletion, PurgeLimit limit) =>
-        !deletion.IsNone && deletion.Formed.CompareTo(limit.Horizon) < 0 && deletion.Timestamp.CompareTo(limit.Newest) <= 0;
+        !deletion.IsNone && deletion.Created.CompareTo(limit.Horizon) < 0 && deletion.Timestamp.CompareTo(limit.Newest) <= 0;
 
     private static bool IsPurgeable(in Cell cell, PurgeLimit limit) =>
         PurgeableFrom(cell) < limit.Horizon.Milliseconds && cell.Timestamp.CompareTo(limit.Newest) <= 0;
@@ -99,7 +99,7 @@ public static class RowPurge
     /// <summary>The time in ms after which the cell is purgeable. An expiry that would overflow 64 bits is never purged.</summary>
     private static long PurgeableFrom(in Cell cell) => cell.Kind switch
     {
-        CellKind.Tombstone => cell.Formed.Milliseconds,
+        CellKind.Tombstone => cell.Created.Milliseconds,
         CellKind.Expiring when cell.ExpiresAtSeconds < long.MaxValue / 1000 => cell.ExpiresAtSeconds * 1000,
         _ => long.MaxValue,
     };

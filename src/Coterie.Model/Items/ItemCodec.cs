@@ -12,10 +12,10 @@ public static class ItemCodec
 {
     private const byte Format = 1;
     private const byte ItemFlag = 1;
-    private const byte HoldFlag = 2;
-    private const byte HoldWritesFlag = 4;
-    private const byte HoldItemFlag = 8;
-    private const byte AllFlags = ItemFlag | HoldFlag | HoldWritesFlag | HoldItemFlag;
+    private const byte IntentFlag = 2;
+    private const byte IntentWritesFlag = 4;
+    private const byte IntentItemFlag = 8;
+    private const byte AllFlags = ItemFlag | IntentFlag | IntentWritesFlag | IntentItemFlag;
     private const int DigitsBytesMax = 16;
 
     /// <summary>Higher than the limit for requests, so a deeper stored item must be corrupt.</summary>
@@ -24,10 +24,10 @@ public static class ItemCodec
     /// <param name="key">The key attributes, which are omitted from the cell.</param>
     public static void Write(IBufferWriter<byte> destination, StoredItem stored, Item key)
     {
-        var hold = stored.Hold;
+        var hold = stored.Intent;
         destination.WriteByte(Format);
         destination.WriteByte((byte)(
-            (stored.Item is null ? 0 : ItemFlag) | (hold is null ? 0 : HoldFlag) | (hold is { Writes: true } ? HoldWritesFlag : 0) | (hold?.Item is null ? 0 : HoldItemFlag)));
+            (stored.Item is null ? 0 : ItemFlag) | (hold is null ? 0 : IntentFlag) | (hold is { Writes: true } ? IntentWritesFlag : 0) | (hold?.Item is null ? 0 : IntentItemFlag)));
         destination.WriteVariable((uint)stored.Entries.Length);
         foreach (var (index, basis) in stored.Entries)
         {
@@ -71,10 +71,10 @@ public static class ItemCodec
         }
 
         var item = (flags & ItemFlag) == 0 ? null : ReadItem(ref reader, cell, key, 1);
-        var hold = (flags & HoldFlag) == 0 ? null
-            : new ItemHold(ReadText(ref reader), reader.ReadGuid(), (flags & HoldWritesFlag) != 0, (flags & HoldItemFlag) == 0 ? null : ReadItem(ref reader, cell, key, 1));
+        var hold = (flags & IntentFlag) == 0 ? null
+            : new ItemIntent(ReadText(ref reader), reader.ReadGuid(), (flags & IntentWritesFlag) != 0, (flags & IntentItemFlag) == 0 ? null : ReadItem(ref reader, cell, key, 1));
         reader.ExpectEnd("the item");
-        return new StoredItem(item) { Entries = ImmutableCollectionsMarshal.AsImmutableArray(entries), Hold = hold };
+        return new StoredItem(item) { Entries = ImmutableCollectionsMarshal.AsImmutableArray(entries), Intent = hold };
     }
 
     private static void WriteItem(IBufferWriter<byte> destination, Item item, Item key)

@@ -27,27 +27,27 @@ internal static class ItemTransition
     };
 
     /// <summary>Finds a table name used in both DynamoDB keyspaces. Clients see no keyspaces, so one would hide the other.</summary>
-    public static string? SharedName(ClusterMetadata metadata) => metadata.Keyspaces.GetValueOrDefault(ItemSchema.Keyspace)?.Shown
+    public static string? SharedName(ClusterMetadata metadata) => metadata.Keyspaces.GetValueOrDefault(ItemSchema.Keyspace)?.VisibleTables
         .FirstOrDefault(table => table.Options.Items is ItemTable && metadata.Table(ItemSchema.LeaderlessKeyspace, table.Name)?.Options.Items is ItemTable)?.Name;
 
     /// <param name="metadata">The metadata after the change.</param>
-    public static ClusterMetadata Follow(ClusterMetadata metadata, MetadataChange change)
+    public static ClusterMetadata SyncIndexes(ClusterMetadata metadata, MetadataChange change)
     {
         // A table created together with its indexes needs no backfill.
         var born = (change is MadeBy made ? made.Change : change) is CreateTable create ? create.Table.Id : (Guid?)null;
         foreach (var keyspace in metadata.Keyspaces.Values)
         {
             var next = metadata.NextStorageId;
-            var followed = Follow(keyspace, born, () => new StorageId(next++));
+            var followed = SyncIndexes(keyspace, born, () => new StorageId(next++));
             metadata = ReferenceEquals(followed, keyspace) ? metadata : metadata with { Keyspaces = metadata.Keyspaces.SetItem(keyspace.Name, followed), NextStorageId = next };
         }
 
         return metadata;
     }
 
-    private static KeyspaceSchema Follow(KeyspaceSchema keyspace, Guid? born, Func<StorageId> nextId)
+    private static KeyspaceSchema SyncIndexes(KeyspaceSchema keyspace, Guid? born, Func<StorageId> nextId)
     {
-        if (!keyspace.Tables.IsEmpty && !keyspace.Shown.Any())
+        if (!keyspace.Tables.IsEmpty && !keyspace.VisibleTables.Any())
         {
             return keyspace with { Tables = keyspace.Tables.Clear() };
         }
@@ -69,25 +69,25 @@ internal static class ItemTransition
         return spare.Count == 0 ? keyspace : keyspace with { Tables = keyspace.Tables.RemoveRange(spare.Select(static table => table.Name)) };
     }
 
-    /// <param name="lacking">The indexes that have no entry table yet.</param>
-    private static KeyspaceSchema Complete(KeyspaceSchema keyspace, TableSchema table, ItemTable items, List<ItemIndex> lacking, bool isEmpty, Func<StorageId> nextId)
+    /// <param name="missing">The indexes that have no entry table yet.</param>
+    private static KeyspaceSchema Complete(KeyspaceSchema keyspace, TableSchema table, ItemTable items, List<ItemIndex> missing, bool isEmpty, Func<StorageId> nextId)
     {
         var expires = items.ExpiryAttribute is not null;
         var beginsToExpire = expires && table.Indexes.IsEmpty;
-        if (lacking.Count == 0 && expires != table.Indexes.IsEmpty)
+        if (missing.Count == 0 && expires != table.Indexes.IsEmpty)
         {
             return keyspace;
         }
 
         if (!isEmpty)
         {
-            items = items with { Version = items.Version + 1, Generation = items.Generation + (lacking.Count > 0 || beginsToExpire ? 1 : 0) };
+            items = items with { Version = items.Version + 1, Generation = items.Generation + (missing.Count > 0 || beginsToExpire ? 1 : 0) };
         }
 
-        foreach (var index in lacking)
+        foreach (var index in missing)
         {
             var (begun, storageId) = (index with { Generation = items.Generation }, nextId());
-            var entries = ItemSchema.EntriesOf(table, begun, Free(keyspace, $"{ItemSchema.Stem(table.Name)}_index_{storageId.Value}"), storageId);
+            var entries = ItemSchema.EntriesOf(table, begun, UnusedName(keyspace, $"{ItemSchema.Stem(table.Name)}_index_{storageId.Value}"), storageId);
             keyspace = keyspace with { Tables = keyspace.Tables.Add(entries.Name, entries) };
             items = items with { Indexes = items.Indexes.Replace(index, begun) };
         }
@@ -103,7 +103,7 @@ internal static class ItemTransition
         return table.Indexes.Add(name, new IndexSchema(name, column.Name, IndexTarget.Values, storageId, "sai", TableOptions.Default.Extra));
     }
 
-    private static string Free(KeyspaceSchema keyspace, string name) => keyspace.Tables.ContainsKey(name) ? Free(keyspace, name + "_") : name;
+    private static string UnusedName(KeyspaceSchema keyspace, string name) => keyspace.Tables.ContainsKey(name) ? UnusedName(keyspace, name + "_") : name;
 
     private static string? Protection(TableSchema? table) =>
         table?.Options.Items is ItemTable { IsProtected: true } ? $"Table '{ItemSchema.NameOf(table)}' is protected against deletion: turn DeletionProtectionEnabled off first" : null;

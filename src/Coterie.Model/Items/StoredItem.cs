@@ -12,10 +12,10 @@ public sealed record StoredItem(Item? Item)
     public ImmutableArray<EntryMark> Entries { get; init; } = [];
 
     /// <summary>The write intent of an unfinished transaction; null if there is none.</summary>
-    public ItemHold? Hold { get; init; }
+    public ItemIntent? Intent { get; init; }
 
     /// <summary>Whether there is neither an item nor a write intent, so no row is needed.</summary>
-    public bool IsNothing => Item is null && Hold is null;
+    public bool IsNothing => Item is null && Intent is null;
 }
 
 /// <summary>Identifies an item's entry in one index.</summary>
@@ -30,4 +30,4 @@ public readonly record struct EntryMark(long Index, long Basis);
 /// <param name="Attempt">Distinguishes attempts that use the same key.</param>
 /// <param name="Writes">False if the transaction only checks a condition on this item.</param>
 /// <param name="Item">The item's new value if the transaction writes it and commits; null to delete it.</param>
-public sealed record ItemHold(string Transaction, Guid Attempt, bool Writes, Item? Item);
+public sealed record ItemIntent(string Transaction, Guid Attempt, bool Writes, Item? Item);

@@ -19,7 +19,7 @@ namespace Coterie.Model.Messages;
 /// <param name="Cuts">The peer's cuts, for the receiver to merge; null if they are not known yet.</param>
 /// <param name="Horizon">The peer's tombstone GC horizon.</param>
 public sealed record ExchangeRequest(
-    StorageId Table, ImmutableArray<NodeId> Nodes, NodeId Peer, FormationTime Begun, PairCuts? Cuts, FormationTime Horizon) : IWritable
+    StorageId Table, ImmutableArray<NodeId> Nodes, NodeId Peer, CreationTime Begun, PairCuts? Cuts, CreationTime Horizon) : IWritable
 {
     /// <summary>A flag in the node count: an explicit group id follows the node ids. Since format level 7.</summary>
     private const uint IsNamed = 1 << 16;
@@ -58,7 +58,7 @@ public sealed record ExchangeRequest(
     {
         var reader = new ByteReader(body);
         var table = new StorageId(reader.ReadUInt32());
-        var begun = new FormationTime(reader.ReadInt64());
+        var begun = new CreationTime(reader.ReadInt64());
         var peer = reader.ReadNode();
         var count = reader.ReadVariable();
         var isNamed = (count & IsNamed) != 0;
@@ -93,7 +93,7 @@ public sealed record ExchangeRequest(
 /// <param name="IsTooSoon">Whether this exchange must not count as complete: it repairs what it can, but yields no cut.</param>
 /// <param name="Cuts">The cuts of all replica pairs, as this replica knows them.</param>
 /// <param name="Horizon">The replica's tombstone GC horizon.</param>
-public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSoon, PairCuts Cuts, FormationTime Horizon) : IWritable
+public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSoon, PairCuts Cuts, CreationTime Horizon) : IWritable
 {
     private const byte SweptFlag = 1;
     private const byte IncompleteFlag = 2;

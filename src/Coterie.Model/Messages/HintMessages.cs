@@ -90,8 +90,8 @@ public sealed record HintChunk(IReadOnlyList<StoredHint> Hints, bool IsDamaged) 
 }
 
 /// <summary>Statistics of one target's hints: count, bytes (including keys), last sequence number and oldest creation time.</summary>
-/// <param name="OldestFormed">Milliseconds since the Unix epoch.</param>
-public readonly record struct HintsOfTarget(NodeId Target, long Count, long Bytes, ulong Last, long OldestFormed);
+/// <param name="OldestCreated">Milliseconds since the Unix epoch.</param>
+public readonly record struct HintsOfTarget(NodeId Target, long Count, long Bytes, ulong Last, long OldestCreated);
 
 /// <summary>Statistics of the stored hints of all targets.</summary>
 public sealed record HintSummary(IReadOnlyList<HintsOfTarget> Targets) : IWritable
@@ -104,7 +104,7 @@ public sealed record HintSummary(IReadOnlyList<HintsOfTarget> Targets) : IWritab
             destination.WriteInt64(one.Count);
             destination.WriteInt64(one.Bytes);
             destination.WriteUInt64(one.Last);
-            destination.WriteInt64(one.OldestFormed);
+            destination.WriteInt64(one.OldestCreated);
         }
     }
 

@@ -6,7 +6,7 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>Notifies a token's replica of another replica's tombstone GC horizon.</summary>
-public readonly record struct HorizonNotice(StorageId Table, Token Token, FormationTime Horizon) : IWritable
+public readonly record struct HorizonNotice(StorageId Table, Token Token, CreationTime Horizon) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
     {
@@ -19,7 +19,7 @@ public readonly record struct HorizonNotice(StorageId Table, Token Token, Format
     public static HorizonNotice Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
-        var notice = new HorizonNotice(new StorageId(reader.ReadUInt32()), new Token(reader.ReadInt64()), new FormationTime(reader.ReadInt64()));
+        var notice = new HorizonNotice(new StorageId(reader.ReadUInt32()), new Token(reader.ReadInt64()), new CreationTime(reader.ReadInt64()));
         reader.ExpectEnd("the notice of a horizon");
         return notice;
     }

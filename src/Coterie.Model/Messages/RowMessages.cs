@@ -209,7 +209,7 @@ public static class EntryList
 public sealed record RowFetchRequest(TreeRequestHead Head, IReadOnlyList<byte[]> Keys) : IWritable
 {
     /// <summary>Returns as many keys as fit in one request, at least one, starting at the given index.</summary>
-    public static List<byte[]> Some(IReadOnlyList<byte[]> keys, int from)
+    public static List<byte[]> NextBatch(IReadOnlyList<byte[]> keys, int from)
     {
         var some = new List<byte[]>();
         var bytes = 0;

@@ -90,7 +90,7 @@ public sealed record ClusterMetadata
     /// <summary>The next storage id to assign. It never decreases.</summary>
     public uint NextStorageId { get; init; } = 1;
 
-    public bool IsFormed => !Nodes.IsEmpty;
+    public bool IsBootstrapped => !Nodes.IsEmpty;
 
     /// <summary>Finds a member by id or address (<see cref="NodeNames"/>); null if there is no unique match.</summary>
     public NodeInfo? MemberNamed(string name) =>

@@ -192,7 +192,7 @@ public static class MetadataCodec
     }
 
     /// <summary>Whether an encoded metadata change is a role change.</summary>
-    internal static bool IsOfRoles(ReadOnlySpan<byte> change) => change.Length > 1 && change[1] == (byte)ChangeKind.ChangeRoles;
+    internal static bool IsRoleChange(ReadOnlySpan<byte> change) => change.Length > 1 && change[1] == (byte)ChangeKind.ChangeRoles;
 
     /// <exception cref="MalformedDataException">The bytes are not a valid change, or have an unknown version or kind.</exception>
     public static MetadataChange DecodeChange(ReadOnlySpan<byte> source)

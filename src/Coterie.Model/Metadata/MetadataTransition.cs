@@ -40,7 +40,7 @@ public static class MetadataTransition
 
         if (outcome.Changed)
         {
-            outcome = outcome with { Metadata = GroupCopies.Settled(outcome.Metadata) };
+            outcome = outcome with { Metadata = GroupCopies.CompleteReplicationChanges(outcome.Metadata) };
         }
 
         // No node could load larger metadata at its next start. The check depends on the format level, so that older nodes get the same
@@ -79,7 +79,7 @@ public static class MetadataTransition
         TruncateTable truncate => Truncate(next, truncate),
         ReplaceTable replace => Change(next, replace.Keyspace, ifExists: false, keyspace => TableReplacement.Apply(keyspace, replace, next.FormatLevel, next.Epoch)),
         DropChange drop => UndropTransition.Apply(next, drop),
-        MadeBy made => RoleTransition.Own(Apply(made.Change, next), next, made),
+        MadeBy made => RoleTransition.GrantToCreator(Apply(made.Change, next), next, made),
         RoleChange role => RoleTransition.Apply(next, role),
         MembershipChange membership => MembershipTransition.Apply(next, membership),
         _ => Refused(next, ChangeRefusal.Invalid, $"Unknown metadata change {change.GetType().Name}"),
@@ -88,7 +88,7 @@ public static class MetadataTransition
     /// <summary>Updates the tables behind DynamoDB indexes, which count toward the table limit.</summary>
     private static ChangeOutcome WithItemTables(ClusterMetadata before, ClusterMetadata changed, MetadataChange change)
     {
-        var followed = ItemTransition.Follow(changed, change);
+        var followed = ItemTransition.SyncIndexes(changed, change);
         return followed.NextStorageId < changed.NextStorageId ? NoStorageIds(before)
             : ItemTransition.SharedName(followed) is { } name ? Refused(before, ChangeRefusal.TableExists, $"Table '{name}' already exists in DynamoDB's API")
             : followed.Keyspaces.Values.Sum(static keyspace => keyspace.Tables.Count) > Limits.TablesMax
@@ -98,12 +98,12 @@ public static class MetadataTransition
 
     private static ChangeOutcome Form(ClusterMetadata metadata, FormCluster form)
     {
-        if (metadata.IsFormed)
+        if (metadata.IsBootstrapped)
         {
             return Refused(metadata, ChangeRefusal.Invalid, $"The cluster is already formed, with id {metadata.ClusterId}");
         }
 
-        if (FormationRules.Problem(form) is { } problem)
+        if (BootstrapRules.Problem(form) is { } problem)
         {
             return Refused(metadata, ChangeRefusal.Invalid, problem);
         }
@@ -184,15 +184,15 @@ public static class MetadataTransition
             DurableWrites = alter.DurableWrites ?? keyspace.DurableWrites,
             Consistency = alter.Consistency ?? keyspace.Consistency,
         };
-        var asked = alter.Replication ?? keyspace.Asked;
-        if (altered == keyspace && asked == keyspace.Asked)
+        var asked = alter.Replication ?? keyspace.RequestedReplication;
+        if (altered == keyspace && asked == keyspace.RequestedReplication)
         {
             return NothingToDo(metadata);
         }
 
         var canMove = metadata.FormatLevel >= MembershipChange.Since;
         var kept = altered.Consistency != keyspace.Consistency ? "consistency"
-            : asked != keyspace.Asked && !canMove ? "replication"
+            : asked != keyspace.RequestedReplication && !canMove ? "replication"
             : null;
         if (kept is not null && !keyspace.Tables.IsEmpty)
         {
@@ -214,7 +214,7 @@ public static class MetadataTransition
             altered = altered with { Dropped = altered.Dropped.Clear() };
         }
 
-        return Done(asked == keyspace.Asked ? WithKeyspace(metadata, altered) : MembershipTransition.Replicate(metadata, altered, asked));
+        return Done(asked == keyspace.RequestedReplication ? WithKeyspace(metadata, altered) : MembershipTransition.Replicate(metadata, altered, asked));
     }
 
     private static ChangeOutcome Drop(ClusterMetadata metadata, DropKeyspace drop)

@@ -37,7 +37,7 @@ internal static class SchemaCodec
     {
         writer.WriteString(keyspace.Name);
         WriteReplication(writer, keyspace.Replication);
-        var toCome = canAlter ? keyspace.ToCome : null;
+        var toCome = canAlter ? keyspace.PendingReplication : null;
         var hasDropped = canAlter && !keyspace.Dropped.IsEmpty;
         writer.WriteByte((byte)((keyspace.DurableWrites ? DurableWritesFlag : 0) | (keyspace.IsLeaderBased ? LeaderBasedFlag : 0)
             | (toCome is null ? 0 : ReplicationFlag) | (hasDropped ? DroppedTablesFlag : 0)));
@@ -93,7 +93,7 @@ internal static class SchemaCodec
         return new KeyspaceSchema(name, replication, (flags & DurableWritesFlag) != 0, tables.ToImmutable())
         {
             Consistency = (flags & LeaderBasedFlag) != 0 ? KeyspaceConsistency.Global : KeyspaceConsistency.Eventual,
-            ToCome = toCome,
+            PendingReplication = toCome,
             Types = canAlter ? ReadTypes(ref reader, name) : new KeyspaceSchema(name, replication).Types,
             Dropped = (flags & DroppedTablesFlag) != 0 ? ReadDroppedTables(ref reader, name) : new KeyspaceSchema(name, replication).Dropped,
         };

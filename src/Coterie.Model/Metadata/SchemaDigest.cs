@@ -53,7 +53,7 @@ public static class SchemaDigest
     private static void Add(PropertyHash properties, KeyspaceSchema keyspace)
     {
         properties.Begin("keyspace", keyspace.Name);
-        switch (keyspace.Asked)
+        switch (keyspace.RequestedReplication)
         {
             case SimpleStrategy simple:
                 properties.Add("replication_factor", simple.ReplicationFactor, 0);
@@ -66,7 +66,7 @@ public static class SchemaDigest
 
                 break;
             default:
-                throw new ArgumentException($"Unknown replication strategy {keyspace.Asked.GetType().Name}.", nameof(keyspace));
+                throw new ArgumentException($"Unknown replication strategy {keyspace.RequestedReplication.GetType().Name}.", nameof(keyspace));
         }
 
         properties.Add("durable_writes", keyspace.DurableWrites, DefaultKeyspace.DurableWrites);

@@ -60,7 +60,7 @@ internal static class TableAlterations
             }
 
             var kind = column.IsStatic ? ColumnKind.Static : ColumnKind.Regular;
-            if (table.Dropped.GetValueOrDefault(column.Name) is { } before && ProblemOfReturn(column, kind, before) is { } problem)
+            if (table.Dropped.GetValueOrDefault(column.Name) is { } before && ReAddProblem(column, kind, before) is { } problem)
             {
                 return (table, problem);
             }
@@ -77,7 +77,7 @@ internal static class TableAlterations
     }
 
     /// <summary>Checks that a re-added column is compatible with the dropped one, since clients may still hold old values.</summary>
-    private static string? ProblemOfReturn(AddedColumn column, ColumnKind kind, DroppedColumn before) =>
+    private static string? ReAddProblem(AddedColumn column, ColumnKind kind, DroppedColumn before) =>
         before.Type.Equals(NativeType.Counter) ? $"Cannot re-add previously dropped counter column {Quoted.Of(column.Name)}"
         : kind != before.Kind ? $"Cannot re-add previously dropped column '{Quoted.Of(column.Name)}' of kind {kind}, incompatible with previous kind {before.Kind}"
         : !ReadableTypes.Reads(column.Type, before.Type)

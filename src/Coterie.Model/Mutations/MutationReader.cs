@@ -29,7 +29,7 @@ public ref struct MutationReader
 
         Table = new StorageId(_reader.ReadUInt32());
         Token = new Token(_reader.ReadInt64());
-        Formed = new FormationTime(_reader.ReadInt64());
+        Created = new CreationTime(_reader.ReadInt64());
         PartitionKey = _reader.ReadBytes(_reader.ReadUInt16());
         if (PartitionKey.IsEmpty)
         {
@@ -41,7 +41,7 @@ public ref struct MutationReader
 
     public Token Token { get; }
 
-    public FormationTime Formed { get; }
+    public CreationTime Created { get; }
 
     public ReadOnlySpan<byte> PartitionKey { get; }
 

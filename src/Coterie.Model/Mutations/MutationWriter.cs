@@ -16,14 +16,14 @@ public readonly ref struct MutationWriter
 
     private readonly IBufferWriter<byte> _destination;
 
-    public MutationWriter(IBufferWriter<byte> destination, StorageId table, Token token, FormationTime formed, ReadOnlySpan<byte> partitionKey)
+    public MutationWriter(IBufferWriter<byte> destination, StorageId table, Token token, CreationTime created, ReadOnlySpan<byte> partitionKey)
     {
         Check.Request(partitionKey.Length is > 0 and <= Limits.PartitionKeyBytesMax);
         _destination = destination;
         destination.WriteByte(Format);
         destination.WriteUInt32(table.Value);
         destination.WriteInt64(token.Value);
-        destination.WriteInt64(formed.Milliseconds);
+        destination.WriteInt64(created.Milliseconds);
         destination.WriteUInt16((ushort)partitionKey.Length);
         destination.Write(partitionKey);
     }

@@ -13,7 +13,7 @@ internal sealed class LargeArrays(long keptBytesMax)
     private long _keptBytes;
 
     /// <summary>Releases all pooled arrays to the GC.</summary>
-    public void Forget()
+    public void Clear()
     {
         using (_gate.Enter())
         {

@@ -55,5 +55,5 @@ public static class PooledArray
     }
 
     /// <summary>Releases the pooled large arrays. Called when the process is idle.</summary>
-    public static void ForgetLarge() => Large.Forget();
+    public static void ReleaseLarge() => Large.Clear();
 }

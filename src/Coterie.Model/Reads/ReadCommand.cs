@@ -21,8 +21,8 @@ public sealed class ReadCommand
     internal const byte StaticFlag = 4;
     internal const byte ResumeFlag = 8;
     internal const byte ColumnsFlag = 16;
-    internal const byte TestsFlag = 32;
-    internal const byte AllFlags = SingleFlag | ReversedFlag | StaticFlag | ResumeFlag | ColumnsFlag | TestsFlag;
+    internal const byte FiltersFlag = 32;
+    internal const byte AllFlags = SingleFlag | ReversedFlag | StaticFlag | ResumeFlag | ColumnsFlag | FiltersFlag;
 
     /// <summary>Boxed, because it is large and most reads have none.</summary>
     private readonly object? _resumeAfter;
@@ -70,10 +70,10 @@ public sealed class ReadCommand
     public IReadOnlyList<ColumnId>? Columns { get; init; }
 
     /// <summary>Filters that a row must all match; token ranges only. Rows on which replicas differ may bypass them.</summary>
-    public IReadOnlyList<RowTest> Tests { get; init; } = [];
+    public IReadOnlyList<RowFilter> Filters { get; init; } = [];
 
     /// <summary>Whether the row filters are the only restrictions, so every match counts toward the limit. Not sent.</summary>
-    public bool TestsSuffice { get; init; }
+    public bool FiltersSuffice { get; init; }
 
     /// <summary>
     /// The table's schema, if it has dropped columns. A row with only dropped columns is hidden from clients, but replicas count it. Not
@@ -98,8 +98,8 @@ public sealed class ReadCommand
         Limit = limit,
         PartitionLimit = partitionLimit,
         Columns = Columns,
-        Tests = Tests,
-        TestsSuffice = TestsSuffice,
+        Filters = Filters,
+        FiltersSuffice = FiltersSuffice,
         DroppedFrom = DroppedFrom,
     };
 
@@ -117,7 +117,7 @@ public sealed class ReadCommand
         destination.WriteByte(Format);
         destination.WriteByte((byte)(
             (PartitionKey is null ? 0 : SingleFlag) | (Reversed ? ReversedFlag : 0) | (WithStatic ? StaticFlag : 0) | (ResumeAfter is null ? 0 : ResumeFlag)
-            | (columns is null ? 0 : ColumnsFlag) | (Tests.Count == 0 ? 0 : TestsFlag)));
+            | (columns is null ? 0 : ColumnsFlag) | (Filters.Count == 0 ? 0 : FiltersFlag)));
         destination.WriteUInt32(Table.Value);
         destination.WriteInt64(NowSeconds);
         destination.WriteInt64(Token.Value);
@@ -146,10 +146,10 @@ public sealed class ReadCommand
             }
         }
 
-        if (Tests.Count > 0)
+        if (Filters.Count > 0)
         {
-            destination.WriteVariable((uint)Tests.Count);
-            foreach (var test in Tests)
+            destination.WriteVariable((uint)Filters.Count);
+            foreach (var test in Filters)
             {
                 test.Write(destination);
             }
@@ -189,7 +189,7 @@ public sealed class ReadCommand
             Limit = reader.Limit,
             PartitionLimit = reader.PartitionLimit,
             Columns = reader.ReadColumns(),
-            Tests = reader.ReadTests(),
+            Filters = reader.ReadFilters(),
         };
     }
 
@@ -214,8 +214,8 @@ public sealed class ReadCommand
         Limit = limit,
         PartitionLimit = PartitionLimit,
         Columns = Columns,
-        Tests = Tests,
-        TestsSuffice = TestsSuffice,
+        Filters = Filters,
+        FiltersSuffice = FiltersSuffice,
         DroppedFrom = DroppedFrom,
     };
 }

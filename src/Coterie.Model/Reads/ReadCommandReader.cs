@@ -63,13 +63,13 @@ public ref struct ReadCommandReader
             CheckColumns(_columns);
         }
 
-        if ((flags & ReadCommand.TestsFlag) != 0)
+        if ((flags & ReadCommand.FiltersFlag) != 0)
         {
             var testsAt = reader.Position;
-            _testCount = reader.ReadCount(Limits.RowTestsMax, "tests");
+            _testCount = reader.ReadCount(Limits.RowFiltersMax, "tests");
             for (var i = 0; i < _testCount; i++)
             {
-                RowTest.Read(ref reader);
+                RowFilter.Read(ref reader);
             }
 
             _tests = source[testsAt..reader.Position];
@@ -148,7 +148,7 @@ public ref struct ReadCommandReader
         return columns;
     }
 
-    public readonly IReadOnlyList<RowTest> ReadTests()
+    public readonly IReadOnlyList<RowFilter> ReadFilters()
     {
         if (_testCount == 0)
         {
@@ -156,10 +156,10 @@ public ref struct ReadCommandReader
         }
 
         var reader = new ByteReader(_tests);
-        var tests = new RowTest[reader.ReadCount(Limits.RowTestsMax, "tests")];
+        var tests = new RowFilter[reader.ReadCount(Limits.RowFiltersMax, "tests")];
         for (var i = 0; i < tests.Length; i++)
         {
-            tests[i] = RowTest.Read(ref reader);
+            tests[i] = RowFilter.Read(ref reader);
         }
 
         return tests;

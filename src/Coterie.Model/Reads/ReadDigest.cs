@@ -18,7 +18,7 @@ public readonly record struct ReadDigest(UInt128 Hash, WriteTimestamp Newest)
     private const byte Format = 1;
 
     /// <summary>Hashed where a partition limit was reached or the replica stopped, since the data after that is unknown.</summary>
-    private static readonly Deletion EndMark = new(new WriteTimestamp(0), new FormationTime(0));
+    private static readonly Deletion EndMark = new(new WriteTimestamp(0), new CreationTime(0));
 
     /// <param name="response">The output of <see cref="ReadResponseWriter"/>.</param>
     /// <param name="form">Whether to hash the canonical encoding, or to sum the hashes of the logical content of all partitions.</param>
@@ -80,7 +80,7 @@ public readonly record struct ReadDigest(UInt128 Hash, WriteTimestamp Newest)
             }
         }
 
-        return sum + reader.LeftOut.GetValueOrDefault();
+        return sum + reader.OmittedHash.GetValueOrDefault();
     }
 
     private static UInt128 RowOf(UInt128 partition, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)

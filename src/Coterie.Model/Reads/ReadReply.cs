@@ -13,17 +13,17 @@ public static class ReadReply
 {
     public const int HorizonBytes = sizeof(long);
 
-    public static void Begin(FormationTime horizon, IBufferWriter<byte> destination) => destination.WriteInt64(horizon.Milliseconds);
+    public static void Begin(CreationTime horizon, IBufferWriter<byte> destination) => destination.WriteInt64(horizon.Milliseconds);
 
     /// <exception cref="MalformedDataException">Too short, or not a horizon.</exception>
-    public static FormationTime HorizonOf(ReadOnlySpan<byte> reply)
+    public static CreationTime HorizonOf(ReadOnlySpan<byte> reply)
     {
         if (reply.Length < HorizonBytes || BinaryPrimitives.ReadInt64BigEndian(reply) is var horizon && horizon < 0)
         {
             throw new MalformedDataException($"a read is answered with {reply.Length} bytes and no horizon");
         }
 
-        return new FormationTime(horizon);
+        return new CreationTime(horizon);
     }
 
     /// <exception cref="MalformedDataException">Too short, or not a horizon.</exception>
@@ -42,7 +42,7 @@ public static class ReadReply
         {
         }
 
-        return reader.LeftOut is not null;
+        return reader.OmittedHash is not null;
     }
 
     /// <exception cref="MalformedDataException">Not a reply, or over a limit.</exception>

@@ -19,7 +19,7 @@ internal ref struct ReadResponseDecoder(ReadOnlyMemory<byte> source)
         var stoppedAfter = _reader.Part == ReadResponsePart.Stopped
             ? new ResumePoint(_reader.Token, _source[_reader.PartitionKeyAt], _source[_reader.EntryKeyAt])
             : (ResumePoint?)null;
-        return new ReadResponse(partitions.All, stoppedAfter) { IsBrief = _reader.LeftOut is not null };
+        return new ReadResponse(partitions.All, stoppedAfter) { IsBrief = _reader.OmittedHash is not null };
     }
 
     private PartitionRows ReadPartition()

@@ -75,7 +75,7 @@ internal ref struct ReadResponseReader
     public bool IsLimited { get; private set; }
 
     /// <summary>At the end of the response, the hash of the omitted dead rows; null if none were omitted.</summary>
-    public UInt128? LeftOut { get; private set; }
+    public UInt128? OmittedHash { get; private set; }
 
     public readonly ReadOnlySpan<byte> this[Range range] => _source[range];
 
@@ -97,7 +97,7 @@ internal ref struct ReadResponseReader
                 return true;
             case State.Ranges:
                 _state = State.Rows;
-                RowAt = Just(_reader.ReadBlock(Limits.PeerFrameBytesMax, "static row"));
+                RowAt = RangeOf(_reader.ReadBlock(Limits.PeerFrameBytesMax, "static row"));
                 Part = ReadResponsePart.Static;
                 return !IsEmpty(RowAt) || MoveNext();
             case State.Rows when TryReadEntryKey():
@@ -107,7 +107,7 @@ internal ref struct ReadResponseReader
                     throw new MalformedDataException($"entry key of kind 0x{kind:X2} among rows");
                 }
 
-                RowAt = Just(_reader.ReadBlock(Limits.PeerFrameBytesMax, "row"));
+                RowAt = RangeOf(_reader.ReadBlock(Limits.PeerFrameBytesMax, "row"));
                 Part = ReadResponsePart.Row;
                 return true;
             case State.Rows:
@@ -125,7 +125,7 @@ internal ref struct ReadResponseReader
     private void BeginPartition()
     {
         Token = new Token(_reader.ReadInt64());
-        PartitionKeyAt = Just(_reader.ReadBytes(_reader.ReadUInt16()));
+        PartitionKeyAt = RangeOf(_reader.ReadBytes(_reader.ReadUInt16()));
         if (IsEmpty(PartitionKeyAt))
         {
             throw new MalformedDataException("read response with an empty partition key");
@@ -144,14 +144,14 @@ internal ref struct ReadResponseReader
         if (stopped)
         {
             Token = new Token(_reader.ReadInt64());
-            PartitionKeyAt = Just(_reader.ReadBytes(_reader.ReadUInt16()));
-            EntryKeyAt = Just(_reader.ReadBlock(Limits.EntryKeyBytesMax, "entry key"));
+            PartitionKeyAt = RangeOf(_reader.ReadBytes(_reader.ReadUInt16()));
+            EntryKeyAt = RangeOf(_reader.ReadBlock(Limits.EntryKeyBytesMax, "entry key"));
             Part = ReadResponsePart.Stopped;
         }
 
         if ((mark & ReadResponseWriter.BriefFlag) != 0)
         {
-            LeftOut = _reader.ReadUInt128();
+            OmittedHash = _reader.ReadUInt128();
         }
 
         _reader.ExpectEnd("the read response");
@@ -161,11 +161,11 @@ internal ref struct ReadResponseReader
     /// <summary>Returns false at the end of the list.</summary>
     private bool TryReadEntryKey()
     {
-        EntryKeyAt = Just(_reader.ReadBlock(Limits.EntryKeyBytesMax, "entry key"));
+        EntryKeyAt = RangeOf(_reader.ReadBlock(Limits.EntryKeyBytesMax, "entry key"));
         return !IsEmpty(EntryKeyAt);
     }
 
-    private Deletion ReadDeletion() => new(new WriteTimestamp(_reader.ReadInt64()), new FormationTime(_reader.ReadInt64()));
+    private Deletion ReadDeletion() => new(new WriteTimestamp(_reader.ReadInt64()), new CreationTime(_reader.ReadInt64()));
 
     private byte ReadMark(string what, int max = 1)
     {
@@ -174,5 +174,5 @@ internal ref struct ReadResponseReader
     }
 
     /// <summary>The range in the source of the bytes just read, which end at the reader's position.</summary>
-    private readonly Range Just(ReadOnlySpan<byte> read) => new(_reader.Position - read.Length, _reader.Position);
+    private readonly Range RangeOf(ReadOnlySpan<byte> read) => new(_reader.Position - read.Length, _reader.Position);
 }

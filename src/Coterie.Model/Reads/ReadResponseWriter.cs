@@ -111,7 +111,7 @@ public struct ReadResponseWriter
     private static void WriteDeletion(Deletion deletion, IBufferWriter<byte> destination)
     {
         destination.WriteInt64(deletion.Timestamp.Microseconds);
-        destination.WriteInt64(deletion.Formed.Milliseconds);
+        destination.WriteInt64(deletion.Created.Milliseconds);
     }
 
     private void BeginRows()

@@ -15,7 +15,7 @@ public enum CellKind : byte
 /// </summary>
 /// <remarks>
 /// <see cref="Kind"/> determines which fields apply: an expiring cell has <see cref="ExpiresAtSeconds"/> (Unix seconds) and
-/// <see cref="TtlSeconds"/>; a tombstone has <see cref="Formed"/>. An expired cell stays an expiring cell until it is swept, since merging
+/// <see cref="TtlSeconds"/>; a tombstone has <see cref="Created"/>. An expired cell stays an expiring cell until it is swept, since merging
 /// never reads a clock. Its creation time is <c>ExpiresAtSeconds − TtlSeconds</c>.
 /// </remarks>
 public readonly ref struct Cell
@@ -28,7 +28,7 @@ public readonly ref struct Cell
 
     public int TtlSeconds { get; init; }
 
-    public FormationTime Formed { get; init; }
+    public CreationTime Created { get; init; }
 
     /// <summary>The value's wire bytes. Empty for tombstones and row markers; may be empty for a value too.</summary>
     public ReadOnlySpan<byte> Value { get; init; }

@@ -23,7 +23,7 @@ public static class CellOrder
         var byKind = left.Kind switch
         {
             CellKind.Expiring => CompareExpiries(left, right),
-            CellKind.Tombstone => left.Formed.CompareTo(right.Formed),
+            CellKind.Tombstone => left.Created.CompareTo(right.Created),
             _ => 0,
         };
         return byKind != 0 ? byKind : left.Value.SequenceCompareTo(right.Value);

@@ -81,7 +81,7 @@ public static class MeaningHash
     }
 
     private static Cell Tombstone(Deletion deletion) =>
-        new() { Kind = CellKind.Tombstone, Timestamp = deletion.Timestamp, Formed = deletion.Formed };
+        new() { Kind = CellKind.Tombstone, Timestamp = deletion.Timestamp, Created = deletion.Created };
 
     private static UInt128 Hash(UInt128 key, Part part, Ids.ColumnId column, ReadOnlySpan<byte> elementKey, in Cell cell)
     {
@@ -91,7 +91,7 @@ public static class MeaningHash
         bytes[HashBytes + 1] = (byte)cell.Kind;
         BinaryPrimitives.WriteUInt16BigEndian(bytes[(HashBytes + 2)..], column.Value);
         BinaryPrimitives.WriteInt64BigEndian(bytes[(HashBytes + 4)..], cell.Timestamp.Microseconds);
-        BinaryPrimitives.WriteInt64BigEndian(bytes[(HashBytes + 12)..], cell.Kind == CellKind.Expiring ? cell.ExpiresAtSeconds : cell.Formed.Milliseconds);
+        BinaryPrimitives.WriteInt64BigEndian(bytes[(HashBytes + 12)..], cell.Kind == CellKind.Expiring ? cell.ExpiresAtSeconds : cell.Created.Milliseconds);
         BinaryPrimitives.WriteInt32BigEndian(bytes[(HashBytes + 20)..], cell.TtlSeconds);
         var length = HeadBytes + Append(elementKey, bytes[HeadBytes..]);
         length += Append(cell.Value, bytes[length..]);

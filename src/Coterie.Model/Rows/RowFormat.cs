@@ -31,7 +31,7 @@ internal struct RowContext
 {
     public long FirstTimestamp;
     public long ExpiresAtSeconds;
-    public long Formed;
+    public long Created;
     public int TtlSeconds;
     public bool HasTimestamp;
 

@@ -138,7 +138,7 @@ public ref struct RowReader
         {
             ReadCell(ReadByte(), _floor, isElement: false);
             _collectionDeletion = _cell.Kind == CellKind.Tombstone
-                ? new Deletion(_cell.Timestamp, _cell.Formed)
+                ? new Deletion(_cell.Timestamp, _cell.Created)
                 : throw new MalformedDataException("A collection's deletion is not a tombstone.");
         }
     }
@@ -173,8 +173,8 @@ public ref struct RowReader
         }
 
         _context.Saw(timestamp.Microseconds);
-        _context.Formed = ReadNonNegative();
-        return new Deletion(timestamp, new FormationTime(_context.Formed));
+        _context.Created = ReadNonNegative();
+        return new Deletion(timestamp, new CreationTime(_context.Created));
     }
 
     private void ReadCell(byte head, WriteTimestamp floor, bool isElement)
@@ -203,7 +203,7 @@ public ref struct RowReader
             Timestamp = timestamp,
             ExpiresAtSeconds = kind == CellKind.Expiring ? _context.ExpiresAtSeconds : 0,
             TtlSeconds = kind == CellKind.Expiring ? _context.TtlSeconds : 0,
-            Formed = kind == CellKind.Tombstone ? new FormationTime(_context.Formed) : default,
+            Created = kind == CellKind.Tombstone ? new CreationTime(_context.Created) : default,
             Value = ReadValue(head, kind),
         };
     }
@@ -246,7 +246,7 @@ public ref struct RowReader
                 throw new MalformedDataException("An expiry repeats where there is none before.");
             case CellKind.Tombstone when !repeats:
                 var formed = ReadNonNegative();
-                _context.Formed = formed != _context.Formed
+                _context.Created = formed != _context.Created
                     ? formed
                     : throw new MalformedDataException("A formation is written that should have been left out.");
                 break;

@@ -16,7 +16,7 @@ public static class RowSelection
     /// <exception cref="MalformedDataException">The part of the row that was read is not decodable.</exception>
     public static bool TryApply(ReadOnlySpan<byte> row, ReadOnlySpan<ColumnId> columns, long nowSeconds, IBufferWriter<byte> destination)
     {
-        if (!TryFindLife(row, columns, nowSeconds, out var evidence))
+        if (!IsLive(row, columns, nowSeconds, out var evidence))
         {
             return false;
         }
@@ -110,7 +110,7 @@ public static class RowSelection
     }
 
     /// <param name="evidence">The column and index of the cell needed to prove that the row is live; −1 if none is needed.</param>
-    private static bool TryFindLife(ReadOnlySpan<byte> row, ReadOnlySpan<ColumnId> columns, long nowSeconds, out (int Column, int Cell) evidence)
+    private static bool IsLive(ReadOnlySpan<byte> row, ReadOnlySpan<ColumnId> columns, long nowSeconds, out (int Column, int Cell) evidence)
     {
         evidence = (-1, -1);
         var reader = new RowReader(row);

@@ -81,7 +81,7 @@ public static class RowShift
         : Place.First;
 
     private static Deletion Shifted(Deletion deletion, long microseconds) =>
-        deletion.IsNone ? deletion : new Deletion(Shifted(deletion.Timestamp, microseconds), deletion.Formed);
+        deletion.IsNone ? deletion : new Deletion(Shifted(deletion.Timestamp, microseconds), deletion.Created);
 
     private static Cell Shifted(in Cell cell, long microseconds) => new()
     {
@@ -89,7 +89,7 @@ public static class RowShift
         Timestamp = Shifted(cell.Timestamp, microseconds),
         ExpiresAtSeconds = cell.ExpiresAtSeconds,
         TtlSeconds = cell.TtlSeconds,
-        Formed = cell.Formed,
+        Created = cell.Created,
         Value = cell.Value,
     };
 

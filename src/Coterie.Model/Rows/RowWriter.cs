@@ -53,7 +53,7 @@ public struct RowWriter
 
     public void RowDeletion(Deletion deletion)
     {
-        Check.Request(!_begun && (_flags & (RowFormat.HasMarker | RowFormat.HasDeletion)) == 0 && deletion.Formed.Milliseconds >= 0);
+        Check.Request(!_begun && (_flags & (RowFormat.HasMarker | RowFormat.HasDeletion)) == 0 && deletion.Created.Milliseconds >= 0);
         if (!deletion.IsNone && deletion.Timestamp.CompareTo(_floor) > 0)
         {
             _deletion = deletion;
@@ -98,7 +98,7 @@ public struct RowWriter
     /// <summary>Opens a multi-cell column; elements follow. <paramref name="deletion"/> may be none.</summary>
     public void BeginCollection(ColumnId column, Deletion deletion)
     {
-        Check.Request(deletion.Formed.Milliseconds >= 0);
+        Check.Request(deletion.Created.Milliseconds >= 0);
         MoveTo((2 * column.Value) + 1);
         _collectionFloor = _floor;
         if (deletion.IsNone || deletion.Timestamp.CompareTo(_floor) <= 0)
@@ -108,7 +108,7 @@ public struct RowWriter
 
         Begin();
         _collectionFloor = deletion.Timestamp;
-        var cell = new Cell { Kind = CellKind.Tombstone, Timestamp = deletion.Timestamp, Formed = deletion.Formed };
+        var cell = new Cell { Kind = CellKind.Tombstone, Timestamp = deletion.Timestamp, Created = deletion.Created };
         var span = _destination.GetSpan(Varint.BytesMax + CellBytesMax);
         var length = ColumnHead(span, hasDeletion: true);
         _destination.Advance(length + WriteCell(span[length..], cell, [], isElement: false));
@@ -140,7 +140,7 @@ public struct RowWriter
     {
         Check.Request(cell.Timestamp != WriteTimestamp.None);
         Check.Request(cell.Kind != CellKind.Expiring || (cell.ExpiresAtSeconds >= 0 && cell.TtlSeconds > 0));
-        Check.Request(cell.Kind != CellKind.Tombstone || (cell.Formed.Milliseconds >= 0 && cell.Value.IsEmpty));
+        Check.Request(cell.Kind != CellKind.Tombstone || (cell.Created.Milliseconds >= 0 && cell.Value.IsEmpty));
     }
 
     /// <summary>Moves to a column's position: twice its id, plus one if multi-cell. An id used both ways is two columns.</summary>
@@ -173,9 +173,9 @@ public struct RowWriter
         if ((_flags & RowFormat.HasDeletion) != 0)
         {
             length += Varint.Write(span[length..], Varint.ZigZag(_deletion.Timestamp.Microseconds));
-            length += Varint.Write(span[length..], (ulong)_deletion.Formed.Milliseconds);
+            length += Varint.Write(span[length..], (ulong)_deletion.Created.Milliseconds);
             _context.Saw(_deletion.Timestamp.Microseconds);
-            _context.Formed = _deletion.Formed.Milliseconds;
+            _context.Created = _deletion.Created.Milliseconds;
         }
 
         if ((_flags & RowFormat.HasMarker) != 0)
@@ -242,7 +242,7 @@ public struct RowWriter
             case CellKind.Plain:
                 return 0;
             case CellKind.Expiring when cell.ExpiresAtSeconds == _context.ExpiresAtSeconds && cell.TtlSeconds == _context.TtlSeconds:
-            case CellKind.Tombstone when cell.Formed.Milliseconds == _context.Formed:
+            case CellKind.Tombstone when cell.Created.Milliseconds == _context.Created:
                 head |= RowFormat.Repeats;
                 return 0;
             case CellKind.Expiring:
@@ -251,8 +251,8 @@ public struct RowWriter
                 var length = Varint.Write(span, (ulong)cell.ExpiresAtSeconds);
                 return length + Varint.Write(span[length..], (ulong)cell.TtlSeconds);
             default:
-                _context.Formed = cell.Formed.Milliseconds;
-                return Varint.Write(span, (ulong)cell.Formed.Milliseconds);
+                _context.Created = cell.Created.Milliseconds;
+                return Varint.Write(span, (ulong)cell.Created.Milliseconds);
         }
     }
 }

@@ -64,10 +64,10 @@ public sealed record KeyspaceSchema(
     public KeyspaceConsistency Consistency { get; init; }
 
     /// <summary>The replication requested by ALTER KEYSPACE while data still has to move; null if no change is pending.</summary>
-    public ReplicationStrategy? ToCome { get; init; }
+    public ReplicationStrategy? PendingReplication { get; init; }
 
     /// <summary>The replication that users last requested, and that is shown to them.</summary>
-    public ReplicationStrategy Asked => ToCome ?? Replication;
+    public ReplicationStrategy RequestedReplication => PendingReplication ?? Replication;
 
     /// <summary>The user-defined types by name, not frozen. Tables and other types embed these same definitions.</summary>
     public ImmutableSortedDictionary<string, UserType> Types { get; init; } = NoTypes;
@@ -85,7 +85,7 @@ public sealed record KeyspaceSchema(
     public bool IsLeaderBased => Consistency == KeyspaceConsistency.Global;
 
     /// <summary>The tables visible to clients, which excludes those for DynamoDB index entries and transaction records.</summary>
-    public IEnumerable<TableSchema> Shown => Tables.Values.Where(static table => !ItemSchema.IsInternal(table));
+    public IEnumerable<TableSchema> VisibleTables => Tables.Values.Where(static table => !ItemSchema.IsInternal(table));
 
     /// <summary>Returns the keyspace with all stored tables: <see cref="Dropped"/> is merged into <see cref="Tables"/>.</summary>
     public KeyspaceSchema Stored() => Dropped.IsEmpty ? this

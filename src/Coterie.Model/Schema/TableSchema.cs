@@ -35,7 +35,7 @@ public sealed class TableSchema
         _byName = Columns.ToDictionary(c => c.Name, StringComparer.Ordinal);
         _isDropped = DroppedById();
         Lists = Columns.Where(static column => column.Type is ListType { IsMultiCell: true }).Select(static column => column.Id).ToFrozenSet();
-        CanBeHeld = Statics.Concat(Regulars).All(static column => column.Id != PartitionHold.Column);
+        CanBeHeld = Statics.Concat(Regulars).All(static column => column.Id != PartitionIntent.Column);
         IsCounter = Statics.Concat(Regulars).Any(static column => column.IsCounter) || Dropped.Values.Any(static column => column.Type is CounterType);
     }
 
@@ -86,7 +86,7 @@ public sealed class TableSchema
     public ColumnSchema? Column(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>Whether the id is a dropped column's or a write intent's. Such cells are ignored and keep no row alive.</summary>
-    public bool IsDropped(ColumnId column) => column.Value < _isDropped.Length ? _isDropped[column.Value] : column == PartitionHold.Column && CanBeHeld;
+    public bool IsDropped(ColumnId column) => column.Value < _isDropped.Length ? _isDropped[column.Value] : column == PartitionIntent.Column && CanBeHeld;
 
     public TableSchema WithName(string name) => new(Keyspace, name, Id, StorageId, Columns, Options, Dropped, Indexes);
 

@@ -16,7 +16,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
     private readonly NodeContext _node;
     private readonly ClusterRuntime _cluster;
     private readonly Random _random;
-    private readonly TreeKeeper _keeper;
+    private readonly MerkleTreeBuilder _keeper;
     private readonly LeafSweep _sweep;
     private GroupSweeps? _groupSweeps;
 
@@ -27,16 +27,16 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _random = node.NextRandom();
         var (messenger, counters) = (cluster.Messenger, node.Counters.Trees);
         var clientsFirst = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
-        var answers = new TreeHandler(node.Engine, node.Leaves, tables, node.Time, clientsFirst, counters, node.CreateLogger<TreeHandler>());
+        var answers = new MerkleHandler(node.Engine, node.Leaves, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>());
         messenger.Register(answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowFetch, Verb.RowScan);
         _sweep = new LeafSweep(new Sweeper(node.Engine, node.Writer, node.Leaves, horizons), node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
-        messenger.Register(new TreeRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<TreeRepairHandler>()), Verb.TreeRepair);
+        messenger.Register(new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>()), Verb.TreeRepair);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
-        _keeper = new TreeKeeper(
-            node.Engine, node.Writer, node.Leaves, tables, horizons, node.Time, node.Options.Trees, counters, node.CreateLogger<TreeKeeper>());
+        _keeper = new MerkleTreeBuilder(
+            node.Engine, node.Writer, node.Leaves, tables, horizons, node.Time, node.Options.Trees, counters, node.CreateLogger<MerkleTreeBuilder>());
     }
 
     /// <summary>The repair service; null until <see cref="Start"/> is called.</summary>

@@ -26,13 +26,13 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     private readonly NodeContext _node;
     private readonly HybridClock _clock;
-    private readonly Formation _formation;
-    private readonly AddressKeeper _addresses;
+    private readonly Bootstrap _bootstrap;
+    private readonly AddressUpdater _addresses;
     private readonly SecondClusterWatch _secondCluster;
     private readonly Lazy<Task> _stop;
     private readonly CancellationTokenSource _stopping = new();
     private Task _leaving = Task.CompletedTask;
-    private volatile string? _loneliness;
+    private volatile string? _isolationReason;
 
     /// <exception cref="Model.MalformedDataException">The stored metadata is damaged.</exception>
     public ClusterRuntime(NodeContext node, NodeId self, HybridClock clock)
@@ -45,10 +45,10 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         var lateLiveness = new LateLiveness();
         Metadata = CreateMetadata(lateLiveness);
         Maps = new ReplicaMaps(Metadata, node.Options.Datacenter);
-        Formats = new FormatKeeper(self, Metadata, Metadata, Messenger, node.Options.Formats, node.Time, node.CreateLogger<FormatKeeper>());
-        Search = new MemberSearch(Identity(), Metadata, Messenger, Messenger.ToldBy, node.CreateLogger<MemberSearch>());
-        _addresses = new AddressKeeper(Settings(), Metadata, Search, CatchUpAsync, node.Time, node.Fail, node.CreateLogger<AddressKeeper>());
-        _formation = new Formation(Settings(), Metadata, Search, Formats, Messenger, node.Time, node.NextRandom(), node.Parts.Ids, node.CreateLogger<Formation>());
+        Formats = new FormatLevelUpgrader(self, Metadata, Metadata, Messenger, node.Options.Formats, node.Time, node.CreateLogger<FormatLevelUpgrader>());
+        Search = new MemberSearch(Identity(), Metadata, Messenger, Messenger.AnnouncedAddressOf, node.CreateLogger<MemberSearch>());
+        _addresses = new AddressUpdater(Settings(), Metadata, Search, CatchUpAsync, node.Time, node.Fail, node.CreateLogger<AddressUpdater>());
+        _bootstrap = new Bootstrap(Settings(), Metadata, Search, Formats, Messenger, node.Time, node.NextRandom(), node.Parts.Ids, node.CreateLogger<Bootstrap>());
         _secondCluster = new SecondClusterWatch(Settings(), Metadata, CreateMessenger, node.Fail, node.CreateLogger<MemberSearch>());
         Liveness = CreateLiveness();
         lateLiveness.Set(Liveness);
@@ -64,11 +64,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             Ids = node.Parts.Ids,
         };
         Proposals = new RingProposals(self, Metadata, Metadata, Liveness, node.CreateLogger<RingProposals>());
-        Ring = new RingKeeper(Context, node.Options.Rack, Proposals, node.Options.Ring);
-        Drops = new DropKeeper(Context, Metadata, () => node.Engine.IsRunningFull, node.Options.Drops, node.CreateLogger<DropKeeper>());
+        Ring = new RangeMover(Context, node.Options.Rack, Proposals, node.Options.Ring);
+        Drops = new DroppedDataReaper(Context, Metadata, () => node.Engine.IsRunningFull, node.Options.Drops, node.CreateLogger<DroppedDataReaper>());
         Messenger.Register(Liveness, Verb.Heartbeat);
         Messenger.Register(Liveness.Hearsay, Verb.Hearsay);
-        Messenger.Register(_formation, Verb.Hello);
+        Messenger.Register(_bootstrap, Verb.Hello);
         Messenger.Register(Search, Verb.FindMember);
         Messenger.Register(new Admission(Metadata, Search, node.CreateLogger<Admission>()), Verb.Join);
         Messenger.Register(Metadata, Verb.MetadataPrepare, Verb.MetadataAccept, Verb.MetadataCommit, Verb.MetadataPull);
@@ -91,14 +91,14 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     public MemberSearch Search { get; }
 
-    public FormatKeeper Formats { get; }
+    public FormatLevelUpgrader Formats { get; }
 
     /// <summary>Proposes ring changes for the components that move ranges.</summary>
     public RingProposals Proposals { get; }
 
-    public RingKeeper Ring { get; }
+    public RangeMover Ring { get; }
 
-    public DropKeeper Drops { get; }
+    public DroppedDataReaper Drops { get; }
 
     public LivenessMonitor Liveness { get; }
 
@@ -106,18 +106,18 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     public NodeInfo Own => Settings().Self;
 
     /// <summary>Why the node has not joined yet, or is waiting for other members. Null if there is no obstacle so far.</summary>
-    public string? JoinObstacle => Metadata.Current.IsFormed ? _loneliness : _formation.Obstacle;
+    public string? JoinObstacle => Metadata.Current.IsBootstrapped ? _isolationReason : _bootstrap.Obstacle;
 
     /// <summary>Completes when the node is a member. All message handlers must be registered first.</summary>
     /// <exception cref="LostIdentityException">The cluster knows the node at this address by another identity.</exception>
-    /// <exception cref="FormationException">The node cannot become a member with this configuration.</exception>
+    /// <exception cref="BootstrapException">The node cannot become a member with this configuration.</exception>
     public async Task JoinAsync(CancellationToken cancellationToken)
     {
-        Messenger.AnswersMembers = _addresses.IsSettled;
+        Messenger.AnswersMembers = _addresses.IsUpToDate;
         await Messenger.StartAsync(Metadata, new MetadataAddressBook(Metadata), cancellationToken);
         Liveness.Start();
-        var formsAlone = !Metadata.Current.IsFormed && _node.Options is { Joins: false, InitialNodes.Length: 1, FormsNewCluster: false };
-        await _formation.RunAsync(cancellationToken);
+        var formsAlone = !Metadata.Current.IsBootstrapped && _node.Options is { Joins: false, InitialNodes.Length: 1, FormsNewCluster: false };
+        await _bootstrap.RunAsync(cancellationToken);
         if (formsAlone)
         {
             Messenger.OtherClusterRefused += _secondCluster.OnCaller;
@@ -125,8 +125,8 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         }
 
         NotePeers(Metadata.Current);
-        Metadata.Recall();
-        await _addresses.SettleAsync(cancellationToken);
+        Metadata.StartVoteRecovery();
+        await _addresses.UpdateAsync(cancellationToken);
         Messenger.AnswersMembers = true;
         await Formats.RaiseToWrittenAsync(cancellationToken);
     }
@@ -142,11 +142,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     /// Checks this node's address again with up-to-date metadata. If its member id is registered at another address and replies there, this
     /// node is running on a copy of that member's data.
     /// </summary>
-    /// <exception cref="FormationException">This node is a duplicate of a running member.</exception>
+    /// <exception cref="BootstrapException">This node is a duplicate of a running member.</exception>
     public async Task ConfirmAddressesAsync(CancellationToken cancellationToken)
     {
         await CatchUpAsync();
-        await _addresses.SettleAsync(cancellationToken);
+        await _addresses.UpdateAsync(cancellationToken);
         _addresses.Start();
     }
 
@@ -156,23 +156,23 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     /// last one alive, and serves what it has.
     /// </summary>
     /// <param name="ceiling">The persisted clock ceiling, which is within seconds of when the node last ran; 0 on the first start.</param>
-    public async Task AwaitCompanyAsync(long ceiling, CancellationToken cancellationToken)
+    public async Task WaitForVotersAsync(long ceiling, CancellationToken cancellationToken)
     {
         var down = ceiling == 0 || _node.Options.ServesAlone ? TimeSpan.Zero : TimeSpan.FromMicroseconds(_node.Time.Microseconds() - ceiling);
         while (down > DownAloneMax && !ReachesMostVoters(Metadata.Current))
         {
-            if (_loneliness is null)
+            if (_isolationReason is null)
             {
-                _loneliness = $"it was down for {(int)down.TotalHours} hours and cannot reach a majority of the voters that it knew, "
+                _isolationReason = $"it was down for {(int)down.TotalHours} hours and cannot reach a majority of the voters that it knew, "
                     + "so it cannot tell whether it was removed in the meantime. "
                     + "It will serve clients once it reaches them, or if it is started with --ServeAlone=true";
-                _node.Log.Lonely(_loneliness);
+                _node.Log.Lonely(_isolationReason);
             }
 
-            await Task.Delay(_node.Options.Ring.LookInterval, _node.Time, cancellationToken);
+            await Task.Delay(_node.Options.Ring.CheckInterval, _node.Time, cancellationToken);
         }
 
-        _loneliness = null;
+        _isolationReason = null;
     }
 
     /// <summary>
@@ -180,11 +180,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     /// the ranges that others have not taken over yet.
     /// </summary>
     /// <exception cref="LeftClusterException">The node was removed while it was down, or before it got tokens.</exception>
-    public async Task SettleInAsync(CancellationToken cancellationToken)
+    public async Task WaitForTokensAsync(CancellationToken cancellationToken)
     {
         while ((Metadata.Current.Nodes.GetValueOrDefault(Self) ?? throw new LeftClusterException()).Tokens.IsEmpty && !Metadata.Current.Ring.Leaving.Contains(Self))
         {
-            await Task.Delay(_node.Options.Ring.LookInterval, _node.Time, cancellationToken);
+            await Task.Delay(_node.Options.Ring.CheckInterval, _node.Time, cancellationToken);
         }
     }
 
@@ -258,7 +258,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     {
         try
         {
-            await Task.Delay(_node.Options.Ring.Patience, _node.Time, _stopping.Token);
+            await Task.Delay(_node.Options.Ring.MaxWait, _node.Time, _stopping.Token);
             _node.Fail(new LeftClusterException());
         }
         catch (OperationCanceledException)
@@ -289,7 +289,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     {
         try
         {
-            await (_node.Parts.RaiseFormat is { } raise && Metadata.Current.IsFormed ? raise(level, from) : _node.Engine.RaiseFormatAsync(level).AsTask());
+            await (_node.Parts.RaiseFormat is { } raise && Metadata.Current.IsBootstrapped ? raise(level, from) : _node.Engine.RaiseFormatAsync(level).AsTask());
         }
         catch (StorageFailedException failure)
         {
@@ -301,11 +301,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     private MetadataIdentity Identity() => new(Self, _node.Options.PeerAddress);
 
-    private FormationSettings Settings()
+    private BootstrapSettings Settings()
     {
         var options = _node.Options;
         var self = new NodeInfo(Self, options.PeerAddress, options.CqlAddress, options.AdminAddress, options.Datacenter, options.Rack, []);
-        return new FormationSettings(self, options.ClusterName, options.InitialNodes)
+        return new BootstrapSettings(self, options.ClusterName, options.InitialNodes)
         {
             HasBeenMember = options.HasBeenMember,
             Joins = options.Joins,

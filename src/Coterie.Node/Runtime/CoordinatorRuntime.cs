@@ -20,39 +20,39 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
     private readonly HintReplayer _hintReplayer;
     private readonly HintHandover _hintHandover;
     private readonly BatchReplayer _batchReplayer;
-    private readonly AgreementKeeper _agreements;
-    private readonly AgreementHandover _handover;
+    private readonly ProposalFinisher _paxos;
+    private readonly PaxosHandover _handover;
     private readonly ReadCoordinator _reads;
     private readonly WriteCoordinator _writes;
 
-    private CoordinatorRuntime(NodeContext node, ClusterRuntime cluster, ReplicaRuntime replica, HybridClock clock, HintKeeper hints)
+    private CoordinatorRuntime(NodeContext node, ClusterRuntime cluster, ReplicaRuntime replica, HybridClock clock, HintStore hints)
     {
         var (context, options, counters) = (cluster.Context, node.Options, node.Counters.Coordinator);
         Hints = hints;
         _hintReplayer = new HintReplayer(context, hints, node.CreateLogger<HintReplayer>());
         _hintHandover = new HintHandover(context, hints);
-        replica.Progress.KeepsForOthers = () => _hintHandover.IsAwaited;
+        replica.Progress.KeepsForOthers = () => _hintHandover.BlocksLeaving;
         _batchReplayer = new BatchReplayer(context, hints, options.Timeouts.Write, node.CreateLogger<BatchReplayer>());
         _reads = new ReadCoordinator(context, counters, options.Coordinator, node.CreateLogger<ReadCoordinator>());
         _writes = new WriteCoordinator(context, hints, counters, options.Coordinator);
-        var lines = new RivalLines(context, options.Coordinator);
-        var agreement = new LeaderlessAgreement(context, node.NextRandom(), counters, _reads, _writes, lines);
-        _agreements = new AgreementKeeper(context, agreement);
-        replica.Doubts.Awaited += _agreements.Signal;
-        _handover = new AgreementHandover(
-            context, agreement, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.AgreementsAreKnown,
-            node.CreateLogger<AgreementHandover>());
+        var queues = new WaitQueues(context, options.Coordinator);
+        var paxos = new PaxosCoordinators(context, node.NextRandom(), counters, _reads, _writes, queues);
+        _paxos = new ProposalFinisher(context, paxos);
+        replica.PendingProposals.Awaited += _paxos.Signal;
+        _handover = new PaxosHandover(
+            context, paxos, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.PaxosIsHandedOver,
+            node.CreateLogger<PaxosHandover>());
         replica.Counts.Set(new CountHandler(
-            new CountingParts(context, _writes, agreement.Writes, clock, replica.Counting.Of, options.Coordinator, node.CreateLogger<CountHandler>())));
-        var raft = new RaftCoordinators(context, replica.Groups, counters, options.Leaders, _reads, lines);
-        var leaderless = new Coordinators(_reads, _writes, agreement.Writes);
-        Router = new RequestRouter(context, leaderless, raft.All, agreement.Reads, new CounterCoordinator(context, options.Coordinator));
+            new CountingParts(context, _writes, paxos.Writes, clock, replica.Counting.Of, options.Coordinator, node.CreateLogger<CountHandler>())));
+        var raft = new RaftCoordinators(context, replica.Groups, counters, options.Leaders, _reads, queues);
+        var leaderless = new Coordinators(_reads, _writes, paxos.Writes);
+        Router = new RequestRouter(context, leaderless, raft.All, paxos.Reads, new CounterCoordinator(context, options.Coordinator));
         Members = raft.Members;
         Batches = new BatchCoordinator(context, Router, hints);
     }
 
     /// <summary>The hints stored on this node for other replicas.</summary>
-    public HintKeeper Hints { get; }
+    public HintStore Hints { get; }
 
     /// <summary>Waits for the members of a Raft group to catch up.</summary>
     public MemberCatchUp Members { get; }
@@ -66,25 +66,25 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
     public static async Task<CoordinatorRuntime> StartAsync(
         NodeContext node, ClusterRuntime cluster, ReplicaRuntime replica, HybridClock clock, CancellationToken cancellationToken)
     {
-        var hints = new HintKeeper(cluster.Messenger, cluster.Liveness, node.Time, cluster.Self, node.Options.Hints, node.Counters.Hints);
+        var hints = new HintStore(cluster.Messenger, cluster.Liveness, node.Time, cluster.Self, node.Options.Hints, node.Counters.Hints);
         await hints.LoadAsync(node.Options.HintsLoadTimeout);
         cancellationToken.ThrowIfCancellationRequested();
         var runtime = new CoordinatorRuntime(node, cluster, replica, clock, hints);
         node.Start(runtime._hintReplayer);
         node.Start(runtime._hintHandover);
         node.Start(runtime._batchReplayer);
-        node.Start(runtime._agreements);
+        node.Start(runtime._paxos);
         node.Start(runtime._handover);
         return runtime;
     }
 
     /// <summary>After this node has left the cluster, hands its hints and batches to other members, if they accept them soon.</summary>
-    public Task HandOverAsync() => Task.WhenAll(_hintHandover.EndAsync(), _batchReplayer.HandOverAsync());
+    public Task HandOverAsync() => Task.WhenAll(_hintHandover.DrainAsync(), _batchReplayer.HandOverAsync());
 
     public async ValueTask DisposeAsync()
     {
         await _handover.DisposeAsync();
-        await _agreements.DisposeAsync();
+        await _paxos.DisposeAsync();
         await _batchReplayer.DisposeAsync();
         await _hintHandover.DisposeAsync();
         await _hintReplayer.DisposeAsync();

@@ -32,7 +32,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
                 cluster.Metadata, node.Parts.Passwords!, node.Parts.Ids, node.Parts.Audit, node.Time, node.Counters.Server,
                 node.CreateLogger<Logins>())
             : null;
-        Shares = new RoleShares(cluster.Metadata, node.Time, node.CreateLogger<RoleShares>());
+        Shares = new RoleLimiters(cluster.Metadata, node.Time, node.CreateLogger<RoleLimiters>());
         var compiler = new StatementCompiler(cluster.Metadata, systemTables, node.Parts.Ids, node.Options.Datacenter);
         var execution = new CqlServices(compiler, Prepared, systemTables, replica.Traces, coordinator.Batches)
         {
@@ -53,7 +53,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
         IRequestDispatcher dispatcher = new RequestDispatcher(execution, Dynamo.Batches);
         if (node.Parts.Traces is { PerSecond: > 0 and var perSecond })
         {
-            dispatcher = new TraceChooser(dispatcher, replica.Traces.Log, new TraceRate(node.Time.TimestampFrequency, perSecond));
+            dispatcher = new TraceSampler(dispatcher, replica.Traces.Log, new TraceRate(node.Time.TimestampFrequency, perSecond));
         }
 
         var connections = new ConnectionServices(
@@ -74,7 +74,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
 
     /// <summary>Null if authentication is off.</summary>
     public Logins? Logins { get; }
-    public RoleShares Shares { get; }
+    public RoleLimiters Shares { get; }
 
     /// <summary>Completes when clients can connect.</summary>
     /// <exception cref="IOException">The address cannot be bound.</exception>

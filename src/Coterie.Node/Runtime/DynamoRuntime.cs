@@ -30,7 +30,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
         var parts = new LoopParts(items, cluster.Metadata, cluster.Liveness, cluster.Self, cluster.EpochOf, node.Time);
         Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf);
         Batches = new LeaderBatches(services, items);
-        _loops = [items.Sweeper, new ItemFiller(parts, services.Timeouts.LongestWrite), new ItemExpiry(parts, node.Parts.ExpiryTime ?? node.Time)];
+        _loops = [items.Sweeper, new ItemBackfiller(parts, services.Timeouts.LongestWrite), new ItemExpiry(parts, node.Parts.ExpiryTime ?? node.Time)];
         cluster.Metadata.Changed += StartIfNeeded;
         StartIfNeeded(cluster.Metadata.Current, cluster.Metadata.Current);
     }

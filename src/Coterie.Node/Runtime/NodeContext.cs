@@ -21,7 +21,7 @@ internal sealed class NodeContext
         Counters = counters;
         Fail = fail;
         Log = CreateLogger<CoterieNode>();
-        Leaves = new TreeLeaves(parts.Engine, parts.Time, parts.Options.Leaves, CreateLogger<TreeLeaves>());
+        Leaves = new MerkleLeaves(parts.Engine, parts.Time, parts.Options.Leaves, CreateLogger<MerkleLeaves>());
         Rows = new RowCache(parts.Engine, RowMerge.Merge, parts.Options.RowCacheBytes);
         Writer = new StorageWriter(parts.Engine, parts.Options.Writer, CreateLogger<StorageWriter>(), Leaves, [Rows, Notes]) { EngineFailed = fail };
         State = new LocalState(parts.Engine, Writer);
@@ -43,13 +43,13 @@ internal sealed class NodeContext
     /// <summary>The logger for node-level events.</summary>
     public ILogger Log { get; }
 
-    public TreeLeaves Leaves { get; }
+    public MerkleLeaves Leaves { get; }
 
     /// <summary>The cache of recently read rows. The storage writer notifies it of every write.</summary>
     public RowCache Rows { get; }
 
     /// <summary>The cache of partitions' range tombstones and dead rows. The storage writer notifies it of every write.</summary>
-    public PartitionNotes Notes { get; } = new();
+    public TombstoneCache Notes { get; } = new();
 
     public StorageWriter Writer { get; }
 

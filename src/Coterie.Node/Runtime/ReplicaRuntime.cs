@@ -26,10 +26,10 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     private readonly NodeContext _node;
     private readonly ClusterRuntime _cluster;
     private readonly LiveTables _tables;
-    private readonly AgreementRecall _recall;
+    private readonly PaxosRecovery _recall;
     private readonly PartitionSizes _sizes;
-    private readonly RangeKeeper _ranges;
-    private readonly SeatKeeper _seats;
+    private readonly RangeCleaner _ranges;
+    private readonly RaftMembershipSync _raftMembership;
 
     /// <param name="deletes">The delete state, with any data loss already recorded, so that no incomplete data is ever read.</param>
     public ReplicaRuntime(NodeContext node, ClusterRuntime cluster, Horizons deletes)
@@ -39,14 +39,14 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _tables = new LiveTables(cluster.Metadata);
         Outliers = new PartitionOutliers(node.Options.Outliers, _tables, node.Time, node.CreateLogger<PartitionOutliers>());
         _sizes = new PartitionSizes(node.Engine, node.Leaves, _tables, Outliers, node.Options.Outliers, node.Time, node.CreateLogger<PartitionSizes>());
-        Doubts = new Doubts(node.Time);
+        PendingProposals = new PendingProposals(node.Time);
         Deletes = deletes;
-        deletes.Exchanges.OldestDoubt = Doubts.OldestOf;
+        deletes.Exchanges.OldestPendingProposal = PendingProposals.OldestOf;
         Counting = new CountingIdentity(node.State, deletes.Index);
         cluster.Messenger.Register(Counts, Verb.Count);
-        cluster.Messenger.Register(new LineKeeper(node.Time), Verb.LineJoin, Verb.LineLeave);
+        cluster.Messenger.Register(new WaitQueueHandler(node.Time), Verb.LineJoin, Verb.LineLeave);
         var writes = new IndexWrites(node.Engine, _tables);
-        Indexes = new IndexKeeper(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexKeeper>());
+        Indexes = new IndexMaintainer(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexMaintainer>());
         DroppedColumns = new DroppedColumns(node.Engine, node.Writer, _tables, node.Time, node.CreateLogger<DroppedColumns>());
         var replica = new ReplicaContext(_tables, deletes.Index, Outliers, node.Counters.Replica, node.Time);
         RegisterMutations(replica);
@@ -54,12 +54,12 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         Batches = RegisterBatches();
         var groupTables = new GroupTables(cluster.Metadata, cluster.Maps);
         var closed = new ClosedGroups(groupTables);
-        var guards = new ReadGuards(closed, Indexes, Doubts);
+        var guards = new ReadGuards(closed, Indexes, PendingProposals);
         var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>());
         cluster.Messenger.Register(reads, Verb.Read);
-        node.Writer.Followers = [writes, RegisterAgreement(reads, out _recall)];
-        Groups = RegisterGroups(groupTables, closed, out _seats);
-        _ranges = new RangeKeeper(cluster.Metadata, deletes, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeKeeper>());
+        node.Writer.Followers = [writes, RegisterPaxos(reads, out _recall)];
+        Groups = RegisterGroups(groupTables, closed, out _raftMembership);
+        _ranges = new RangeCleaner(cluster.Metadata, deletes, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeCleaner>());
         Progress = new RingProgressHandler(cluster.Metadata, deletes.Index);
         cluster.Messenger.Register(Progress, Verb.RingProgress);
         Traces = new TraceReader(new TraceLog(cluster.Self, node.Time, node.Parts.Ids, node.Parts.Traces), cluster.Metadata, cluster.Messenger, cluster.Self);
@@ -89,7 +89,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     public GroupMembers Groups { get; }
 
     /// <summary>The partitions in which this replica has accepted a Paxos proposal without knowing its outcome.</summary>
-    public Doubts Doubts { get; }
+    public PendingProposals PendingProposals { get; }
 
     /// <summary>Reports this node's progress in taking over its incoming ranges.</summary>
     public RingProgressHandler Progress { get; }
@@ -99,7 +99,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     /// <summary>Hot partitions, huge partitions and tombstone-heavy reads.</summary>
     public PartitionOutliers Outliers { get; }
 
-    public IndexKeeper Indexes { get; }
+    public IndexMaintainer Indexes { get; }
 
     public DroppedColumns DroppedColumns { get; }
 
@@ -123,12 +123,12 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _node.Start(_recall);
         _node.Start(_sizes);
         _node.Start(_ranges);
-        _node.Start(_seats);
+        _node.Start(_raftMembership);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _seats.DisposeAsync();
+        await _raftMembership.DisposeAsync();
         await _ranges.DisposeAsync();
         await _sizes.DisposeAsync();
         await _recall.DisposeAsync();
@@ -136,7 +136,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         await AntiEntropy.DisposeAsync();
         await Indexes.DisposeAsync();
         await DroppedColumns.DisposeAsync();
-        Doubts.Dispose();
+        PendingProposals.Dispose();
     }
 
     /// <summary>The number of (table, replica group) pairs that this node is joining and has not fully received yet.</summary>
@@ -155,34 +155,34 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(new HorizonHandler(Deletes.Exchanges), Verb.HorizonLearn);
     }
 
-    private IBatchFollower RegisterAgreement(ReadHandler reads, out AgreementRecall recall)
+    private IBatchFollower RegisterPaxos(ReadHandler reads, out PaxosRecovery recall)
     {
-        var parts = new AgreementParts
+        var parts = new PaxosParts
         {
             Self = _cluster.Self,
             Engine = _node.Engine,
             Writer = _node.Writer,
             Reads = reads,
             Stamps = _node.Stamps,
-            Doubts = Doubts,
+            PendingProposals = PendingProposals,
             Messenger = _cluster.Messenger,
             Liveness = _cluster.Liveness,
             Tables = _tables,
             Horizons = Deletes.Index,
-            Memory = new AgreementMemory(_node.Engine, _node.Writer, Deletes.LastLoss),
+            Memory = new PaxosAmnesia(_node.Engine, _node.Writer, Deletes.LastLoss),
             Time = _node.Time,
             Counters = _node.Counters.Replica,
             Outliers = Outliers,
-            Logger = _node.CreateLogger<AgreementHandler>(),
+            Logger = _node.CreateLogger<PaxosHandler>(),
         };
-        var agreement = new AgreementHandler(parts);
-        _cluster.Messenger.Register(agreement, Verb.PartitionPrepare, Verb.PartitionAccept, Verb.PartitionSettle, Verb.PartitionSettleAccepted);
-        _cluster.Messenger.Register(new AgreementReview(agreement, parts), Verb.PartitionReview);
-        _cluster.Messenger.Register(new MemoryHandler(agreement, parts), Verb.PartitionRecall, Verb.PartitionNames);
-        recall = new AgreementRecall(
-            agreement, parts, () => _cluster.Metadata.Current.Nodes.Keys.Except([_cluster.Self, .. _cluster.Metadata.Current.Ring.Gone]),
+        var paxos = new PaxosHandler(parts);
+        _cluster.Messenger.Register(paxos, Verb.PartitionPrepare, Verb.PartitionAccept, Verb.PartitionSettle, Verb.PartitionSettleAccepted);
+        _cluster.Messenger.Register(new PendingProposalsHandler(paxos, parts), Verb.PartitionReview);
+        _cluster.Messenger.Register(new PaxosRecoveryHandler(paxos, parts), Verb.PartitionRecall, Verb.PartitionNames);
+        recall = new PaxosRecovery(
+            paxos, parts, () => _cluster.Metadata.Current.Nodes.Keys.Except([_cluster.Self, .. _cluster.Metadata.Current.Ring.Gone]),
             Deletes.LastLoss);
-        return agreement.Accepted;
+        return paxos.Accepted;
     }
 
     private void RegisterHints()
@@ -199,7 +199,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         return batches;
     }
 
-    private GroupMembers RegisterGroups(GroupTables groupTables, ClosedGroups closed, out SeatKeeper seats)
+    private GroupMembers RegisterGroups(GroupTables groupTables, ClosedGroups closed, out RaftMembershipSync raftMembership)
     {
         var parts = new GroupParts
         {
@@ -219,7 +219,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         };
         var counters = _node.Counters.Replica;
         var members = new GroupMembers(parts, _cluster.Metadata, _cluster.Messenger);
-        seats = new SeatKeeper(members, parts, _cluster.Metadata, _cluster.Proposals);
+        raftMembership = new RaftMembershipSync(members, parts, _cluster.Metadata, _cluster.Proposals);
         _cluster.Messenger.Register(new RaftHandler(members, counters, _node.CreateLogger<RaftHandler>()), Verb.Raft);
         var leaders = new LeaderHandler(members, _tables, _node.Time, counters, Outliers, _node.CreateLogger<LeaderHandler>());
         _cluster.Messenger.Register(leaders, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);

@@ -39,11 +39,11 @@ internal sealed class StoreLossRecovery(NodeContext node)
             return;
         }
 
-        var agreements = new AgreementMemory(node.Engine, node.Writer, deletes.LastLoss);
+        var paxos = new PaxosAmnesia(node.Engine, node.Writer, deletes.LastLoss);
         await deletes.RecordDataLossAsync(Now);
-        if (!agreements.IsLost)
+        if (!paxos.IsLost)
         {
-            await agreements.NoteWholeAsync(deletes.LastLoss);
+            await paxos.MarkRecoveredAsync(deletes.LastLoss);
         }
 
         _mayHaveLostWrites = false;

@@ -3,7 +3,7 @@ using Coterie.Model.Threading;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Detects stalled loops and locks that are never released. Its owner calls <see cref="Look"/> at each <see cref="Interval"/>, from a
+/// Detects stalled loops and locks that are never released. Its owner calls <see cref="CheckProgress"/> at each <see cref="Interval"/>, from a
 /// dedicated thread.
 /// </summary>
 /// <remarks>
@@ -13,8 +13,8 @@ namespace Coterie.Node.Runtime;
 /// <param name="marks">Returns the progress marks to watch. It must take no lock.</param>
 public sealed class Watchdog(Func<IEnumerable<ProgressMark>> marks)
 {
-    private const int LooksUntilUnhealthy = 12;
-    private const int LooksUntilHopeless = 36;
+    private const int ChecksUntilUnhealthy = 12;
+    private const int ChecksUntilRestart = 36;
 
     private Dictionary<ProgressMark, (long Steps, int Looks)> _seen = [];
     private volatile string? _problem;
@@ -25,9 +25,9 @@ public sealed class Watchdog(Func<IEnumerable<ProgressMark>> marks)
     public string? Problem => _problem;
 
     /// <summary>Whether a loop or lock has been stuck for three minutes, so that only a restart will help.</summary>
-    public bool IsHopeless { get; private set; }
+    public bool NeedsRestart { get; private set; }
 
-    public void Look()
+    public void CheckProgress()
     {
         var seen = new Dictionary<ProgressMark, (long Steps, int Looks)>();
         foreach (var mark in marks())
@@ -39,9 +39,9 @@ public sealed class Watchdog(Func<IEnumerable<ProgressMark>> marks)
         }
 
         _seen = seen;
-        var stuck = seen.Where(static one => one.Value.Looks >= LooksUntilUnhealthy)
+        var stuck = seen.Where(static one => one.Value.Looks >= ChecksUntilUnhealthy)
             .Select(static one => one.Key.Name).Distinct().Order(StringComparer.Ordinal).ToList();
-        IsHopeless = seen.Values.Any(static one => one.Looks >= LooksUntilHopeless);
+        NeedsRestart = seen.Values.Any(static one => one.Looks >= ChecksUntilRestart);
         _problem = stuck.Count == 0 ? null : $"no progress for over a minute in: {string.Join("; ", stuck)}";
     }
 }

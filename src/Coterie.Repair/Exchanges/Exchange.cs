@@ -48,7 +48,7 @@ internal sealed class Exchange
     private const int OneByOneMax = 32;
 
     /// <summary>A range is copied instead of compared if one side's row count is at most the other's divided by this.</summary>
-    private const int PartThatIsLittle = 8;
+    private const int CopyThresholdDivisor = 8;
 
     /// <summary>The maximum number of ranges in one hash request.</summary>
     private const int RangesPerRequest = 64;
@@ -58,7 +58,7 @@ internal sealed class Exchange
     private readonly ExchangeFigures _figures;
     private readonly TreeRequestHead _head;
     private readonly Func<Task> _pace;
-    private readonly RowsOnTheirWay _onTheirWay;
+    private readonly InFlightRows _onTheirWay;
     private readonly RowDelivery _delivery;
     private readonly RangeCopy _copy;
     private readonly Stack<Item> _left = new();
@@ -77,7 +77,7 @@ internal sealed class Exchange
         _figures = figures;
         _head = new TreeRequestHead(topic.Table, topic.Cut, salt, topic.WithRecent, topic.Form);
         _pace = pace;
-        _onTheirWay = new RowsOnTheirWay(topic, replicas, figures, _head, clock);
+        _onTheirWay = new InFlightRows(topic, replicas, figures, _head, clock);
         _delivery = new RowDelivery(topic, replicas, figures);
         _copy = new RangeCopy(replicas, figures, _head, _delivery, pace);
     }
@@ -168,7 +168,7 @@ internal sealed class Exchange
     /// rows may be in flight and must be compared individually.
     /// </summary>
     private bool HasLittle(RangeHash one, RangeHash other) => _topic.WithRecent
-        ? one.IsKnown && one.Count <= (other.IsKnown ? other.Count : Limits.TreeRowsMax) / PartThatIsLittle
+        ? one.IsKnown && one.Count <= (other.IsKnown ? other.Count : Limits.TreeRowsMax) / CopyThresholdDivisor
         : one.IsEmpty && other is { IsKnown: true, HasRecent: false };
 
     /// <summary>Copies the range both ways, the smaller side first: after the other copy, that side would hold all the rows.</summary>
@@ -258,12 +258,12 @@ internal sealed class Exchange
         await SendAsync(transfers.ToLocal, _topic.Peer, _topic.Driver);
         if (transfers.LookAgain.Count > 0)
         {
-            await LookAgainAsync(range, transfers.LookAgain);
+            await RecheckAsync(range, transfers.LookAgain);
         }
     }
 
     /// <summary>Rechecks keys after a repair: many together, but a few one by one, to avoid rereading the whole leaf.</summary>
-    private async Task LookAgainAsync(KeyRange range, IReadOnlyList<byte[]> keys)
+    private async Task RecheckAsync(KeyRange range, IReadOnlyList<byte[]> keys)
     {
         if (keys.Count > OneByOneMax)
         {
@@ -293,7 +293,7 @@ internal sealed class Exchange
     {
         for (var sent = 0; sent < keys.Count;)
         {
-            var some = RowFetchRequest.Some(keys, sent);
+            var some = RowFetchRequest.NextBatch(keys, sent);
             var fetched = FetchedRows.OfKeys(await _replicas.AskAsync(source, Verb.RowFetch, new RowFetchRequest(_head, some).ToBytes()), some);
             await _delivery.SendAsync(target, fetched);
             sent += fetched.Keys;

@@ -27,7 +27,7 @@ internal sealed class ExchangeSession(
     /// <param name="pace">The throttle, awaited after each step.</param>
     /// <exception cref="ExchangeFailedException">A replica did not reply, refused, or is not ready. The cut is unchanged.</exception>
     /// <exception cref="MalformedDataException">A replica's reply was malformed.</exception>
-    public async Task<ExchangeEnd> RunAsync(FormationTime begun, ExchangeFigures figures, ulong salt, Pace pace)
+    public async Task<ExchangeEnd> RunAsync(CreationTime begun, ExchangeFigures figures, ulong salt, Pace pace)
     {
         if (driver == peer)
         {
@@ -44,7 +44,7 @@ internal sealed class ExchangeSession(
         if (agreed.IsIncomplete)
         {
             // A replica that lost writes serves no reads until it has them back, so remove the throttle.
-            pace.LetGo();
+            pace.Unthrottle();
         }
 
         await CompareAsync(topic, figures, salt, pace);
@@ -57,7 +57,7 @@ internal sealed class ExchangeSession(
     }
 
     /// <summary>Compares the replicas without negotiating or changing anything.</summary>
-    public async Task RunDryAsync(FormationTime begun, ExchangeFigures figures, ulong salt, Pace pace)
+    public async Task RunDryAsync(CreationTime begun, ExchangeFigures figures, ulong salt, Pace pace)
     {
         var topic = new ExchangeTopic(table, group, driver, peer, rules.CutOf(begun).Milliseconds, 0, [], WithRecent: false, DryRun: true, form);
         await CompareAsync(topic, figures, salt, pace);
@@ -65,7 +65,7 @@ internal sealed class ExchangeSession(
 
     private async Task CompareAsync(ExchangeTopic topic, ExchangeFigures figures, ulong salt, Pace pace)
     {
-        var parts = TokenLanes.Of(group.Ranges, pace.IsFree ? LanesMax : 1)
+        var parts = TokenLanes.Of(group.Ranges, pace.IsUnthrottled ? LanesMax : 1)
             .ConvertAll(ranges => new Exchange(topic with { Group = group with { Ranges = ranges } }, replicas, figures, salt, pace.WaitAsync, clock).RunAsync());
         foreach (var part in parts)
         {
@@ -80,7 +80,7 @@ internal sealed class ExchangeSession(
     }
 
     /// <summary>Negotiates the start in three steps (this node, the peer, this node), so each learns the other's state.</summary>
-    private async Task<ExchangeReply> BeginAsync(FormationTime begun)
+    private async Task<ExchangeReply> BeginAsync(CreationTime begun)
     {
         var mine = await BeginAtAsync(driver, peer, begun, null);
         var theirs = await BeginAtAsync(peer, driver, begun, mine);
@@ -100,13 +100,13 @@ internal sealed class ExchangeSession(
             : throw new ExchangeFailedException("Deletions are being swept; the exchange begins again after that.");
     }
 
-    private async Task<ExchangeReply> BeginAtAsync(NodeId node, NodeId other, FormationTime begun, ExchangeReply? known)
+    private async Task<ExchangeReply> BeginAtAsync(NodeId node, NodeId other, CreationTime begun, ExchangeReply? known)
     {
         var request = new ExchangeRequest(table, group.Nodes, other, begun, known?.Cuts, known?.Horizon ?? default) { Group = group.Name };
         return ExchangeReply.Read(await replicas.AskAsync(node, Verb.TreeBegin, request.ToBytes()), group.Nodes.Length);
     }
 
-    private async Task EndAsync(FormationTime begun)
+    private async Task EndAsync(CreationTime begun)
     {
         // A cut takes effect once either replica knows it, so both must make their data durable first.
         foreach (var verb in new[] { Verb.TreeBarrier, Verb.TreeEnd })

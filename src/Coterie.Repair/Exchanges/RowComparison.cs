@@ -6,7 +6,7 @@ namespace Coterie.Repair.Exchanges;
 /// <remarks>
 /// A row missing on one side is sent there. If both have it, the newer version is first merged into the older side, which is often enough.
 /// A second pass over those keys sends any that still differ both ways, so both sides end up with all that either had. A recently written
-/// row is probably in flight, so it waits (<see cref="RowsOnTheirWay"/>), unless it holds a tombstone from before the cut.
+/// row is probably in flight, so it waits (<see cref="InFlightRows"/>), unless it holds a tombstone from before the cut.
 /// </remarks>
 public static class RowComparison
 {
@@ -25,7 +25,7 @@ public static class RowComparison
         {
             var mine = local[index];
             var isThere = theirs.Remove(mine.Key, out var other);
-            if (!again && IsOnItsWay(mine, isThere ? other : null))
+            if (!again && IsInFlight(mine, isThere ? other : null))
             {
                 waiting.Add(mine.Key);
                 continue;
@@ -51,14 +51,14 @@ public static class RowComparison
         {
             if (theirs.ContainsKey(other.Key))
             {
-                (again || !IsOnItsWay(other, null) ? toLocal : waiting).Add(other.Key);
+                (again || !IsInFlight(other, null) ? toLocal : waiting).Add(other.Key);
             }
         }
 
         return new RowTransfers(toPeer, toLocal, lookAgain, waiting);
     }
 
-    private static bool IsOnItsWay(RowSummary row, RowSummary? other) =>
+    private static bool IsInFlight(RowSummary row, RowSummary? other) =>
         (row.IsRecent || other is { IsRecent: true }) && !row.HasOldTombstone && other is not { HasOldTombstone: true };
 }
 

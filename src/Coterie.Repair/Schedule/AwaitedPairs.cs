@@ -28,7 +28,7 @@ internal sealed class AwaitedPairs(NodeId self)
 
     /// <summary>Whether the target may run. A new replica that relays the rows is the only source at first, and unused after.</summary>
     public bool IsTurnOf(RepairTarget target, Func<NodeId, bool> isAlive) =>
-        target.IsForerunner == (IsFirst(target) && _forerunners.TryGetValue(KeyOf(target), out var forerunner) && isAlive(forerunner));
+        target.IsRelay == (IsFirst(target) && _forerunners.TryGetValue(KeyOf(target), out var forerunner) && isAlive(forerunner));
 
     /// <summary>Records a completed exchange with the peer that counts towards the move.</summary>
     public void Exchanged(RepairTarget target)
@@ -43,7 +43,7 @@ internal sealed class AwaitedPairs(NodeId self)
     /// Abandons the node that was to fetch the rows for this one, because it is alive but cannot deliver. This node then fetches them
     /// itself.
     /// </summary>
-    public void Forsake(RepairTarget forerunner) => _forerunners.Remove(KeyOf(forerunner));
+    public void AbandonRelay(RepairTarget forerunner) => _forerunners.Remove(KeyOf(forerunner));
 
     /// <summary>Discards the state of all targets except these.</summary>
     public void Keep(IReadOnlyList<RepairTarget> targets)
@@ -55,7 +55,7 @@ internal sealed class AwaitedPairs(NodeId self)
         }
 
         _forerunners.Clear();
-        foreach (var target in targets.Where(static target => target.IsForerunner))
+        foreach (var target in targets.Where(static target => target.IsRelay))
         {
             _forerunners[KeyOf(target)] = target.Peer;
         }

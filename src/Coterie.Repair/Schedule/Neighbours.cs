@@ -20,7 +20,7 @@ internal sealed class Neighbours(NodeId self, IReadOnlyDictionary<NodeId, NodeIn
     /// If a data centre has no copy yet, one of its new replicas fetches the rows remotely and the others copy from it. Returns that node,
     /// or null if this node need not wait for one.
     /// </summary>
-    public NodeId? Forerunner(ReplicaGroup group)
+    public NodeId? RelayOf(ReplicaGroup group)
     {
         if (group.Step != RingStep.Filling || !group.Joining.Contains(self) || group.Nodes.Any(node => !group.Joining.Contains(node) && DistanceTo(node) < 2))
         {

@@ -51,8 +51,8 @@ public sealed class RepairSchedule(NodeId self, RepairOptions options)
     /// <summary>Records a completed comparison that counts towards a range move.</summary>
     public void Exchanged(RepairTarget target) => _awaited.Exchanged(target);
 
-    /// <inheritdoc cref="AwaitedPairs.Forsake"/>
-    public void Forsake(RepairTarget forerunner) => _awaited.Forsake(forerunner);
+    /// <inheritdoc cref="AwaitedPairs.AbandonRelay"/>
+    public void AbandonRelay(RepairTarget forerunner) => _awaited.AbandonRelay(forerunner);
 
     public void Ended(RepairTarget target, bool succeeded, TimeSpan now)
     {

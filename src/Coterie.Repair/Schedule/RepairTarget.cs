@@ -12,7 +12,7 @@ public sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeId 
     public int Distance { get; init; }
 
     /// <summary>Whether the peer is also a new replica, and fetches the rows for both nodes.</summary>
-    public bool IsForerunner { get; init; }
+    public bool IsRelay { get; init; }
 
     /// <summary>Whether this node is the group's only replica.</summary>
     public bool IsAlone => Group.Nodes.Length == 1;
@@ -42,10 +42,10 @@ public sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeId 
                 targets.AddRange(
                     from @group in map.Groups
                     where @group.Contains(self)
-                    let forerunner = neighbours.Forerunner(@group)
+                    let forerunner = neighbours.RelayOf(@group)
                     from peer in @group.Nodes
                     where @group.Nodes.Length == 1 || Drives(@group, self, peer) || peer == forerunner
-                    select new RepairTarget(table, @group, peer) { Distance = neighbours.DistanceTo(peer), IsForerunner = peer == forerunner });
+                    select new RepairTarget(table, @group, peer) { Distance = neighbours.DistanceTo(peer), IsRelay = peer == forerunner });
             }
         }
 

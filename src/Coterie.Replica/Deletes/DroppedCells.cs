@@ -13,7 +13,7 @@ internal static class DroppedCells
     /// Writes a row of tombstones, each with the timestamp of its cell (a tombstone wins the tie). Returns false if there is nothing to
     /// delete.
     /// </summary>
-    public static bool TryDelete(TableSchema table, ReadOnlySpan<byte> row, FormationTime now, IBufferWriter<byte> destination)
+    public static bool TryDelete(TableSchema table, ReadOnlySpan<byte> row, CreationTime now, IBufferWriter<byte> destination)
     {
         var found = new List<(ColumnId Column, bool IsCollection, WriteTimestamp Timestamp)>();
         var cells = new RowReader(row);
@@ -48,7 +48,7 @@ internal static class DroppedCells
             }
             else
             {
-                writer.SimpleColumn(column, new Cell { Kind = CellKind.Tombstone, Timestamp = timestamp, Formed = now });
+                writer.SimpleColumn(column, new Cell { Kind = CellKind.Tombstone, Timestamp = timestamp, Created = now });
             }
         }
 

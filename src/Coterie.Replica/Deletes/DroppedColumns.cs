@@ -109,7 +109,7 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
 
     private Step Read(TableSchema table, byte[] from)
     {
-        var now = new FormationTime(time.GetUtcNow().ToUnixTimeMilliseconds());
+        var now = new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds());
         var rows = new List<(byte[] Key, byte[] Row)>();
         var tombstones = new ArrayBufferWriter<byte>();
         var read = 0;
@@ -144,7 +144,7 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
     }
 
     /// <param name="Next">The key to continue from; null at the end of the table.</param>
-    private sealed record Step(List<(byte[] Key, byte[] Row)> Rows, FormationTime Formed, byte[]? Next);
+    private sealed record Step(List<(byte[] Key, byte[] Row)> Rows, CreationTime Created, byte[]? Next);
 
     private sealed class RowsWrite(Step step) : AwaitedWrite
     {
@@ -152,7 +152,7 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
 
         public override void AppendTo(StorageBatch batch)
         {
-            batch.NoteFormed(step.Formed.Milliseconds);
+            batch.NoteCreated(step.Created.Milliseconds);
             foreach (var (key, row) in step.Rows)
             {
                 batch.Merge(StorageArea.Data, key, row);

@@ -35,8 +35,8 @@ public sealed class ExchangeLedger
     /// </summary>
     public bool WriteTimeoutElapsed => _time.GetElapsedTime(_started) >= _writesWaitedFor;
 
-    /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Paxos.Doubts"/>), or null.</summary>
-    public Func<StorageId, FormationTime?> OldestDoubt { get; set; } = static _ => null;
+    /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Paxos.PendingProposals"/>), or null.</summary>
+    public Func<StorageId, CreationTime?> OldestPendingProposal { get; set; } = static _ => null;
 
     /// <summary>
     /// Begins an exchange at a time taken from the driving node's clock: raises the floor and merges the peer's cuts and horizon. On
@@ -46,12 +46,12 @@ public sealed class ExchangeLedger
     /// <exception cref="MalformedDataException">
     /// This node does not have the table or group, or the cuts belong to another group.
     /// </exception>
-    public async Task<GroupState> BeginAsync(StorageId table, ReplicaGroup group, NodeId peer, FormationTime begun, PairCuts? theirCuts, FormationTime theirHorizon)
+    public async Task<GroupState> BeginAsync(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, PairCuts? theirCuts, CreationTime theirHorizon)
     {
         var (entry, deletes) = _index.Member(table, group);
         var floor = deletes.Rules.FloorOf(begun);
         var isHeld = false;
-        if (OldestDoubt(table) is { } oldest && oldest.CompareTo(floor) < 0)
+        if (OldestPendingProposal(table) is { } oldest && oldest.CompareTo(floor) < 0)
         {
             (floor, isHeld) = (oldest, true);
         }
@@ -78,7 +78,7 @@ public sealed class ExchangeLedger
 
     /// <summary>
     /// Whether the latest exchange with the peer may repair data but must not be recorded as complete: this node lost writes and began it
-    /// before <see cref="WriteTimeoutElapsed"/>, or a pending proposal holds the floor back (<see cref="OldestDoubt"/>).
+    /// before <see cref="WriteTimeoutElapsed"/>, or a pending proposal holds the floor back (<see cref="OldestPendingProposal"/>).
     /// </summary>
     public bool IsTooSoon(StorageId table, ReplicaGroup group, NodeId peer)
     {
@@ -99,7 +99,7 @@ public sealed class ExchangeLedger
     /// and before either calls this, because a cut counts as soon as one node knows it.
     /// </remarks>
     /// <exception cref="IOException">The new cut could not be made durable.</exception>
-    public async Task<bool> EndAsync(StorageId table, ReplicaGroup group, NodeId peer, FormationTime begun)
+    public async Task<bool> EndAsync(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun)
     {
         var (entry, deletes) = _index.Member(table, group);
         Task durable;
@@ -134,7 +134,7 @@ public sealed class ExchangeLedger
     }
 
     /// <summary>Adopts another replica's horizon for the token. Using it early is harmless, so the write is not awaited.</summary>
-    public void Learn(StorageId table, Token token, FormationTime horizon)
+    public void Learn(StorageId table, Token token, CreationTime horizon)
     {
         if (_index.Of(table, token) is not { IsMember: true } entry)
         {
@@ -182,7 +182,7 @@ public sealed class ExchangeLedger
 
     private static bool MustNotEnd(GroupState state, BegunExchange exchange) => exchange.IsHeld || (state.Deletes.IsIncomplete && !exchange.Counts);
 
-    private GroupState Learn(GroupState state, PairCuts theirCuts, FormationTime theirHorizon)
+    private GroupState Learn(GroupState state, PairCuts theirCuts, CreationTime theirHorizon)
     {
         if (theirCuts.Members != state.Nodes.Length)
         {

@@ -13,7 +13,7 @@ namespace Coterie.Replica.Deletes;
 /// <param name="Nodes">The group's replicas, ordered by id. Cuts are indexed by position in this array.</param>
 /// <param name="Floor">Mutations created before this time are refused. A table's floor is the highest of its groups'.</param>
 /// <param name="Exchanged">The peers exchanged with since this node lost writes or a range move last advanced. Otherwise unused.</param>
-public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Deletes, FormationTime Floor, ImmutableArray<NodeId> Exchanged) : IWritable
+public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Deletes, CreationTime Floor, ImmutableArray<NodeId> Exchanged) : IWritable
 {
     private const byte Format = 1;
 
@@ -102,7 +102,7 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         var exchanged = ReadNodes(ref reader);
         var (cuts, horizon) = DeletesCodec.Read(ref reader, nodes.Length);
         reader.ExpectEnd("the state of deletes");
-        return new GroupState(nodes, new GroupDeletes(cuts, horizon, new FormationTime(swept), incomplete == 1), new FormationTime(floor), exchanged);
+        return new GroupState(nodes, new GroupDeletes(cuts, horizon, new CreationTime(swept), incomplete == 1), new CreationTime(floor), exchanged);
     }
 
     private static void WriteNodes(ImmutableArray<NodeId> nodes, IBufferWriter<byte> destination)

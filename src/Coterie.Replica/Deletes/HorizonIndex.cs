@@ -58,15 +58,15 @@ public sealed class HorizonIndex
     }
 
     /// <summary>The partition's horizon. Tombstones created before it may be swept, and are left out of replies and comparisons.</summary>
-    public FormationTime HorizonOf(StorageId table, Token token) => Of(table, token)?.State.Deletes.Horizon ?? default;
+    public CreationTime HorizonOf(StorageId table, Token token) => Of(table, token)?.State.Deletes.Horizon ?? default;
 
     /// <summary>The lowest horizon of the tokens above <paramref name="after"/> and up to <paramref name="end"/>.</summary>
-    public FormationTime HorizonOf(StorageId table, Token after, Token end)
+    public CreationTime HorizonOf(StorageId table, Token after, Token end)
     {
         var least = Of(table, end)?.State.Deletes.Horizon ?? default;
         foreach (var entry in Of(table)?.Entries ?? [])
         {
-            if (Meets(entry, after, end) && entry.State.Deletes.Horizon.CompareTo(least) < 0)
+            if (Overlaps(entry, after, end) && entry.State.Deletes.Horizon.CompareTo(least) < 0)
             {
                 least = entry.State.Deletes.Horizon;
             }
@@ -76,19 +76,19 @@ public sealed class HorizonIndex
     }
 
     /// <summary>Whether the mutation is too old to be applied, by the table's floor or by this node's clock.</summary>
-    public bool RefusesMutation(StorageId table, FormationTime formed) =>
+    public bool RefusesMutation(StorageId table, CreationTime created) =>
         Of(table) is { } deletes
-        && (formed.CompareTo(deletes.Floor) < 0 || deletes.Rules.IsTooOld(formed, _time.GetUtcNow().ToUnixTimeMilliseconds()));
+        && (created.CompareTo(deletes.Floor) < 0 || deletes.Rules.IsTooOld(created, _time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     /// <summary>Whether the mutation was created before the table's floor. This node's clock is not consulted.</summary>
-    public bool IsBelowFloor(StorageId table, FormationTime formed) => Of(table) is { } deletes && formed.CompareTo(deletes.Floor) < 0;
+    public bool IsBelowFloor(StorageId table, CreationTime created) => Of(table) is { } deletes && created.CompareTo(deletes.Floor) < 0;
 
     /// <summary>Whether to refuse a read repair made under this horizon, since its row may hold data swept or lost here.</summary>
-    public bool RefusesReadRepair(StorageId table, Token token, FormationTime horizon) =>
+    public bool RefusesReadRepair(StorageId table, Token token, CreationTime horizon) =>
         Of(table, token)?.State.Deletes.RefusesReadRepair(horizon) ?? false;
 
     /// <summary>Whether to refuse a row from an exchange that ran under this horizon and this incarnation of the node.</summary>
-    public bool RefusesRepair(StorageId table, Token token, FormationTime horizon, long incarnation) =>
+    public bool RefusesRepair(StorageId table, Token token, CreationTime horizon, long incarnation) =>
         Of(table, token) is { } entry
         && (!entry.IsMember || !entry.IsOpen || entry.State.Deletes.RefusesRepair(horizon) || entry.State.Deletes.Cuts.Incarnations()[entry.State.IndexOf(_self)] != incarnation);
 
@@ -100,7 +100,7 @@ public sealed class HorizonIndex
     {
         foreach (var entry in Of(table)?.Entries ?? [])
         {
-            if (AnswersReads(entry) is not ReplyStatus.Ok and var refusal && Meets(entry, after, end))
+            if (AnswersReads(entry) is not ReplyStatus.Ok and var refusal && Overlaps(entry, after, end))
             {
                 return refusal;
             }
@@ -219,7 +219,7 @@ public sealed class HorizonIndex
             return _snapshot;
         }
 
-        if (_losses.MayConcernNewTables && metadata.IsFormed && IsWhole(_snapshot))
+        if (_losses.MayConcernNewTables && metadata.IsBootstrapped && IsComplete(_snapshot))
         {
             _losses.SpareFrom(_snapshot.Metadata.NextStorageId);
         }
@@ -314,11 +314,11 @@ public sealed class HorizonIndex
     /// Whether this node is complete for all tables of the snapshot. Its peers then know the same tables, since both sides of an exchange
     /// have the same epoch. Until then, a table that is new to this node may have existed before its data loss.
     /// </summary>
-    private static bool IsWhole(Snapshot snapshot) =>
+    private static bool IsComplete(Snapshot snapshot) =>
         snapshot.Tables.Values.Any(static table => table.Entries.Any(static entry => entry.IsMember && entry.Group.Nodes.Length > 1))
         && snapshot.Tables.Values.All(static table => table.Entries.All(static entry => !entry.State.Deletes.IsIncomplete));
 
-    private static bool Meets(GroupEntry entry, Token after, Token end)
+    private static bool Overlaps(GroupEntry entry, Token after, Token end)
     {
         foreach (var range in entry.Group.Ranges)
         {
@@ -335,4 +335,4 @@ public sealed class HorizonIndex
 }
 
 /// <summary>A table's horizon, and the pair of replicas that must exchange for it to advance.</summary>
-public readonly record struct HorizonLag(StorageId Table, FormationTime Horizon, NodeId Left, NodeId Right);
+public readonly record struct HorizonLag(StorageId Table, CreationTime Horizon, NodeId Left, NodeId Right);

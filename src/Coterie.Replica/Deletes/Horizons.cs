@@ -43,11 +43,11 @@ public sealed class Horizons
     public long LastLoss => _losses.Last;
 
     /// <summary>Starts refusing repairs that were read under an older horizon. Returns the horizon once that is durable.</summary>
-    public async Task<FormationTime> BeginSweepAsync(StorageId table, ReplicaGroup group)
+    public async Task<CreationTime> BeginSweepAsync(StorageId table, ReplicaGroup group)
     {
         var (entry, _) = Index.Member(table, group);
         Task durable;
-        FormationTime horizon;
+        CreationTime horizon;
         using (Index.Gate.Enter())
         {
             var state = entry.State;

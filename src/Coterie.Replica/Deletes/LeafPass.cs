@@ -18,7 +18,7 @@ internal sealed record PassedLeaf(LeafView View, KeyRange Part, bool IsWhole, bo
 /// Reads consecutive Merkle tree leaves and finds what to sweep from each. It uses one cursor, since most rows stay. It may block on the
 /// disk.
 /// </summary>
-internal sealed class LeafPass(IStorageEngine engine, TreeLeaves leaves, PurgeLimit limit)
+internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, PurgeLimit limit)
 {
     /// <summary>A pass ends with the leaf that reaches a limit. A leaf that reaches one by itself is too large for a pass.</summary>
     private const int RowsMax = 16_384;
@@ -37,7 +37,7 @@ internal sealed class LeafPass(IStorageEngine engine, TreeLeaves leaves, PurgeLi
     public List<PassedLeaf> Read(KeyRange range, IReadOnlyList<LeafView> views)
     {
         // Do this before reading: the last write to a leaf must be visible to the read that dates the leaf.
-        var areVisible = views.Select(view => leaves.TryBeginDating(view.Leaf)).ToArray();
+        var areVisible = views.Select(view => leaves.TryBeginAgeScan(view.Leaf)).ToArray();
         var all = range.Within(views[0].Start, views[^1].End);
         using var cursor = engine.ScanOnce(StorageArea.Data, all.Lower, all.Upper);
         var passed = new List<PassedLeaf>(views.Count);

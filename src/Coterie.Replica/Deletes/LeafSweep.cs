@@ -12,7 +12,7 @@ namespace Coterie.Replica.Deletes;
 /// Sweeps a key range, many Merkle tree leaves per pass. It skips leaves known to hold nothing old enough, and records the oldest purgeable
 /// time left in the others. Each pass reads while the previous pass's changes are written.
 /// </summary>
-public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters counters)
+public sealed class LeafSweep(Sweeper sweeper, MerkleLeaves leaves, MerkleCounters counters)
 {
     private const int LeavesPerPass = 64;
 
@@ -42,7 +42,7 @@ public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters c
                 next = passed is null ? views[^1].End : passed[^1].View.End;
                 next = next.AsSpan().SequenceCompareTo(range.Upper) < 0 ? next : null;
                 isDone &= await settling;
-                settling = passed is null ? Task.FromResult(true) : SettleAsync(rule, limit, passed, cancellationToken);
+                settling = passed is null ? Task.FromResult(true) : SweepFoundAsync(rule, limit, passed, cancellationToken);
             }
         }
         finally
@@ -55,7 +55,7 @@ public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters c
     }
 
     /// <summary>Sweeps the entries that a pass has found.</summary>
-    private async Task<bool> SettleAsync(SweepRule rule, PurgeLimit limit, List<PassedLeaf> passed, CancellationToken cancellationToken)
+    private async Task<bool> SweepFoundAsync(SweepRule rule, PurgeLimit limit, List<PassedLeaf> passed, CancellationToken cancellationToken)
     {
         SweepScope? scope = null;
         if (passed.Exists(static leaf => leaf.Reading is not { Entries.Count: 0, Partitions.Count: 0 }))
@@ -80,7 +80,7 @@ public sealed class LeafSweep(Sweeper sweeper, TreeLeaves leaves, TreeCounters c
             // A leaf at the edge of the range also belongs to another group, so a partial read cannot tell its oldest purgeable time.
             if (result.IsDone && leaf is { IsWhole: true, IsVisible: true })
             {
-                leaves.EndDating(leaf.View.Leaf, result.OldestLeft);
+                leaves.EndAgeScan(leaf.View.Leaf, result.OldestLeft);
             }
         }
 

@@ -38,12 +38,12 @@ public abstract class SweepRule
 /// <summary>Sweeps a leaderless group to its horizon: no replica accepts older mutations (docs/decisions/0003-safe-deletes.md).</summary>
 internal sealed class HorizonRule(Horizons horizons, StorageId table, ReplicaGroup group) : SweepRule
 {
-    public override PurgeLimit? Limit => horizons.Index.StateOf(table, group)?.Deletes.Horizon is { Milliseconds: > 0 } horizon ? PurgeLimit.FromFormationTime(horizon) : null;
+    public override PurgeLimit? Limit => horizons.Index.StateOf(table, group)?.Deletes.Horizon is { Milliseconds: > 0 } horizon ? PurgeLimit.FromCreationTime(horizon) : null;
 
     /// <summary>Makes the writer loop refuse repairs from before the horizon. Those already accepted are stored before the sweep.</summary>
     protected override async Task<PurgeLimit> SecureAsync()
     {
-        FormationTime horizon = await horizons.BeginSweepAsync(table, group);
+        CreationTime horizon = await horizons.BeginSweepAsync(table, group);
         return horizon;
     }
 }

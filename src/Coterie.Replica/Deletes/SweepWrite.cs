@@ -34,14 +34,14 @@ internal sealed record SweepScope(SweepRule Rule, PurgeLimit Limit);
 /// </summary>
 /// <remarks>Retrying until the leaves are idle fails: a small table written in every batch is one leaf that is never idle.</remarks>
 internal sealed class SweepWrite(
-    IStorageEngine engine, TreeLeaves leaves, LeafBasis basis, bool isVisible, SweepScope scope, IReadOnlyList<SweptEntry> entries, LeafRemainder? remainder = null)
+    IStorageEngine engine, MerkleLeaves leaves, LeafBasis basis, bool isVisible, SweepScope scope, IReadOnlyList<SweptEntry> entries, LeafRemainder? remainder = null)
     : OptimisticWrite(leaves, basis)
 {
     /// <summary>The most entries to check again on the writer loop, which blocks all writes. The rest wait for the next try.</summary>
-    private const int LookedAtMax = 64;
+    private const int RecheckedMax = 64;
 
     /// <summary>The byte limit for checking entries again. The entry that reaches it is the last.</summary>
-    private const int LookedAtBytesMax = 1024 * 1024;
+    private const int RecheckedBytesMax = 1024 * 1024;
 
     public override int Bytes { get; } = entries.Sum(static entry => entry.Key.Length + (entry.Left?.Length ?? 0));
 
@@ -78,10 +78,10 @@ internal sealed class SweepWrite(
         }
 
         // Earlier batches are visible in the store. The current batch's changes are applied on top.
-        var now = new byte[]?[Math.Min(entries.Count, LookedAtMax)];
+        var now = new byte[]?[Math.Min(entries.Count, RecheckedMax)];
         var isKnown = new bool[now.Length];
         var looked = 0;
-        for (var bytes = 0; looked < now.Length && bytes < LookedAtBytesMax; looked++)
+        for (var bytes = 0; looked < now.Length && bytes < RecheckedBytesMax; looked++)
         {
             isKnown[looked] = TryGet(entries[looked].Key, out now[looked]);
             bytes += now[looked]?.Length ?? 0;
@@ -220,7 +220,7 @@ internal sealed class SweepWrite(
         }
         else
         {
-            batch.NoteFormed(RowPurge.OldestPurgeable(left));
+            batch.NoteCreated(RowPurge.OldestPurgeable(left));
             batch.Put(StorageArea.Data, key, left);
         }
     }

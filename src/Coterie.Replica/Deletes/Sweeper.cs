@@ -26,7 +26,7 @@ public readonly record struct SweepResult(long Swept, long Read, bool IsDone, lo
 /// A partition or range deletion is removed only after everything that it shadows. That may lie far outside the requested range, so the
 /// whole partition is swept. Memory use is that of one step, whatever the partition's size.
 /// </remarks>
-public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, TreeLeaves leaves, Horizons horizons)
+public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, MerkleLeaves leaves, Horizons horizons)
 {
     private const int EntriesPerStep = 512;
     private const int BytesPerStep = 1024 * 1024;

@@ -18,7 +18,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
 
     private readonly TrackedLock _lock = new();
-    private readonly Dictionary<string, FormationTime> _sweptTo = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CreationTime> _sweptTo = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Run> _running = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stopping = new();
     private long _heldUntil = long.MinValue;
@@ -29,12 +29,12 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     /// Keeps sweeps from starting for the given time, which also delays exchanges. While all replicas do so, copies of their stores are
     /// consistent even if taken at different times: any tombstone that one has swept had already reached the others.
     /// </summary>
-    public void Hold(TimeSpan patience) => Volatile.Write(ref _heldUntil, time.GetTimestamp() + time.UnitsOf(patience));
+    public void Hold(TimeSpan maxWait) => Volatile.Write(ref _heldUntil, time.GetTimestamp() + time.UnitsOf(maxWait));
 
     public void Release() => Volatile.Write(ref _heldUntil, long.MinValue);
 
     /// <summary>Whether the group is swept to the given horizon. If not, starts the sweep and waits a limited time for it.</summary>
-    public async Task<bool> IsSweptAsync(StorageId table, ReplicaGroup group, FormationTime horizon)
+    public async Task<bool> IsSweptAsync(StorageId table, ReplicaGroup group, CreationTime horizon)
     {
         var key = HorizonStore.KeyOf(table, group);
         Run? running;
@@ -80,7 +80,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
         _stopping.Dispose();
     }
 
-    private async Task<bool> RunAsync(string key, StorageId table, ReplicaGroup group, FormationTime horizon)
+    private async Task<bool> RunAsync(string key, StorageId table, ReplicaGroup group, CreationTime horizon)
     {
         // Leave the caller's lock.
         await Task.Yield();
@@ -117,5 +117,5 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
         return isDone;
     }
 
-    private sealed record Run(FormationTime Horizon, Task<bool> Ends);
+    private sealed record Run(CreationTime Horizon, Task<bool> Ends);
 }

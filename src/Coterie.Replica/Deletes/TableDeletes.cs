@@ -20,7 +20,7 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
 
     /// <summary>
     /// False if this node is new to the group and may still have rows from an earlier tenure. It accepts no data until those are deleted
-    /// (<see cref="Ranges.RangeKeeper"/>).
+    /// (<see cref="Ranges.RangeCleaner"/>).
     /// </summary>
     public bool IsOpen
     {
@@ -38,7 +38,7 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
 }
 
 /// <summary>A running exchange: its incarnations, whether it can make this node complete, and whether the floor was held back.</summary>
-internal sealed record BegunExchange(FormationTime At, PairCuts Cuts, bool Counts, bool IsHeld);
+internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld);
 
 /// <summary>One table's replica groups, indexed by token for the request path. Immutable except for the entries' states.</summary>
 internal sealed class TableDeletes
@@ -61,7 +61,7 @@ internal sealed class TableDeletes
 
     public IReadOnlyList<GroupEntry> Entries { get; }
 
-    public FormationTime Floor => new(Volatile.Read(ref _floor));
+    public CreationTime Floor => new(Volatile.Read(ref _floor));
 
     /// <summary>Returns the entry of the token's replica group; null before the cluster is bootstrapped.</summary>
     public GroupEntry? Of(Token token)

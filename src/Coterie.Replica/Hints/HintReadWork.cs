@@ -94,7 +94,7 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
                 }
 
                 current = new HintsOfTarget(
-                    target, current.Count + 1, current.Bytes + HintKey.HintBytes + cursor.Value.Length, sequence, Math.Min(current.OldestFormed, FormedOf(cursor.Value)));
+                    target, current.Count + 1, current.Bytes + HintKey.HintBytes + cursor.Value.Length, sequence, Math.Min(current.OldestCreated, CreatedOf(cursor.Value)));
             }
 
             Add(all, current);
@@ -118,11 +118,11 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
         }
     }
 
-    private static long FormedOf(ReadOnlySpan<byte> stored)
+    private static long CreatedOf(ReadOnlySpan<byte> stored)
     {
         try
         {
-            return stored.IsEmpty ? long.MaxValue : new MutationReader(stored[1..]).Formed.Milliseconds;
+            return stored.IsEmpty ? long.MaxValue : new MutationReader(stored[1..]).Created.Milliseconds;
         }
         catch (MalformedDataException)
         {

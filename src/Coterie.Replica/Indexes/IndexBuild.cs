@@ -35,7 +35,7 @@ internal sealed class IndexBuild(IStorageEngine engine, IStorageWriter writer)
         var entries = new StorageBatch();
         var rows = 0;
         var bytes = 0;
-        using var cursor = engine.Scan(StorageArea.Data, from, TreeLeaves.EndOfTable(index.Table.StorageId.Value), reverse: false);
+        using var cursor = engine.Scan(StorageArea.Data, from, MerkleLeaves.EndOfTable(index.Table.StorageId.Value), reverse: false);
         while (cursor.MoveNext())
         {
             if (rows == RowsPerStep || bytes > BytesPerStep)

@@ -20,7 +20,7 @@ namespace Coterie.Replica.Indexes;
 internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, IndexWrites writes, TimeProvider time)
 {
     private const int EntriesPerStep = 4_096;
-    private const int EntriesPerCrowd = 64;
+    private const int EntriesPerBlock = 64;
 
     /// <summary>One in this many entries is sampled.</summary>
     private const int Sample = 32;
@@ -62,16 +62,16 @@ internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, I
     private Step Read(TableIndexes index, byte[] from)
     {
         var id = index.Columns[0].Id.Value;
-        var look = new Look(engine, index, time.GetUtcNow().ToUnixTimeSeconds() - SlowClockSeconds);
+        var look = new StaleEntryFinder(engine, index, time.GetUtcNow().ToUnixTimeSeconds() - SlowClockSeconds);
         var stale = new List<byte[]>();
-        var crowd = new List<(byte[] Entry, int PlaceLength)>(EntriesPerCrowd);
+        var crowd = new List<(byte[] Entry, int PlaceLength)>(EntriesPerBlock);
         var entries = 0;
         using var cursor = engine.Scan(StorageArea.Indexes, from, KeyRange.Of(new StorageId(id)).Upper, reverse: false);
         while (cursor.MoveNext())
         {
             crowd.Add((cursor.Key.ToArray(), BinaryPrimitives.ReadInt32BigEndian(cursor.Value)));
             entries++;
-            if (crowd.Count == EntriesPerCrowd)
+            if (crowd.Count == EntriesPerBlock)
             {
                 look.AddStale(crowd, stale);
                 crowd.Clear();
@@ -88,7 +88,7 @@ internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, I
 
     private sealed record Step(List<byte[]> Stale, byte[]? Next, int Entries);
 
-    private sealed class Look(IStorageEngine engine, TableIndexes index, long nowSeconds)
+    private sealed class StaleEntryFinder(IStorageEngine engine, TableIndexes index, long nowSeconds)
     {
         private readonly EntryWriter _writer = new();
         private readonly PooledBuffer _key = new();

@@ -28,7 +28,7 @@ public sealed class IndexWrites(IStorageEngine engine, LiveTables tables) : IBat
         foreach (var item in batch)
         {
             if (item.Area == StorageArea.Data && item.Operation is BatchOperation.Merge or BatchOperation.MergeSettled or BatchOperation.Put
-                && tables.IndexesOf(new StorageId(TreeLeaves.TableOf(item.Key))) is { } indexes)
+                && tables.IndexesOf(new StorageId(MerkleLeaves.TableOf(item.Key))) is { } indexes)
             {
                 _entries.Write(indexes, item.Key, item.Value, EntryWriter.Always, batch);
             }
@@ -60,7 +60,7 @@ public sealed class IndexWrites(IStorageEngine engine, LiveTables tables) : IBat
             }
 
             watch?.Add(item.Key);
-            Interlocked.Increment(ref _written.GetOrAdd(TreeLeaves.TableOf(item.Key), static _ => new StrongBox<long>()).Value);
+            Interlocked.Increment(ref _written.GetOrAdd(MerkleLeaves.TableOf(item.Key), static _ => new StrongBox<long>()).Value);
         }
     }
 }

@@ -53,7 +53,7 @@ internal sealed class IndexedColumn
     public bool IsKept => Column.Kind != ColumnKind.Static && _value!.Type.AllowedInKey && _key?.Type.AllowedInKey != false;
 
     /// <summary>Whether the index finds every row that passes the filter.</summary>
-    public bool Answers(RowTest test) => test.Kind == Column.Kind
+    public bool Answers(RowFilter test) => test.Kind == Column.Kind
         && test.Column == (Column.IsKey ? Column.Position : Column.Id.Value)
         && test.Part switch
         {

@@ -6,7 +6,7 @@ namespace Coterie.Replica.Merkle;
 /// Picks the next clean Merkle tree leaves to verify, cycling slowly through all of them. Nothing else rereads an unmodified leaf, so a
 /// wrong hash, or damage that block checksums miss, would otherwise stay forever.
 /// </summary>
-internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimeProvider time)
+internal sealed class CleanLeaves(LeafSurvey survey, MerkleOptions options, TimeProvider time)
 {
     private byte[]? _next;
     private long _passBegan;
@@ -20,8 +20,8 @@ internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimePr
         }
 
         var views = survey.CleanFrom(from, budget);
-        _next = views.Count > 0 ? views[^1].End : TreeLeaves.EndOfTable(TreeLeaves.TableOf(from));
-        if (!survey.Tables().Any(table => table >= TreeLeaves.TableOf(_next)))
+        _next = views.Count > 0 ? views[^1].End : MerkleLeaves.EndOfTable(MerkleLeaves.TableOf(from));
+        if (!survey.Tables().Any(table => table >= MerkleLeaves.TableOf(_next)))
         {
             _next = null;
         }
@@ -41,7 +41,7 @@ internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimePr
         _passBegan = time.GetTimestamp();
         if (!isFirst)
         {
-            _next = TreeLeaves.EndOfTable(0);
+            _next = MerkleLeaves.EndOfTable(0);
         }
 
         return !isFirst;

@@ -11,7 +11,7 @@ namespace Coterie.Replica.Merkle;
 
 /// <summary>Begins and ends anti-entropy exchanges on this replica, and persists the state that makes sweeping tombstones safe.</summary>
 public sealed class ExchangeHandler(
-    Horizons horizons, Sweeps sweeps, LiveTables tables, TreeCounters counters, ILogger<ExchangeHandler> logger) : IRequestHandler
+    Horizons horizons, Sweeps sweeps, LiveTables tables, MerkleCounters counters, ILogger<ExchangeHandler> logger) : IRequestHandler
 {
     public void Handle(in Request request)
     {

@@ -19,12 +19,12 @@ internal sealed class LeafMigration(LeafSurvey survey, LiveTables tables)
     {
         if (form != _form)
         {
-            (_form, _next) = (form, TreeLeaves.EndOfTable(0));
+            (_form, _next) = (form, MerkleLeaves.EndOfTable(0));
         }
 
         while (_next is { } from && entriesMax > 0)
         {
-            var table = TreeLeaves.TableOf(from);
+            var table = MerkleLeaves.TableOf(from);
             var views = tables.IsLeaderBased(new StorageId(table)) ? [] : survey.OfOtherForm(form, from, entriesMax);
             if (views.Count > 0)
             {
@@ -34,10 +34,10 @@ internal sealed class LeafMigration(LeafSurvey survey, LiveTables tables)
             }
 
             // Start over until a pass finds none, since some leaves may have been written to while they were read.
-            _next = survey.Tables().Any(later => later > table) ? TreeLeaves.EndOfTable(table)
-                : _hasFound ? TreeLeaves.EndOfTable(0)
+            _next = survey.Tables().Any(later => later > table) ? MerkleLeaves.EndOfTable(table)
+                : _hasFound ? MerkleLeaves.EndOfTable(0)
                 : null;
-            _hasFound &= _next is null || TreeLeaves.TableOf(_next) > table;
+            _hasFound &= _next is null || MerkleLeaves.TableOf(_next) > table;
         }
 
         return [];

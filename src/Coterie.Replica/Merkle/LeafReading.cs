@@ -31,14 +31,14 @@ internal sealed class LeafReading
     /// <param name="now">This node's current time. Data that expired before it counts as a tombstone.</param>
     /// <param name="rowsMax">Reading stops at the first leaf boundary after this many entries.</param>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
-    public static LeafReading Of(DigestForm form, IStorageEngine engine, byte[] start, byte[] end, FormationTime now, long rowsMax)
+    public static LeafReading Of(DigestForm form, IStorageEngine engine, byte[] start, byte[] end, CreationTime now, long rowsMax)
     {
         using var rows = StoredRows.Scan(engine, start, end);
         return Of(form, rows, start, now, rowsMax);
     }
 
     /// <summary>Reads a leaf from a cursor over its rows.</summary>
-    internal static LeafReading Of(DigestForm form, RowCursor rows, byte[] start, FormationTime now, long rowsMax)
+    internal static LeafReading Of(DigestForm form, RowCursor rows, byte[] start, CreationTime now, long rowsMax)
     {
         var reading = new LeafReading { Form = form };
         UInt128 hash = 0;

@@ -9,13 +9,13 @@ namespace Coterie.Replica.Merkle;
 /// </summary>
 internal sealed class LeafRewrite : OptimisticWrite
 {
-    private readonly TreeLeaves _leaves;
+    private readonly MerkleLeaves _leaves;
     private readonly LeafView _view;
     private readonly LeafReading _reading;
     private readonly bool _readAll;
 
     /// <param name="readAll">True if the leaf's last write was visible to the read.</param>
-    public LeafRewrite(TreeLeaves leaves, in LeafView view, LeafReading reading, bool readAll)
+    public LeafRewrite(MerkleLeaves leaves, in LeafView view, LeafReading reading, bool readAll)
         : base(leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
     {
         _leaves = leaves;

@@ -5,7 +5,7 @@ using Coterie.Storage.Merkle;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>Reports which tables have had no writes, so that replicas can skip comparing them again. Does not read the disk.</summary>
-public sealed class TableMarksHandler(TreeLeaves leaves) : IRequestHandler
+public sealed class TableMarksHandler(MerkleLeaves leaves) : IRequestHandler
 {
     public void Handle(in Request request) => request.Reply.Send(ReplyStatus.Ok, leaves.Marks().ToBytes());
 }

@@ -21,7 +21,7 @@ internal sealed class TableRemoval(uint table, FormatLevel format) : AwaitedWrit
         var range = KeyRange.Of(new StorageId(table));
         batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper);
         batch.DeleteRange(StorageArea.Trees, range.Lower, range.Upper);
-        if (format >= StorageAreas.AgreementsSince)
+        if (format >= StorageAreas.PaxosSince)
         {
             PartitionStates.Remove(range, batch);
         }

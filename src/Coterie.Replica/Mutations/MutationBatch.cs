@@ -14,7 +14,7 @@ internal static class MutationBatch
     /// <param name="isRepair">True for a repair, whose rows are older than the mutation and carry their own creation times.</param>
     public static void Add(StorageBatch batch, MutationReader reader, PooledBuffer key, bool isRepair = false)
     {
-        batch.NoteFormed(reader.Formed.Milliseconds);
+        batch.NoteCreated(reader.Created.Milliseconds);
         key.Clear();
         DataKey.WritePartition(reader.Table, reader.Token, reader.PartitionKey, key);
         var prefix = key.Length;
@@ -25,7 +25,7 @@ internal static class MutationBatch
             batch.Merge(StorageArea.Data, key.Span, reader.Row);
             if (isRepair)
             {
-                batch.NoteFormed(RowPurge.OldestPurgeable(reader.Row));
+                batch.NoteCreated(RowPurge.OldestPurgeable(reader.Row));
             }
         }
     }

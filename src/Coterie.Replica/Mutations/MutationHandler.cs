@@ -62,7 +62,7 @@ public sealed class MutationHandler : IRequestHandler
         }
         else
         {
-            FormationTime? repairedFrom = request.Verb == Verb.ReadRepair ? ReadReply.HorizonOf(request.Body) : null;
+            CreationTime? repairedFrom = request.Verb == Verb.ReadRepair ? ReadReply.HorizonOf(request.Body) : null;
             var mutation = new MutationReader(body);
             if (Refusal(mutation, repairedFrom, PlacedBy(request)) is { } refusal)
             {
@@ -70,7 +70,7 @@ public sealed class MutationHandler : IRequestHandler
             }
             else
             {
-                _outliers.Requests.Look(mutation.Table, mutation.Token, mutation.PartitionKey);
+                _outliers.Requests.Observe(mutation.Table, mutation.Token, mutation.PartitionKey);
                 Enqueue(body, request.Reply, repairedFrom, request.Verb == Verb.MutateStamped ? _stamps : null, PlacedBy(request));
             }
         }
@@ -79,7 +79,7 @@ public sealed class MutationHandler : IRequestHandler
     /// <summary>Returns the status with which to refuse a mutation, and counts the refusal; null if it may be applied.</summary>
     /// <param name="repairedFrom">The horizon of a read repair's source; null for any other mutation.</param>
     /// <param name="placed">The epoch by which the coordinator chose the replicas.</param>
-    internal ReplyStatus? Refusal(in MutationReader mutation, FormationTime? repairedFrom, Epoch placed)
+    internal ReplyStatus? Refusal(in MutationReader mutation, CreationTime? repairedFrom, Epoch placed)
     {
         // A replayed write may have been acknowledged before the table was dropped.
         if (!(placed == Replayed ? _tables.Keeps(mutation.Table) : _tables.Contains(mutation.Table)))
@@ -103,7 +103,7 @@ public sealed class MutationHandler : IRequestHandler
                 return ReplyStatus.Stale;
             }
         }
-        else if (_horizons.RefusesMutation(mutation.Table, mutation.Formed))
+        else if (_horizons.RefusesMutation(mutation.Table, mutation.Created))
         {
             // The mutation is too old ever to be applied, so a hint for it is discarded.
             _counters.MutationsTooOld.Increment();
@@ -148,7 +148,7 @@ public sealed class MutationHandler : IRequestHandler
         reply.Send(ReplyStatus.Ok, newerStamp is null ? [] : body);
     }
 
-    private void Enqueue(ReadOnlySpan<byte> body, ReplyTo reply, FormationTime? repairedFrom, ClockStamps? stamps, Epoch placed)
+    private void Enqueue(ReadOnlySpan<byte> body, ReplyTo reply, CreationTime? repairedFrom, ClockStamps? stamps, Epoch placed)
     {
         var pending = _pool.Rent();
         pending.Begin(body, reply, repairedFrom, stamps, placed);

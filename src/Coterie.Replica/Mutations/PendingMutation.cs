@@ -14,7 +14,7 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
     private readonly PooledBuffer _body = new();
     private readonly PooledBuffer _key = new();
     private ReplyTo _reply;
-    private FormationTime? _repairedFrom;
+    private CreationTime? _repairedFrom;
     private ReplyStatus? _refusal;
     private ClockStamps? _stamps;
     private WriteTimestamp? _newerStamp;
@@ -25,7 +25,7 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
 
     /// <param name="repairedFrom">For a read repair, whose rows carry their own creation times, the horizon of its source.</param>
     /// <param name="stamps">The timestamp tracker, if a node's clock timestamped the mutation; otherwise null.</param>
-    public void Begin(ReadOnlySpan<byte> body, ReplyTo reply, FormationTime? repairedFrom, ClockStamps? stamps, Epoch placed)
+    public void Begin(ReadOnlySpan<byte> body, ReplyTo reply, CreationTime? repairedFrom, ClockStamps? stamps, Epoch placed)
     {
         _placed = placed;
         _stamps = stamps;

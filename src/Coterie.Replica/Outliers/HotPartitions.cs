@@ -20,7 +20,7 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
     private int _passed;
 
     /// <summary>Counts a request and samples it occasionally. Called for every read and write (hot path).</summary>
-    public void Look(StorageId table, Token token, ReadOnlySpan<byte> partitionKey)
+    public void Observe(StorageId table, Token token, ReadOnlySpan<byte> partitionKey)
     {
         // Not atomic: a lost increment only makes the sample slightly smaller.
         if (++_passed >= OneIn)
@@ -43,7 +43,7 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
             var elapsed = time.GetElapsedTime(_began);
             if (elapsed >= Window)
             {
-                Tell(elapsed);
+                Report(elapsed);
                 _sample.Clear();
                 _began = time.GetTimestamp();
             }
@@ -52,7 +52,7 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
         }
     }
 
-    private void Tell(TimeSpan elapsed)
+    private void Report(TimeSpan elapsed)
     {
         if (options.HotPerSecond == 0)
         {

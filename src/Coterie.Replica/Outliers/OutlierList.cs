@@ -13,7 +13,7 @@ internal sealed class OutlierList(TimeSpan memory)
 
     private readonly TrackedLock _gate = new();
     private readonly Dictionary<(string Keyspace, string Table, string Key), Outlier> _worst = [];
-    private readonly Dictionary<(string Keyspace, string Table), DateTimeOffset> _told = [];
+    private readonly Dictionary<(string Keyspace, string Table), DateTimeOffset> _logged = [];
 
     /// <summary>Returns the current outliers, worst first.</summary>
     public IReadOnlyList<Outlier> At(DateTimeOffset now)
@@ -45,7 +45,7 @@ internal sealed class OutlierList(TimeSpan memory)
             }
 
             _worst[key] = outlier;
-            return isNew && _told.TryAdd((outlier.Keyspace, outlier.Table), outlier.SeenAt);
+            return isNew && _logged.TryAdd((outlier.Keyspace, outlier.Table), outlier.SeenAt);
         }
     }
 
@@ -64,9 +64,9 @@ internal sealed class OutlierList(TimeSpan memory)
     private void Forget(DateTimeOffset now)
     {
         ForgetBefore(now - memory);
-        foreach (var (table, _) in _told.Where(one => now - one.Value >= BetweenLines).ToList())
+        foreach (var (table, _) in _logged.Where(one => now - one.Value >= BetweenLines).ToList())
         {
-            _told.Remove(table);
+            _logged.Remove(table);
         }
     }
 }

@@ -14,7 +14,7 @@ namespace Coterie.Replica.Outliers;
 /// range below the limit is skipped. In any other, it measures the partitions at the split points, then searches the ranges between.
 /// </summary>
 public sealed class PartitionSizes(
-    IStorageEngine engine, TreeLeaves leaves, LiveTables tables, PartitionOutliers outliers, OutlierOptions options,
+    IStorageEngine engine, MerkleLeaves leaves, LiveTables tables, PartitionOutliers outliers, OutlierOptions options,
     TimeProvider time, ILogger<PartitionSizes> log) : BackgroundLoop
 {
     private const int Cuts = 16;
@@ -54,7 +54,7 @@ public sealed class PartitionSizes(
             Stopping.ThrowIfCancellationRequested();
             try
             {
-                if (StorageWork<List<KeyRange>>.TryRun(engine, () => Look(range)) is { } looking)
+                if (StorageWork<List<KeyRange>>.TryRun(engine, () => SearchRange(range)) is { } looking)
                 {
                     (await looking).ForEach(ranges.Push);
                 }
@@ -68,7 +68,7 @@ public sealed class PartitionSizes(
     }
 
     /// <returns>The subranges that may contain more huge partitions.</returns>
-    private List<KeyRange> Look(KeyRange range)
+    private List<KeyRange> SearchRange(KeyRange range)
     {
         if (BytesOf(range) < options.HugeBytes)
         {
@@ -78,7 +78,7 @@ public sealed class PartitionSizes(
         var cuts = leaves.Survey.Cut(range.Lower, range.Upper, Cuts);
         if (cuts.Count == 0)
         {
-            LookAtEach(range);
+            MeasureEach(range);
             return [];
         }
 
@@ -88,7 +88,7 @@ public sealed class PartitionSizes(
         {
             var partition = PartitionOf(cut);
             left.Add(new KeyRange(lower, partition.Lower));
-            LookAt(partition);
+            Measure(partition);
             lower = partition.Upper;
         }
 
@@ -98,13 +98,13 @@ public sealed class PartitionSizes(
     }
 
     /// <summary>Measures every partition of a range within a single leaf: a few hundred rows, some of them large.</summary>
-    private void LookAtEach(KeyRange range)
+    private void MeasureEach(KeyRange range)
     {
         using var cursor = engine.Scan(StorageArea.Data, range.Lower, range.Upper, reverse: false);
         while (cursor.MoveNext())
         {
             var partition = PartitionOf(cursor.Key);
-            LookAt(partition);
+            Measure(partition);
             if (partition.Upper.AsSpan().SequenceCompareTo(range.Upper) >= 0)
             {
                 return;
@@ -114,7 +114,7 @@ public sealed class PartitionSizes(
         }
     }
 
-    private void LookAt(KeyRange partition)
+    private void Measure(KeyRange partition)
     {
         var bytes = BytesOf(partition);
         if (bytes >= options.HugeBytes)

@@ -10,13 +10,13 @@ using Coterie.Storage;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>The Paxos accept phase on a replica: accepts a proposal, or replies with the state that prevents it.</summary>
-internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAccept accept, ReplyTo reply, Epoch placed) : AgreementStep(owner, key, reply)
+internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept accept, ReplyTo reply, Epoch placed) : PaxosStep(owner, key, reply)
 {
     private long _stampCeiling;
 
-    public override int Bytes => accept.Decree.Mutation.Length + Partition.Key.Length;
+    public override int Bytes => accept.Proposal.Mutation.Length + Partition.Key.Length;
 
-    protected override bool WaitsForDoubt => accept.Expected is not null;
+    protected override bool WaitsForProposal => accept.Expected is not null;
 
     protected override bool TryRun(bool cachedOnly)
     {
@@ -27,7 +27,7 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
 
         // Read the rows only once the previous proposal is known to be applied here. The accept detects proposals that arrive meanwhile,
         // but not plain writes.
-        if (Partition.AppliedStamp != accept.Decree.After)
+        if (Partition.AppliedStamp != accept.Proposal.After)
         {
             End(ReplyStatus.Ok, Refusal());
             return true;
@@ -45,7 +45,7 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
         }
     }
 
-    protected override (PartitionState State, bool IsGranted) Take(PartitionState state, StorageBatch batch)
+    protected override (PartitionState State, bool IsGranted) Transition(PartitionState state, StorageBatch batch)
     {
         // Refuse if the placement changed since the request arrived: new replicas may already have collected the accepted proposals. Also
         // refuse a fast ballot while the range moves: without promises, the new replicas could not find the proposal.
@@ -54,11 +54,11 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
             return (state, false);
         }
 
-        var (next, isGranted) = state.Accept(accept.Ballot, accept.Decree);
-        if (isGranted && Owner.Parts.Tables.Find(new MutationReader(accept.Decree.Mutation.Span).Table)?.Timestamps != TimestampSource.Client)
+        var (next, isGranted) = state.Accept(accept.Ballot, accept.Proposal);
+        if (isGranted && Owner.Parts.Tables.Find(new MutationReader(accept.Proposal.Mutation.Span).Table)?.Timestamps != TimestampSource.Client)
         {
             // Make later plain writes get a higher timestamp. Tables with client timestamps do not ask replicas for one.
-            Owner.Parts.Stamps.Take(accept.Decree.Mutation.Span, batch, out _stampCeiling);
+            Owner.Parts.Stamps.Take(accept.Proposal.Mutation.Span, batch, out _stampCeiling);
         }
 
         return (next, isGranted);
@@ -77,9 +77,9 @@ internal sealed class AcceptStep(AgreementHandler owner, byte[] key, PartitionAc
 
     /// <summary>Whether the rows match the expected digest and are older than the new write, which they would otherwise shadow.</summary>
     private bool IsAsExpected(ReadDigest digest, in ExpectedRows expected) =>
-        digest.Hash == expected.Hash && digest.Newest.Microseconds < NewestTimestamp.OfMutation(accept.Decree.Mutation.Span).Microseconds;
+        digest.Hash == expected.Hash && digest.Newest.Microseconds < NewestTimestamp.OfMutation(accept.Proposal.Mutation.Span).Microseconds;
 
-    private bool IsMoving => new MutationReader(accept.Decree.Mutation.Span) is var mutation && Owner.Parts.Horizons.IsMoving(mutation.Table, mutation.Token);
+    private bool IsMoving => new MutationReader(accept.Proposal.Mutation.Span) is var mutation && Owner.Parts.Horizons.IsMoving(mutation.Table, mutation.Token);
 
     private byte[] Refusal() => new PartitionReply(false, Partition.State, default).ToBytes();
 }

@@ -82,16 +82,16 @@ internal sealed class AcceptedRecords : IBatchFollower
 
     /// <summary>Returns all stored proposals, in the order in which they were accepted.</summary>
     /// <exception cref="Model.MalformedDataException">A stored record is corrupt.</exception>
-    public IEnumerable<(long Record, byte[] Partition, Ballot Ballot, byte[] Decree)> Load(IStorageEngine engine)
+    public IEnumerable<(long Record, byte[] Partition, Ballot Ballot, byte[] Proposal)> Load(IStorageEngine engine)
     {
         using var cursor = engine.Scan(StorageArea.Agreements, Prefix, [.. Prefix, 0xFF], reverse: false);
         while (cursor.MoveNext())
         {
             Last = BinaryPrimitives.ReadInt64BigEndian(cursor.Key[Prefix.Length..]);
             Move(0, Last);
-            foreach (var (partition, ballot, decree) in Read(cursor.Value))
+            foreach (var (partition, ballot, proposal) in Read(cursor.Value))
             {
-                yield return (Last, partition, ballot, decree);
+                yield return (Last, partition, ballot, proposal);
             }
 
             Move(Last, 0);
@@ -101,13 +101,13 @@ internal sealed class AcceptedRecords : IBatchFollower
     /// <exception cref="Model.MalformedDataException">The record is corrupt.</exception>
     public static IEnumerable<ReadOnlyMemory<byte>> PartitionsIn(ReadOnlySpan<byte> record) => Read(record).Select(static one => new ReadOnlyMemory<byte>(one.Partition));
 
-    private static List<(byte[] Partition, Ballot Ballot, byte[] Decree)> Read(ReadOnlySpan<byte> record)
+    private static List<(byte[] Partition, Ballot Ballot, byte[] Proposal)> Read(ReadOnlySpan<byte> record)
     {
         var reader = new ByteReader(record);
-        var all = new List<(byte[] Partition, Ballot Ballot, byte[] Decree)>();
+        var all = new List<(byte[] Partition, Ballot Ballot, byte[] Proposal)>();
         while (reader.Remaining > 0)
         {
-            all.Add((reader.ReadBlock(int.MaxValue, "key of a partition").ToArray(), Ballot.Read(ref reader), reader.ReadBlock(Decree.BytesMax, "accepted decree").ToArray()));
+            all.Add((reader.ReadBlock(int.MaxValue, "key of a partition").ToArray(), Ballot.Read(ref reader), reader.ReadBlock(Proposal.BytesMax, "accepted decree").ToArray()));
         }
 
         return all;

@@ -69,7 +69,7 @@ internal sealed class Partition(UInt128 name, byte[] key)
             if (_state is null && load() is { } state)
             {
                 _durable = state;
-                _applied = state.SettledStamp;
+                _applied = state.CommittedStamp;
                 _state = state;
             }
 
@@ -79,13 +79,13 @@ internal sealed class Partition(UInt128 name, byte[] key)
 
     /// <summary>Completes a step, in order, on the writer loop. A failed write rolls the state back, as its rows are missing.</summary>
     /// <param name="record">The record that stores the proposal, if this step accepted one.</param>
-    public void Ended(PartitionState state, bool isDurable, long record)
+    public void CompleteWrite(PartitionState state, bool isDurable, long record)
     {
         if (isDurable)
         {
-            Record = !state.HasDoubt ? 0 : state.Next.Accepted == _durable.Next.Accepted ? Record : record;
+            Record = !state.HasPending ? 0 : state.Next.Accepted == _durable.Next.Accepted ? Record : record;
             _durable = state;
-            Atomic.Raise(ref _applied, state.SettledStamp);
+            Atomic.Raise(ref _applied, state.CommittedStamp);
         }
         else
         {
@@ -94,5 +94,5 @@ internal sealed class Partition(UInt128 name, byte[] key)
     }
 
     /// <summary>Restores, at startup, the proposal that was pending when the node stopped.</summary>
-    public void Found(PartitionState state, long record) => (_state, _durable, Record) = (state, state, record);
+    public void Restore(PartitionState state, long record) => (_state, _durable, Record) = (state, state, record);
 }

@@ -15,7 +15,7 @@ namespace Coterie.Replica.Paxos;
 /// that are not yet durable, and while it has a pending proposal. Idle states are cached for a while, because the steps of one Paxos round
 /// come close together.
 /// </summary>
-internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
+internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pendingProposals)
 {
     /// <summary>The memory limit for cached partitions that are not in use.</summary>
     private const long IdleBytesMax = 16 << 20;
@@ -47,7 +47,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
     /// <param name="partition">The partition's data key prefix.</param>
     public static byte[] KeyOf(ReadOnlySpan<byte> partition) => [.. Prefix, .. partition];
 
-    /// <summary>Deletes a dropped or moved range's Paxos state, except pending proposals (<see cref="DoubtRemoval"/>).</summary>
+    /// <summary>Deletes a dropped or moved range's Paxos state, except pending proposals (<see cref="PendingProposalRemoval"/>).</summary>
     public static void Remove(KeyRange range, StorageBatch batch) => batch.DeleteRange(StorageArea.Agreements, [.. Prefix, .. range.Lower], [.. Prefix, .. range.Upper]);
 
     public static bool IsEmpty(IStorageEngine engine, KeyRange range)
@@ -78,7 +78,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
     {
         using (_lock.Enter())
         {
-            if (--partition.Users > 0 || partition is { IsLoaded: true, State.HasDoubt: true })
+            if (--partition.Users > 0 || partition is { IsLoaded: true, State.HasPending: true })
             {
                 return;
             }
@@ -117,22 +117,22 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
         }
 
         // A commit needs no sync: if it is lost together with its rows, Paxos finds it again.
-        if (state.HasDoubt || ReferenceEquals(state.Settled, before.Settled))
+        if (state.HasPending || ReferenceEquals(state.Committed, before.Committed))
         {
             batch.RequireSync();
         }
 
-        if (state.HasDoubt && state.Next.Accepted != before.Next.Accepted)
+        if (state.HasPending && state.Next.Accepted != before.Next.Accepted)
         {
             Accepted.Add(partition.Key.AsSpan(Prefix.Length), state.Next);
-            doubts.Add(partition.Key.AsMemory(Prefix.Length), state.Next.Value);
+            pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), state.Next.Value);
         }
 
         // An accepted proposal also records the promise of its ballot.
-        if (!state.HasDoubt || state.Next.Promised != state.Next.Accepted || !ReferenceEquals(state.Settled, before.Settled))
+        if (!state.HasPending || state.Next.Promised != state.Next.Accepted || !ReferenceEquals(state.Committed, before.Committed))
         {
             _value.Clear();
-            state.WithoutDoubt.Write(_value);
+            state.WithoutPending.Write(_value);
             batch.Put(StorageArea.Agreements, partition.Key, _value.Span);
         }
 
@@ -143,22 +143,22 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
     public void Drop(Partition partition)
     {
         partition.State = PartitionState.Initial;
-        Ended(partition, PartitionState.Initial, isDurable: true);
+        CompleteWrite(partition, PartitionState.Initial, isDurable: true);
     }
 
     /// <summary>Completes a <see cref="Put"/> that became durable or failed. Runs on the writer loop.</summary>
-    public void Ended(Partition partition, PartitionState state, bool isDurable)
+    public void CompleteWrite(Partition partition, PartitionState state, bool isDurable)
     {
         var record = partition.Record;
-        partition.Ended(state, isDurable, Accepted.Last);
+        partition.CompleteWrite(state, isDurable, Accepted.Last);
         if (partition.Record != record)
         {
             Accepted.Move(record, partition.Record);
         }
 
-        if (!partition.State.HasDoubt)
+        if (!partition.State.HasPending)
         {
-            doubts.Remove(partition.Key.AsMemory(Prefix.Length));
+            pendingProposals.Remove(partition.Key.AsMemory(Prefix.Length));
         }
         else if (!isDurable)
         {
@@ -168,22 +168,22 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
 
     /// <summary>Loads the pending proposals at startup, before any read is served.</summary>
     /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
-    public void FindDoubts()
+    public void FindPendingProposals()
     {
-        if (engine.Format < StorageAreas.AgreementsSince)
+        if (engine.Format < StorageAreas.PaxosSince)
         {
             return;
         }
 
-        foreach (var (record, key, ballot, decree) in Accepted.Load(engine))
+        foreach (var (record, key, ballot, proposal) in Accepted.Load(engine))
         {
             var name = KeyOf(key);
             var partition = Rent(name);
             TryLoad(partition, cachedOnly: false);
-            if (Decree.Read(decree).After == partition.State.SettledStamp)
+            if (Proposal.Read(proposal).After == partition.State.CommittedStamp)
             {
                 Accepted.Move(partition.Record, record);
-                partition.Found(partition.State.WithDoubt(ballot, decree), record);
+                partition.Restore(partition.State.WithPending(ballot, proposal), record);
                 Note(partition);
             }
 
@@ -200,7 +200,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
     public PartitionNames NamesAfter(ReadOnlySpan<byte> after, Func<ReadOnlyMemory<byte>, bool> isWanted)
     {
         var found = new List<ReadOnlyMemory<byte>>();
-        if (engine.Format < StorageAreas.AgreementsSince)
+        if (engine.Format < StorageAreas.PaxosSince)
         {
             return new PartitionNames(found, default);
         }
@@ -228,7 +228,7 @@ internal sealed class PartitionStates(IStorageEngine engine, Doubts doubts)
         return new PartitionNames(found, default);
     }
 
-    private void Note(Partition partition) => doubts.Add(partition.Key.AsMemory(Prefix.Length), partition.State.Next.Value);
+    private void Note(Partition partition) => pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), partition.State.Next.Value);
 
     /// <summary>Reads the stored state. Returns null if that needs the disk but only cached data may be used.</summary>
     private PartitionState? Load(byte[] key, bool cachedOnly)

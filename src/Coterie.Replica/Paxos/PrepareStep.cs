@@ -7,14 +7,14 @@ using Coterie.Storage;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>The Paxos prepare phase: replies with the last commit and the rows, and promises the ballot if one is given.</summary>
-internal sealed class PrepareStep(AgreementHandler owner, byte[] key, PartitionPrepare prepare, ReplyTo reply) : AgreementStep(owner, key, reply)
+internal sealed class PrepareStep(PaxosHandler owner, byte[] key, PartitionPrepare prepare, ReplyTo reply) : PaxosStep(owner, key, reply)
 {
     private byte[] _rows = [];
     private long _settled;
 
     public override int Bytes => sizeof(long) + Partition.Key.Length;
 
-    protected override bool WaitsForDoubt => prepare.Ballot == Ballot.None;
+    protected override bool WaitsForProposal => prepare.Ballot == Ballot.None;
 
     protected override bool TryRun(bool cachedOnly)
     {
@@ -41,12 +41,12 @@ internal sealed class PrepareStep(AgreementHandler owner, byte[] key, PartitionP
 
         // Nothing is promised, so do not wait for the disk. Changes not yet durable are reported too, as pending or as committed.
         var now = Partition.State;
-        End(ReplyStatus.Ok, new PartitionReply(now.SettledStamp == _settled, now, _rows).ToBytes());
+        End(ReplyStatus.Ok, new PartitionReply(now.CommittedStamp == _settled, now, _rows).ToBytes());
         return true;
     }
 
-    protected override (PartitionState State, bool IsGranted) Take(PartitionState state, StorageBatch batch) =>
-        state.SettledStamp != _settled ? (state, false) : state.Prepare(prepare.Ballot);
+    protected override (PartitionState State, bool IsGranted) Transition(PartitionState state, StorageBatch batch) =>
+        state.CommittedStamp != _settled ? (state, false) : state.Prepare(prepare.Ballot);
 
     protected override byte[] Answer() => new PartitionReply(IsGranted, State, IsGranted ? _rows : default).ToBytes();
 }

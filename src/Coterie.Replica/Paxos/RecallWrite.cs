@@ -8,7 +8,7 @@ namespace Coterie.Replica.Paxos;
 /// Stores a partition's Paxos state as recovered from other replicas, unless this replica has gained state for it meanwhile. Also writes
 /// the last proposal's rows, which may have been committed after this replica recovered its data.
 /// </summary>
-internal sealed class RecallWrite(AgreementHandler owner, Partition partition, PartitionState recalled) : AwaitedWrite
+internal sealed class RecallWrite(PaxosHandler owner, Partition partition, PartitionState recalled) : AwaitedWrite
 {
     private PartitionState _state = PartitionState.Initial;
 
@@ -17,9 +17,9 @@ internal sealed class RecallWrite(AgreementHandler owner, Partition partition, P
     public override void AppendTo(StorageBatch batch)
     {
         _state = partition.IsUnknown ? recalled : partition.State;
-        if (_state.Settled is { } decree)
+        if (_state.Committed is { } proposal)
         {
-            owner.AddRows(batch, decree, wasAccepted: false);
+            owner.AddRows(batch, proposal, wasAccepted: false);
         }
 
         // The recovered promises must not be lost again.
@@ -29,7 +29,7 @@ internal sealed class RecallWrite(AgreementHandler owner, Partition partition, P
 
     public override void Completed(WriteResult result)
     {
-        owner.States.Ended(partition, _state, result == WriteResult.Durable);
+        owner.States.CompleteWrite(partition, _state, result == WriteResult.Durable);
         base.Completed(result);
     }
 }

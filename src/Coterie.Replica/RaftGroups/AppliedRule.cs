@@ -8,7 +8,7 @@ namespace Coterie.Replica.RaftGroups;
 /// The sweep rule of a Raft group: purges tombstones that are past the table's grace period and whose entries are applied. The applied
 /// index is made durable first, so that a restart does not apply those entries again.
 /// </summary>
-internal sealed class AppliedRule(SweepPermits ground, SweepPermit permit, FormationTime horizon) : SweepRule
+internal sealed class AppliedRule(SweepPermits ground, SweepPermit permit, CreationTime horizon) : SweepRule
 {
     private readonly PurgeLimit _limit = new(horizon, new WriteTimestamp(permit.Stamp));
 

@@ -12,8 +12,8 @@ namespace Coterie.Replica.RaftGroups;
 /// applied, then reads, compares and proposes, so no write comes between its read and its log entry. The entry is a plain mutation, which
 /// members need not check again. Guarded by the member's lock, except <see cref="Read"/>.
 /// </summary>
-/// <param name="inTurn">Runs an action under the member's lock, then processes the resulting work.</param>
-internal sealed class Comparisons(MemberContext member, Proposals proposals, Action<Action> inTurn)
+/// <param name="runLocked">Runs an action under the member's lock, then processes the resulting work.</param>
+internal sealed class Comparisons(MemberContext member, Proposals proposals, Action<Action> runLocked)
 {
     private readonly Dictionary<(StorageId Table, Token Token), Partition> _partitions = [];
     private readonly List<Partition> _awaitApplied = [];
@@ -109,7 +109,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     }
 
     /// <summary>Receives the result of a read, on any thread.</summary>
-    private void Found(Partition partition, Held held, ReplyStatus status, byte[] body) => inTurn(() => Compare(partition, held, status, body));
+    private void OnReadDone(Partition partition, Held held, ReplyStatus status, byte[] body) => runLocked(() => Compare(partition, held, status, body));
 
     /// <summary>Compares the rows that were read, and proposes the write if they match. The caller must hold the lock.</summary>
     private void Compare(Partition partition, Held held, ReplyStatus status, byte[] body)
@@ -226,7 +226,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
 
     private sealed class Comparison(Comparisons owner, Partition partition, Held held) : IReplySink
     {
-        public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body) => owner.Found(partition, held, status, body.ToArray());
+        public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body) => owner.OnReadDone(partition, held, status, body.ToArray());
     }
 
     /// <param name="Read">The encoded read request; null for an unconditional write.</param>

@@ -18,10 +18,10 @@ internal enum ApplyState : byte
 }
 
 /// <summary>A write that applies committed Raft entries to the tables.</summary>
-/// <param name="isOfOthers">Whether a partition has passed to another group, so that this log's writes to it must be skipped.</param>
+/// <param name="belongsToOtherGroup">Whether a partition has passed to another group, so that this log's writes to it must be skipped.</param>
 /// <param name="divide">Creates the groups that split off from this one as of an epoch, with timestamps above the given one.</param>
 internal sealed class EntriesWrite(
-    LiveTables tables, IReadOnlyList<RaftEntry> entries, Func<TableSchema, Token, bool> isOfOthers,
+    LiveTables tables, IReadOnlyList<RaftEntry> entries, Func<TableSchema, Token, bool> belongsToOtherGroup,
     Action<StorageBatch, Epoch, long> divide, Action<EntriesWrite, WriteResult> written) : IPendingWrite
 {
     private bool _isFetched;
@@ -70,7 +70,7 @@ internal sealed class EntriesWrite(
     {
         foreach (var entry in entries)
         {
-            if (entry.Kind == RaftEntryKind.Command && GroupCommand.IsWrite(entry.Payload.Span) && tables.IsToCome(new MutationReader(GroupCommand.MutationOf(entry.Payload.Span)).Table))
+            if (entry.Kind == RaftEntryKind.Command && GroupCommand.IsWrite(entry.Payload.Span) && tables.IsNotYetKnown(new MutationReader(GroupCommand.MutationOf(entry.Payload.Span)).Table))
             {
                 return false;
             }
@@ -101,7 +101,7 @@ internal sealed class EntriesWrite(
 
             // A write to a dropped table is discarded.
             var mutation = new MutationReader(GroupCommand.MutationOf(entry.Payload.Span));
-            if (!_isFetched && tables.Find(mutation.Table) is { } table && !isOfOthers(table, mutation.Token))
+            if (!_isFetched && tables.Find(mutation.Table) is { } table && !belongsToOtherGroup(table, mutation.Token))
             {
                 MutationBatch.Add(batch, mutation, key);
             }

@@ -23,28 +23,28 @@ internal sealed class GroupMember : IAsyncDisposable
     private readonly GroupRequests _requests;
     private readonly MemberRestore _restore;
     private readonly RaftDriver _driver;
-    private readonly Seating _seating;
-    private readonly StampKeeper _stamps;
-    private readonly Action _stirred;
+    private readonly MemberChanges _memberChanges;
+    private readonly TimestampProposer _stamps;
+    private readonly Action _wakeUp;
     private readonly Action _divided;
     private int _quietTicks;
 
-    /// <param name="stirred">Called outside the lock when the member has work and needs ticks.</param>
+    /// <param name="wakeUp">Called outside the lock when the member has work and needs ticks.</param>
     /// <param name="divided">Called outside the lock when groups split from this one have been created on this node.</param>
     /// <exception cref="MalformedDataException">The log on disk is corrupt.</exception>
-    public GroupMember(GroupParts parts, RaftMessageBatcher messages, ReplicaGroup group, Action stirred, Action divided)
+    public GroupMember(GroupParts parts, RaftMessageBatcher messages, ReplicaGroup group, Action wakeUp, Action divided)
     {
-        (_messages, _stirred, _divided) = (messages, stirred, divided);
+        (_messages, _wakeUp, _divided) = (messages, wakeUp, divided);
         var store = new GroupStore(group.Id);
-        var stored = store.Load(parts.Engine, group.Seats.Founders, parts.LastLoss);
-        var core = new RaftCore(group.Seats.SeatOf(parts.Self), stored.State, stored.Log, parts.Options.Raft, new Random(parts.Random.Next()))
+        var stored = store.Load(parts.Engine, group.Roster.Founders, parts.LastLoss);
+        var core = new RaftCore(group.Roster.MemberIdOf(parts.Self), stored.State, stored.Log, parts.Options.Raft, new Random(parts.Random.Next()))
         {
             IsPassive = stored.IsPassive,
         };
-        if (!group.Seats.HasBegun)
+        if (!group.Roster.HasBegun)
         {
             // Writes to the new group's ranges are waiting for its first leader.
-            core.Hurry();
+            core.CampaignSoon();
         }
 
         _context = new MemberContext(parts, group, store, core, new LogStamps(parts.Time, stored.Stamp));
@@ -52,16 +52,16 @@ internal sealed class GroupMember : IAsyncDisposable
         State = new GroupStateMachine(_context, _requests, stored, EntriesWritten);
         Source = new RestoreSource(_context, State);
         _restore = new MemberRestore(_context, State, stored.IsFetching, Restored);
-        _stamps = new StampKeeper(_context);
+        _stamps = new TimestampProposer(_context);
         _driver = new RaftDriver(_context, messages, _requests, State, _restore, _stamps, LogWritten);
-        _seating = new Seating(_context, _stamps);
+        _memberChanges = new MemberChanges(_context, _stamps);
     }
 
-    /// <inheritdoc cref="MemberContext.Seat"/>
-    public int Seat => _context.Seat;
+    /// <inheritdoc cref="MemberContext.MemberId"/>
+    public int MemberId => _context.MemberId;
 
     /// <summary>True if the metadata's target membership of the group excludes this member.</summary>
-    public bool IsLeaving => (_context.Group.Seats.Wanted >> Seat & 1) == 0;
+    public bool IsLeaving => (_context.Group.Roster.Wanted >> MemberId & 1) == 0;
 
     /// <summary>The state machine that applies the group's log to this node's tables.</summary>
     public GroupStateMachine State { get; }
@@ -70,7 +70,7 @@ internal sealed class GroupMember : IAsyncDisposable
     public RestoreSource Source { get; }
 
     /// <summary>True if the group has a leader and no recent requests, and this member has all rows and a fully applied log.</summary>
-    public bool IsSettled
+    public bool IsIdle
     {
         get
         {
@@ -78,7 +78,7 @@ internal sealed class GroupMember : IAsyncDisposable
             {
                 var log = _context.Core.Log;
                 return Volatile.Read(ref _quietTicks) >= QuietTicksMin && _context.Leader is not null
-                    && !_seating.HasWork && !_stamps.HasWork && _driver.IsLogIdle && !_context.NeedsRows
+                    && !_memberChanges.HasWork && !_stamps.HasWork && _driver.IsLogIdle && !_context.NeedsRows
                     && log.Committed == log.LastIndex && State.Applied == log.Committed;
             }
         }
@@ -128,7 +128,7 @@ internal sealed class GroupMember : IAsyncDisposable
         {
             using (_context.Gate.Enter())
             {
-                return _seating.Arrived;
+                return _memberChanges.Arrived;
             }
         }
     }
@@ -137,17 +137,17 @@ internal sealed class GroupMember : IAsyncDisposable
     /// <param name="dividedAt">The epoch of a pending split; null if there is none, or the new groups have started.</param>
     public void Regroup(ReplicaGroup group, Epoch? dividedAt)
     {
-        if (_context.Group.Seats.Equals(group.Seats) && _seating.DividedAt == dividedAt)
+        if (_context.Group.Roster.Equals(group.Roster) && _memberChanges.DividedAt == dividedAt)
         {
             return;
         }
 
         using (_context.Gate.Enter())
         {
-            (_context.Group, _seating.DividedAt) = (group, dividedAt);
+            (_context.Group, _memberChanges.DividedAt) = (group, dividedAt);
         }
 
-        Stir();
+        WakeUp();
     }
 
     public void Tick()
@@ -166,7 +166,7 @@ internal sealed class GroupMember : IAsyncDisposable
             }
 
             _restore.Tick(_driver.IsLogIdle);
-            _seating.Tick();
+            _memberChanges.Tick();
             _stamps.Tick();
             _driver.PlaceLeader();
             _driver.Run();
@@ -179,21 +179,21 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         using (_context.Gate.Enter())
         {
-            if (_context.Group.Seats.SeatOf(node) is >= 0 and var member)
+            if (_context.Group.Roster.MemberIdOf(node) is >= 0 and var member)
             {
                 _context.Core.Suspect(member);
             }
         }
 
-        Stir(node);
+        WakeUp(node);
     }
 
     /// <summary>Wakes this member if the given node is in the group, since there may be work to do.</summary>
-    public void Stir(NodeId node)
+    public void WakeUp(NodeId node)
     {
         if (_context.Group.Contains(node))
         {
-            Stir();
+            WakeUp();
         }
     }
 
@@ -213,7 +213,7 @@ internal sealed class GroupMember : IAsyncDisposable
             _context.Core.Step(message);
             if (message.Kind is RaftMessageKind.AppendReply or RaftMessageKind.HeartbeatReply)
             {
-                Source.Heard(message);
+                Source.OnReply(message);
             }
 
             _driver.Run();
@@ -222,7 +222,7 @@ internal sealed class GroupMember : IAsyncDisposable
         SendOutput();
         if (isRequest)
         {
-            Stir();
+            WakeUp();
         }
     }
 
@@ -238,7 +238,7 @@ internal sealed class GroupMember : IAsyncDisposable
         }
 
         SendOutput();
-        Stir();
+        WakeUp();
     }
 
     /// <inheritdoc cref="GroupRequests.TryCompareAndSet"/>
@@ -253,7 +253,7 @@ internal sealed class GroupMember : IAsyncDisposable
         }
 
         SendOutput();
-        Stir();
+        WakeUp();
     }
 
     /// <inheritdoc cref="GroupRequests.Barrier"/>
@@ -266,7 +266,7 @@ internal sealed class GroupMember : IAsyncDisposable
         }
 
         SendOutput();
-        Stir();
+        WakeUp();
     }
 
     /// <summary>Stops the member. Waiting requests get no reply, because their outcome is unknown.</summary>
@@ -287,11 +287,11 @@ internal sealed class GroupMember : IAsyncDisposable
         _requests.Answer();
     }
 
-    private void Stir()
+    private void WakeUp()
     {
         // A full fence: either the tick loop sees this reset before it pauses, or this thread sees that it has paused.
         Interlocked.Exchange(ref _quietTicks, 0);
-        _stirred();
+        _wakeUp();
     }
 
     /// <summary>Continues a compare-and-set whose read has finished. Called on any thread.</summary>

@@ -88,9 +88,9 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         var arrived = ImmutableSortedDictionary.CreateBuilder<GroupId, ulong>();
         foreach (var (group, member) in _members)
         {
-            if (member.Arrived is { } seats)
+            if (member.Arrived is { } roster)
             {
-                arrived.Add(group, seats);
+                arrived.Add(group, roster);
             }
         }
 
@@ -103,15 +103,15 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     /// Whether the stored state, if any, belongs to this node's current member id. A founding member never stores an id; in a group that
     /// split off, it starts only when the parent's log reaches the split.
     /// </summary>
-    internal bool IsSeated(ReplicaGroup group) =>
-        group.Seats.SeatOf(_parts.Self) is var seat && new GroupStore(group.Id) is var store
-        && (store.TakenSeat(_parts.Engine) ?? (group.Seats.IsFounder(seat) && (group.Seats.Parent is null || store.Exists(_parts.Engine)) ? seat : -1)) == seat;
+    internal bool HasJoined(ReplicaGroup group) =>
+        group.Roster.MemberIdOf(_parts.Self) is var memberId && new GroupStore(group.Id) is var store
+        && (store.StoredMemberId(_parts.Engine) ?? (group.Roster.IsFounder(memberId) && (group.Roster.Parent is null || store.Exists(_parts.Engine)) ? memberId : -1)) == memberId;
 
     /// <summary>Runs a member for exactly those groups in which this node has taken its member id.</summary>
     internal void Follow() => Follow(_metadata.Current, _metadata.Current);
 
     /// <summary>Resumes the ticks, because a member has work.</summary>
-    private void Stirred()
+    private void WakeUp()
     {
         if (_isResting)
         {
@@ -127,7 +127,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         using var timer = new PeriodicTimer(_parts.Options.Tick, _parts.Time);
         try
         {
-            while (await timer.WaitForNextTickAsync(_stopping.Token) && !TryRest())
+            while (await timer.WaitForNextTickAsync(_stopping.Token) && !TryPauseTicks())
             {
                 Progress.Step();
                 foreach (var member in _members.Values)
@@ -146,7 +146,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     }
 
     /// <summary>Pauses the ticks if all members are idle. Never at format level 0: 0.1.0 members take a silent leader for dead.</summary>
-    private bool TryRest()
+    private bool TryPauseTicks()
     {
         if (_metadata.Current.FormatLevel == FormatLevel.Zero)
         {
@@ -157,7 +157,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         {
             // Set the flag first: a member that wakes after it was checked then sees the pause and restarts the ticks.
             _isResting = true;
-            _isResting = _members.Values.All(static member => member.IsSettled);
+            _isResting = _members.Values.All(static member => member.IsIdle);
             if (_isResting)
             {
                 Progress.Rest();
@@ -184,10 +184,10 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
             var members = new Dictionary<GroupId, GroupMember>(_members);
             var own = new HashSet<GroupId>();
             var hasNew = false;
-            foreach (var group in _parts.GroupTables.Groups().Where(group => group.Seats.Has(_parts.Self) && !own.Contains(group.Id)))
+            foreach (var group in _parts.GroupTables.Groups().Where(group => group.Roster.Has(_parts.Self) && !own.Contains(group.Id)))
             {
                 // A node that left a group and rejoins gets a new member id and starts empty, so its old member is removed.
-                if (members.TryGetValue(group.Id, out var known) && known.Seat != group.Seats.SeatOf(_parts.Self))
+                if (members.TryGetValue(group.Id, out var known) && known.MemberId != group.Roster.MemberIdOf(_parts.Self))
                 {
                     continue;
                 }
@@ -197,9 +197,9 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
                 {
                     known.Regroup(group, _parts.GroupTables.DividedSince(group.Id));
                 }
-                else if (IsSeated(group))
+                else if (HasJoined(group))
                 {
-                    members.Add(group.Id, new GroupMember(_parts, _messages, group, Stirred, Follow));
+                    members.Add(group.Id, new GroupMember(_parts, _messages, group, WakeUp, Follow));
                     GroupLog.Joined(_parts.Logger, group.Id, group.Nodes.Length);
                     hasNew = true;
                 }
@@ -232,7 +232,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         // The node may be missing entries, or may be the preferred leader.
         foreach (var member in _members.Values)
         {
-            member.Stir(node);
+            member.WakeUp(node);
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
 
     public void Apply(List<RaftEntry> entries)
     {
-        var write = new EntriesWrite(member.Parts.Tables, entries, IsOfOthers, Divide, written);
+        var write = new EntriesWrite(member.Parts.Tables, entries, BelongsToOtherGroup, Divide, written);
         _writes.Enqueue(write);
         Send(write);
     }
@@ -100,8 +100,8 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     /// Whether the partition belongs to a split-off group that has started. This log's writes to it must then be skipped: they are applied
     /// already, or could resurrect data that was deleted later. Runs on the writer loop.
     /// </summary>
-    private bool IsOfOthers(TableSchema table, Token token) => !member.Parts.GroupTables.IsOf(member.Store.Group, table, token)
-        && member.Parts.GroupTables.PartWith(member.Store.Group, table, token) is { } part && (part.Seats.HasBegun || new GroupStore(part.Id).Exists(member.Parts.Engine));
+    private bool BelongsToOtherGroup(TableSchema table, Token token) => !member.Parts.GroupTables.Owns(member.Store.Group, table, token)
+        && member.Parts.GroupTables.ChildWith(member.Store.Group, table, token) is { } part && (part.Roster.HasBegun || new GroupStore(part.Id).Exists(member.Parts.Engine));
 
     /// <summary>
     /// Creates the split-off groups on the writer loop, atomically with all earlier entries, so that they start from exactly that state.
@@ -110,7 +110,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     /// </summary>
     private void Divide(StorageBatch batch, Epoch epoch, long stamp)
     {
-        foreach (var part in member.Parts.GroupTables.PartsToCome(member.Store.Group).Where(part => part.Seats.Parent?.Since <= epoch && part.Seats.IsFounder(part.Seats.SeatOf(member.Parts.Self))))
+        foreach (var part in member.Parts.GroupTables.PendingChildren(member.Store.Group).Where(part => part.Roster.Parent?.Since <= epoch && part.Roster.IsFounder(part.Roster.MemberIdOf(member.Parts.Self))))
         {
             var store = new GroupStore(part.Id);
             if (!store.Exists(member.Parts.Engine))

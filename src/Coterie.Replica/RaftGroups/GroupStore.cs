@@ -18,7 +18,7 @@ internal sealed class GroupStore(GroupId group)
     private const byte FetchKind = 4;
     private const byte AppliedKind = 5;
     private const byte MembershipKind = 6;
-    private const byte SeatKind = 7;
+    private const byte MemberIdKind = 7;
     private const byte Nobody = 0xFF;
 
     /// <summary>The log position at which a split-off group starts.</summary>
@@ -33,9 +33,9 @@ internal sealed class GroupStore(GroupId group)
     public GroupId Group => group;
 
     /// <summary>The member id that this node took when it joined the running group; null if it took none.</summary>
-    public int? TakenSeat(IStorageEngine engine)
+    public int? StoredMemberId(IStorageEngine engine)
     {
-        using var cursor = engine.ScanOnce(StorageArea.Raft, Key(SeatKind), Key(SeatKind + 1));
+        using var cursor = engine.ScanOnce(StorageArea.Raft, Key(MemberIdKind), Key(MemberIdKind + 1));
         return cursor.MoveNext() && cursor.Value.Length == 1 ? cursor.Value[0] : null;
     }
 
@@ -62,10 +62,10 @@ internal sealed class GroupStore(GroupId group)
     }
 
     /// <summary>Deletes the group's stored state, and records this node's new member id.</summary>
-    public void TakeSeat(StorageBatch batch, int seat)
+    public void SetMemberId(StorageBatch batch, int memberId)
     {
         Forget(batch);
-        batch.Put(StorageArea.Raft, Key(SeatKind), [(byte)seat]);
+        batch.Put(StorageArea.Raft, Key(MemberIdKind), [(byte)memberId]);
     }
 
     /// <summary>Deletes the group's stored state, because this node has left the group.</summary>
@@ -121,7 +121,7 @@ internal sealed class GroupStore(GroupId group)
                 case MembershipKind when value.Length == 2 * sizeof(long):
                     (membership, _hasMembership) = (Readable(key, value, Membership.Decode), true);
                     break;
-                case SeatKind when value.Length == 1:
+                case MemberIdKind when value.Length == 1:
                     break;
                 case AppliedKind when value.Length == 2 * sizeof(long):
                     (applied, appliedStamp) = (BinaryPrimitives.ReadInt64BigEndian(value), BinaryPrimitives.ReadInt64BigEndian(value[sizeof(long)..]));

@@ -31,7 +31,7 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
             {
                 foreach (var table in keyspace.Tables.Values)
                 {
-                    if (members.Find(group.Id)?.State.SweepPermits is { } ground && ground.Ask() is { } permit)
+                    if (members.Find(group.Id)?.State.SweepPermits is { } ground && ground.TryGetPermit() is { } permit)
                     {
                         await TrySweepAsync(table, group, new AppliedRule(ground, permit, HorizonOf(table)));
                     }
@@ -41,8 +41,8 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
     }
 
     /// <summary>The horizon by this node's clock alone. It decides when a tombstone is purged, not whether that is safe.</summary>
-    private FormationTime HorizonOf(TableSchema table) =>
-        new DeletionRules(table.Options.GcGrace, parts.ClockSkewMax).FloorOf(new FormationTime(parts.Time.GetUtcNow().ToUnixTimeMilliseconds()));
+    private CreationTime HorizonOf(TableSchema table) =>
+        new DeletionRules(table.Options.GcGrace, parts.ClockSkewMax).FloorOf(new CreationTime(parts.Time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     private async Task TrySweepAsync(TableSchema table, ReplicaGroup group, AppliedRule rule)
     {

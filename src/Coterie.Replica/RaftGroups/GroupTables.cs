@@ -23,18 +23,18 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
     public Epoch Epoch => metadata.Current.Epoch;
 
     /// <summary>Whether the group currently owns the partition. A direct lookup, fast enough for every write.</summary>
-    public bool IsOf(GroupId group, TableSchema table, Token token) => maps.For(table.Keyspace)?.Lookup(token).Group == group;
+    public bool Owns(GroupId group, TableSchema table, Token token) => maps.For(table.Keyspace)?.Lookup(token).Group == group;
 
     /// <summary>The group that split off from this one with the partition, even if it has split again since; null if none.</summary>
-    public (GroupId Id, GroupSeats Seats)? PartWith(GroupId group, TableSchema table, Token token)
+    public (GroupId Id, RaftRoster Roster)? ChildWith(GroupId group, TableSchema table, Token token)
     {
         var groups = metadata.Current.Ring.Leaders?.Groups;
         var heir = maps.For(table.Keyspace)?.Lookup(token).Group;
-        for (var generations = groups?.Count ?? 0; generations > 0 && heir is { } one && groups!.TryGetValue(one, out var seats) && seats.Parent is { } parent; generations--)
+        for (var generations = groups?.Count ?? 0; generations > 0 && heir is { } one && groups!.TryGetValue(one, out var roster) && roster.Parent is { } parent; generations--)
         {
             if (parent.Group == group)
             {
-                return (one, seats);
+                return (one, roster);
             }
 
             heir = parent.Group;
@@ -44,8 +44,8 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
     }
 
     /// <summary>The groups split off from this one that have not started. Until they do, this group's log writes their rows.</summary>
-    public List<ReplicaGroup> PartsToCome(GroupId group) =>
-        [.. Groups().Where(one => one.Seats is { HasBegun: false, Parent: { } parent } && parent.Group == group).DistinctBy(static one => one.Id)];
+    public List<ReplicaGroup> PendingChildren(GroupId group) =>
+        [.. Groups().Where(one => one.Roster is { HasBegun: false, Parent: { } parent } && parent.Group == group).DistinctBy(static one => one.Id)];
 
     /// <summary>The epoch since which this group has split-off groups that have not started; null if it has none.</summary>
     public Epoch? DividedSince(GroupId group) => metadata.Current.Ring.Leaders?.DividedSince(group);
@@ -59,7 +59,7 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
         while (true)
         {
             var current = metadata.Current;
-            ImmutableArray<GroupId> groups = [group, .. PartsToCome(group).Select(static part => part.Id)];
+            ImmutableArray<GroupId> groups = [group, .. PendingChildren(group).Select(static part => part.Id)];
             var ranges = RangesOf(groups);
             if (ReferenceEquals(current, metadata.Current))
             {

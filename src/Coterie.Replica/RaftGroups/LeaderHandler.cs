@@ -67,8 +67,8 @@ public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeP
 
     private OnceWrite OnceOf(in Request request, ref ByteReader reader)
     {
-        var asked = AskedWrite.Read(ref reader);
-        return new OnceWrite(asked.Id, request.Deadline - time.UnitsOf(asked.Span), asked.IsAskedAgain);
+        var asked = RetryableWrite.Read(ref reader);
+        return new OnceWrite(asked.Id, request.Deadline - time.UnitsOf(asked.Span), asked.IsRetry);
     }
 
     private void Write(in Request request, GroupMember? member, OnceWrite? once, ReadOnlySpan<byte> mutation)
@@ -77,7 +77,7 @@ public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeP
         var reader = new MutationReader(mutation);
         if (IsHere(request, member, reader.Table))
         {
-            outliers.Requests.Look(reader.Table, reader.Token, reader.PartitionKey);
+            outliers.Requests.Observe(reader.Table, reader.Token, reader.PartitionKey);
             member.Write(mutation, once, request.Deadline, request.Reply);
         }
     }
@@ -99,7 +99,7 @@ public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeP
 
         if (IsHere(request, member, read.Table))
         {
-            outliers.Requests.Look(read.Table, read.Token, read.PartitionKey);
+            outliers.Requests.Observe(read.Table, read.Token, read.PartitionKey);
             member.CompareAndSet(parts, once, request.Deadline, request.Reply);
         }
     }
@@ -111,7 +111,7 @@ public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeP
         {
             // If this node has not learned of the table yet, the coordinator retries.
             counters.Stale.Increment();
-            Answer(request, tables.IsToCome(table) ? LeaderVerdict.Busy : LeaderVerdict.Stale);
+            Answer(request, tables.IsNotYetKnown(table) ? LeaderVerdict.Busy : LeaderVerdict.Stale);
             return false;
         }
 

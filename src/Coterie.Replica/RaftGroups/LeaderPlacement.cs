@@ -43,7 +43,7 @@ internal sealed class LeaderPlacement(GroupId group, int self)
     }
 
     /// <summary>Resets the timers. Called on each tick of a member that does not lead.</summary>
-    public void Rest() => (_ticksToAttempt, _ticksUnable) = (TicksFirst, 0);
+    public void Reset() => (_ticksToAttempt, _ticksUnable) = (TicksFirst, 0);
 
     private int? Target(ImmutableArray<int> members, Func<int, bool> couldLead)
     {

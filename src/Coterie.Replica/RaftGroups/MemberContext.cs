@@ -27,7 +27,7 @@ internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupS
     }
 
     /// <summary>This member's id in the group's log.</summary>
-    public int Seat { get; } = group.Seats.SeatOf(parts.Self);
+    public int MemberId { get; } = group.Roster.MemberIdOf(parts.Self);
 
     public GroupStore Store => store;
 
@@ -50,5 +50,5 @@ internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupS
     public bool IsClosed => parts.Closed.Contains(store.Group);
 
     /// <summary>Returns the node with the given member id; null if this node's metadata does not have it yet.</summary>
-    public NodeId? NodeAt(int seat) => _group.Seats.Roster is var roster && seat < roster.Length ? roster[seat] : null;
+    public NodeId? NodeAt(int memberId) => _group.Roster.Nodes is var roster && memberId < roster.Length ? roster[memberId] : null;
 }

@@ -78,7 +78,7 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
     public bool HasMoved(ReadOnlySpan<byte> mutation)
     {
         var reader = new MutationReader(mutation);
-        return member.Parts.Tables.Find(reader.Table) is { } table && !member.Parts.GroupTables.IsOf(member.Store.Group, table, reader.Token);
+        return member.Parts.Tables.Find(reader.Table) is { } table && !member.Parts.GroupTables.Owns(member.Store.Group, table, reader.Token);
     }
 
     /// <summary>Replies once this member has confirmed that it still leads, and has applied all earlier commits.</summary>

@@ -12,9 +12,9 @@ namespace Coterie.Replica.RaftGroups;
 /// machine and waiting requests. Guarded by the member's lock.
 /// </summary>
 internal sealed class RaftDriver(
-    MemberContext member, RaftMessageBatcher messages, GroupRequests requests, GroupStateMachine state, MemberRestore restore, StampKeeper stamps, Action<LogWrite, WriteResult> written)
+    MemberContext member, RaftMessageBatcher messages, GroupRequests requests, GroupStateMachine state, MemberRestore restore, TimestampProposer stamps, Action<LogWrite, WriteResult> written)
 {
-    private readonly LeaderPlacement _placement = new(member.Store.Group, member.Seat);
+    private readonly LeaderPlacement _placement = new(member.Store.Group, member.MemberId);
     private LogWrite? _unsentLog;
     private bool _isLogIdle = true;
 
@@ -37,9 +37,9 @@ internal sealed class RaftDriver(
     public static RaftMessage? Read(MemberContext member, NodeId from, ReadOnlySpan<byte> body, out long stamp)
     {
         var reader = new ByteReader(body);
-        var message = RaftMessageCodec.Read(ref reader, member.Group.Seats.Roster.Length);
+        var message = RaftMessageCodec.Read(ref reader, member.Group.Roster.Nodes.Length);
         reader.ExpectEnd("a message of Raft");
-        if (member.NodeAt(message.From) != from || message.To != member.Seat)
+        if (member.NodeAt(message.From) != from || message.To != member.MemberId)
         {
             throw new MalformedDataException("a message of Raft in the name of another member");
         }
@@ -77,13 +77,13 @@ internal sealed class RaftDriver(
     {
         if (member.Core.Role != RaftRole.Leader)
         {
-            _placement.Rest();
+            _placement.Reset();
             return;
         }
 
         var isUnable = _isDiskFull || _unsentLog is not null || member.IsClosed || state.IsStuck;
-        var wanted = member.Group.Seats.Wanted;
-        var staying = member.Core.Log.Membership.Voters.RemoveAll(seat => (wanted >> seat & 1) == 0);
+        var wanted = member.Group.Roster.Wanted;
+        var staying = member.Core.Log.Membership.Voters.RemoveAll(memberId => (wanted >> memberId & 1) == 0);
         if (!staying.IsEmpty && _placement.Next(isUnable, staying, other => member.Core.IsCaughtUp(other) && member.NodeAt(other) is { } node && member.Parts.Liveness.IsAlive(node)) is { } target)
         {
             member.Core.TransferLeadership(target);
@@ -158,7 +158,7 @@ internal sealed class RaftDriver(
 
         if (output.Fetch is { } fetch)
         {
-            restore.Want(fetch);
+            restore.RequestFetch(fetch);
         }
 
         requests.Confirmed(output.Reads, output.RefusedReads, state.Applied);

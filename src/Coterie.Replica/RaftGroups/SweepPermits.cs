@@ -41,7 +41,7 @@ internal sealed class SweepPermits(MemberContext member, long index, long stamp)
     /// Takes the lock and returns a permit. Null if rows are missing, or if the log on disk is behind the applied index: a mark beyond the
     /// log's end would refer to entries that a restart cannot find.
     /// </summary>
-    public SweepPermit? Ask()
+    public SweepPermit? TryGetPermit()
     {
         using (member.Gate.Enter())
         {

@@ -12,13 +12,13 @@ namespace Coterie.Replica.Ranges;
 /// <summary>Reports this node's progress in receiving moving ranges: their rows and, in the last step, their Paxos state.</summary>
 public sealed class RingProgressHandler(IMetadataView metadata, HorizonIndex horizons) : IRequestHandler
 {
-    private long _agreements;
+    private long _paxos;
 
     /// <summary>Whether this node is leaving and still has hints that it must first pass on.</summary>
     public Func<bool> KeepsForOthers { private get; set; } = static () => false;
 
     /// <summary>Records that no accepted Paxos proposal is pending in the received ranges, as of this ring epoch.</summary>
-    public void AgreementsAreKnown(Epoch ring) => Atomic.Raise(ref _agreements, ring.Value);
+    public void PaxosIsHandedOver(Epoch ring) => Atomic.Raise(ref _paxos, ring.Value);
 
     public void Handle(in Request request) => request.Reply.Send(ReplyStatus.Ok, Progress().ToBytes());
 
@@ -26,8 +26,8 @@ public sealed class RingProgressHandler(IMetadataView metadata, HorizonIndex hor
     {
         var ring = metadata.Current.Ring;
         var (all, unready) = horizons.Receiving();
-        var lacksAgreements = all > 0 && ring.Change?.Step == RingStep.Joint && Volatile.Read(ref _agreements) < ring.Epoch.Value;
+        var lacksPaxos = all > 0 && ring.Change?.Step == RingStep.Joint && Volatile.Read(ref _paxos) < ring.Epoch.Value;
         var hints = KeepsForOthers() ? 1 : 0;
-        return new RingProgress(ring.Epoch, all + hints, unready + hints + (lacksAgreements ? 1 : 0));
+        return new RingProgress(ring.Epoch, all + hints, unready + hints + (lacksPaxos ? 1 : 0));
     }
 }

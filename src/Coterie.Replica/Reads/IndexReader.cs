@@ -26,12 +26,12 @@ internal sealed class IndexReader
     private readonly SliceSet _slices;
     private readonly SliceSet _rows = new();
     private readonly PartitionReader _partitions;
-    private readonly IndexKeeper _keeper;
+    private readonly IndexMaintainer _keeper;
     private readonly IndexSearch _search;
     private readonly PooledBuffer _key = new();
     private readonly PooledBuffer _partitionKey = new();
 
-    public IndexReader(IStorageEngine engine, RowCache rows, PartitionNotes notes, Page page, SliceSet slices, IndexKeeper keeper)
+    public IndexReader(IStorageEngine engine, RowCache rows, TombstoneCache notes, Page page, SliceSet slices, IndexMaintainer keeper)
     {
         (_page, _slices, _keeper) = (page, slices, keeper);
         _partitions = new PartitionReader(engine, rows, notes, page, _rows);
@@ -39,13 +39,13 @@ internal sealed class IndexReader
     }
 
     /// <returns>False if no index applies or is selective enough; nothing was read then.</returns>
-    public bool TryRead(in ReadCommandReader command, TableIndexes indexes, IReadOnlyList<RowTest> tests, RowTester tester)
+    public bool TryRead(in ReadCommandReader command, TableIndexes indexes, IReadOnlyList<RowFilter> tests, RowFilterEvaluator tester)
     {
         foreach (var test in tests.OrderByDescending(IndexSearch.IsOfOneValue))
         {
             foreach (var index in indexes.Columns)
             {
-                if (index.Answers(test) && _keeper.IsWhole(index.Id))
+                if (index.Answers(test) && _keeper.IsBuilt(index.Id))
                 {
                     var most = (int)Math.Clamp(4L * command.Limit, RowsMin, RowsMax);
                     if (_search.TryFind(command, index, test, most, out var isAll) is not { } found)

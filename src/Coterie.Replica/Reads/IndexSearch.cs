@@ -16,7 +16,7 @@ internal sealed class IndexSearch(IStorageEngine engine)
     private const int UnorderedMax = 16_384;
 
     /// <summary>Sorts after every row key.</summary>
-    private static readonly byte[] BehindAll = [.. Enumerable.Repeat(byte.MaxValue, 32)];
+    private static readonly byte[] AfterAll = [.. Enumerable.Repeat(byte.MaxValue, 32)];
 
     private readonly PooledBuffer _lower = new();
     private readonly PooledBuffer _upper = new();
@@ -24,11 +24,11 @@ internal sealed class IndexSearch(IStorageEngine engine)
     private readonly PooledBuffer _to = new();
 
     /// <summary>Whether the filter matches a single value, whose rows are adjacent in an index.</summary>
-    public static bool IsOfOneValue(RowTest test) => test.Ranges is [{ IsSingle: true }];
+    public static bool IsOfOneValue(RowFilter test) => test.Ranges is [{ IsSingle: true }];
 
     /// <param name="isAll">True if there are no more matches in the command's range.</param>
     /// <returns>The keys; null if there are so many that the index does not help.</returns>
-    public List<byte[]>? TryFind(in ReadCommandReader command, IndexedColumn index, RowTest test, int most, out bool isAll)
+    public List<byte[]>? TryFind(in ReadCommandReader command, IndexedColumn index, RowFilter test, int most, out bool isAll)
     {
         WriteBounds(command);
         var places = new List<byte[]>();
@@ -70,7 +70,7 @@ internal sealed class IndexSearch(IStorageEngine engine)
         return isAll ? places : places[..most];
     }
 
-    private bool TryAdd(IndexedColumn index, RowTest test, in ValueRange range, List<byte[]> places)
+    private bool TryAdd(IndexedColumn index, RowFilter test, in ValueRange range, List<byte[]> places)
     {
         if (range.Lower is { } lower)
         {
@@ -86,7 +86,7 @@ internal sealed class IndexSearch(IStorageEngine engine)
         {
             // The bound sorts after all entries of the value, and of values that it is a prefix of.
             index.WriteValue(test.Key.Span, upper.Span, _upper);
-            _upper.Write(BehindAll);
+            _upper.Write(AfterAll);
         }
         else
         {
@@ -129,7 +129,7 @@ internal sealed class IndexSearch(IStorageEngine engine)
         _to.Truncate(0);
         if (command.EndToken.Value == long.MaxValue)
         {
-            _to.Write(BehindAll);
+            _to.Write(AfterAll);
         }
         else
         {

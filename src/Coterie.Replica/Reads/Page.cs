@@ -29,7 +29,7 @@ internal sealed class Page : IRowSelector
     private readonly List<RangeDeletion> _ranges = [];
     private ReadResponseWriter _writer;
     private RangeDeletionIndex? _index;
-    private FormationTime _horizon;
+    private CreationTime _horizon;
     private Deletion _deletion;
     private Token _token;
     private UInt128? _partition;
@@ -43,7 +43,7 @@ internal sealed class Page : IRowSelector
     private int _dead;
     private int _rangeBytes;
     private ColumnId[]? _columns;
-    private RowTester? _tester;
+    private RowFilterEvaluator? _tester;
     private bool _isBrief;
     private bool _isCut;
     private bool _resumed;
@@ -56,7 +56,7 @@ internal sealed class Page : IRowSelector
     public ReadOnlyMemory<byte> Reply => _response.Memory;
 
     /// <summary>The horizon, time and reply form under which this page is built. Purgeable data is left out.</summary>
-    public StretchView View => new(_horizon, _nowSeconds, _isBrief);
+    public DeadRangeView View => new(_horizon, _nowSeconds, _isBrief);
 
     /// <summary>
     /// The last row, if it was left out as dead; zero if it was shadowed or purgeable. Null if it is in the reply, or only filtered out.
@@ -79,7 +79,7 @@ internal sealed class Page : IRowSelector
 
     /// <param name="isBrief">True to leave out dead rows and represent them by a hash.</param>
     /// <param name="tester">The row filter; rows that fail it are treated as absent. Null to keep all rows.</param>
-    public void Begin(in ReadCommandReader command, FormationTime horizon, bool isBrief, RowTester? tester)
+    public void Begin(in ReadCommandReader command, CreationTime horizon, bool isBrief, RowFilterEvaluator? tester)
     {
         Clear();
         _tester = tester;

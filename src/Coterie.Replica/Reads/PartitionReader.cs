@@ -12,7 +12,7 @@ namespace Coterie.Replica.Reads;
 /// Reads one partition into a page: its header (rarely present), its range tombstones if the header flags any, its static row if requested,
 /// and its rows slice by slice.
 /// </summary>
-internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, PartitionNotes notes, Page page, SliceSet slices)
+internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, TombstoneCache notes, Page page, SliceSet slices)
 {
     /// <summary>The minimum number of range tombstones worth caching. Fewer are read again each time.</summary>
     private const int NotedRangesMin = 32;
@@ -229,7 +229,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Part
         }
 
         ReadOnlySpan<byte> first = _key.Span[_prefix..], last = _upper.Span[_prefix..];
-        using var scan = new StretchScan(notes, _key.Span[.._prefix], page.View, command.Reversed);
+        using var scan = new DeadRangeScan(notes, _key.Span[.._prefix], page.View, command.Reversed);
         using var cursor = engine.Scan(StorageArea.Data, _key.Span, _upper.Span, command.Reversed);
         scan.Open(first, last);
         while (cursor.MoveNext())
@@ -245,7 +245,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Part
             scan.Row(rowKey, page.LastLeftOut);
             if (pageEnd != PageEnd.None)
             {
-                scan.EndBehind(rowKey);
+                scan.EndAfter(rowKey);
                 ended = page.EndAt(pageEnd, rowKey);
                 return pageEnd;
             }

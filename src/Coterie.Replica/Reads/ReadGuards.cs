@@ -5,4 +5,4 @@ using Coterie.Replica.RaftGroups;
 namespace Coterie.Replica.Reads;
 
 /// <summary>The reasons to refuse or delay a read: a Raft group with missing rows, an incomplete index, a pending Paxos proposal.</summary>
-public sealed record ReadGuards(ClosedGroups Closed, IndexKeeper Indexes, Doubts Doubts);
+public sealed record ReadGuards(ClosedGroups Closed, IndexMaintainer Indexes, PendingProposals PendingProposals);

@@ -27,7 +27,7 @@ public sealed class ReadHandler : IRequestHandler
     private readonly LiveTables _tables;
     private readonly HorizonIndex _horizons;
     private readonly ClosedGroups _closed;
-    private readonly Doubts _doubts;
+    private readonly PendingProposals _pendingProposals;
     private readonly PartitionOutliers _outliers;
     private readonly TimeProvider _time;
     private readonly ReplicaCounters _counters;
@@ -35,10 +35,10 @@ public sealed class ReadHandler : IRequestHandler
     private readonly BoundedPool<ReadWork> _pool;
 
     public ReadHandler(
-        ReplicaContext replica, ReadGuards guards, IStorageEngine engine, RowCache rows, PartitionNotes notes, ILogger<ReadHandler> logger)
+        ReplicaContext replica, ReadGuards guards, IStorageEngine engine, RowCache rows, TombstoneCache notes, ILogger<ReadHandler> logger)
     {
         (_tables, _horizons, _outliers, _counters, _time) = replica;
-        (_closed, _doubts) = (guards.Closed, guards.Doubts);
+        (_closed, _pendingProposals) = (guards.Closed, guards.PendingProposals);
         _engine = engine;
         _logger = logger;
         _pool = new BoundedPool<ReadWork>(Limits.ReplicaPooledMax, () => new ReadWork(this, engine, rows, notes, _tables, guards.Indexes));
@@ -60,7 +60,7 @@ public sealed class ReadHandler : IRequestHandler
         }
 
         var work = _pool.Rent();
-        if (!_doubts.IsEmpty && IsHeld(request, work))
+        if (!_pendingProposals.IsEmpty && IsHeld(request, work))
         {
             return;
         }
@@ -101,7 +101,7 @@ public sealed class ReadHandler : IRequestHandler
     }
 
     /// <summary>The horizon for a read. It is taken before reading, so it is never newer than the data found.</summary>
-    internal FormationTime HorizonOf(in ReadCommandReader command) => command.IsSingle
+    internal CreationTime HorizonOf(in ReadCommandReader command) => command.IsSingle
         ? _horizons.HorizonOf(command.Table, command.Token)
         : _horizons.HorizonOf(command.Table, command.Token, command.EndToken);
 
@@ -153,7 +153,7 @@ public sealed class ReadHandler : IRequestHandler
     private bool IsHeld(in Request request, ReadWork work)
     {
         work.Begin(request.Body, request.Reply, request.Deadline);
-        if (_doubts.TryHold(new ReadCommandReader(request.Body[1..]), work))
+        if (_pendingProposals.TryHold(new ReadCommandReader(request.Body[1..]), work))
         {
             return true;
         }
@@ -196,7 +196,7 @@ public sealed class ReadHandler : IRequestHandler
 
             if (command.IsSingle)
             {
-                _outliers.Requests.Look(command.Table, command.Token, command.PartitionKey);
+                _outliers.Requests.Observe(command.Table, command.Token, command.PartitionKey);
             }
 
             tryInline = command.IsSingle && command.SliceCount <= InlineSlicesMax;

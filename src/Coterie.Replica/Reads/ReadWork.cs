@@ -11,7 +11,7 @@ using Coterie.Storage.Cache;
 namespace Coterie.Replica.Reads;
 
 /// <summary>A pooled read, from its request to its reply. Used by one request at a time.</summary>
-internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCache rows, PartitionNotes notes, LiveTables tables, IndexKeeper indexes) : IStorageWork, IHeld
+internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCache rows, TombstoneCache notes, LiveTables tables, IndexMaintainer indexes) : IStorageWork, IProposalWaiter
 {
     private readonly ReplicaRead _read = new(engine, rows, notes, tables, indexes);
     private readonly PooledBuffer _body = new();
@@ -29,7 +29,7 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
     /// <summary>Undoes <see cref="Begin"/>, because the read was not queued.</summary>
     public void Cancel() => Reset();
 
-    public bool GoesOn => false;
+    public bool ResumesOnTimeout => false;
 
     public void Resume()
     {

@@ -18,7 +18,7 @@ internal sealed class ReplicaRead
     private readonly LiveTables _tables;
 
     /// <param name="indexes">Null if secondary indexes are not used.</param>
-    public ReplicaRead(IStorageEngine engine, RowCache rows, PartitionNotes notes, LiveTables tables, IndexKeeper indexes)
+    public ReplicaRead(IStorageEngine engine, RowCache rows, TombstoneCache notes, LiveTables tables, IndexMaintainer indexes)
     {
         _tables = tables;
         _indexes = indexes is null ? null : new IndexReader(engine, rows, notes, _page, _slices, indexes);
@@ -38,11 +38,11 @@ internal sealed class ReplicaRead
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     /// <exception cref="MalformedDataException">A stored entry is malformed.</exception>
     /// <exception cref="TombstonesOverwhelmException">Too many range tombstones in one partition.</exception>
-    public bool TryRun(ref ReadCommandReader command, FormationTime horizon, bool isBrief, bool cachedOnly)
+    public bool TryRun(ref ReadCommandReader command, CreationTime horizon, bool isBrief, bool cachedOnly)
     {
         _slices.Load(ref command);
-        var tests = command.ReadTests();
-        var tester = tests.Count > 0 && _tables.Find(command.Table) is { } table ? new RowTester(table, tests, command.NowSeconds) : null;
+        var tests = command.ReadFilters();
+        var tester = tests.Count > 0 && _tables.Find(command.Table) is { } table ? new RowFilterEvaluator(table, tests, command.NowSeconds) : null;
         _page.Begin(command, horizon, isBrief, tester);
         if (command.IsSingle)
         {

@@ -14,7 +14,7 @@ namespace Coterie.Server.Access;
 internal sealed class AccessControl(IMetadataView metadata)
 {
     /// <summary>The system tables that drivers query when they connect.</summary>
-    private static readonly string[] OfDrivers = ["local", "peers", "peers_v2"];
+    private static readonly string[] DriverTables = ["local", "peers", "peers_v2"];
 
     /// <exception cref="ClientErrorException">The role is not authorized.</exception>
     public void Check(Session session, Plan plan)
@@ -39,7 +39,7 @@ internal sealed class AccessControl(IMetadataView metadata)
     public static ClientErrorException Unauthorized(string message) => new(ErrorCode.Unauthorized, message);
 
     /// <summary>Returns the permission and resource that a schema change requires.</summary>
-    public static (Permissions Permission, Resource Resource) NeedOf(MetadataChange change, ClusterMetadata metadata) => change switch
+    public static (Permissions Permission, Resource Resource) RequiredPermission(MetadataChange change, ClusterMetadata metadata) => change switch
     {
         CreateKeyspace => (Permissions.Create, Resource.AllKeyspaces),
         AlterKeyspace alter => (Permissions.Alter, Resource.OfKeyspace(alter.Name)),
@@ -49,7 +49,7 @@ internal sealed class AccessControl(IMetadataView metadata)
         DropTable drop => (Permissions.Drop, Resource.OfTable(drop.Keyspace, drop.Name)),
         TruncateTable truncate => (Permissions.Modify, Resource.OfTable(truncate.Keyspace, truncate.Name)),
         CreateIndex create => (Permissions.Alter, Resource.OfTable(create.Keyspace, create.Table)),
-        DropIndex drop => (Permissions.Alter, OfIndexed(metadata, drop)),
+        DropIndex drop => (Permissions.Alter, IndexedTableResource(metadata, drop)),
         CreateType create => (Permissions.Create, Resource.AllTablesOf(create.Type.Keyspace)),
         AlterType alter => (Permissions.Alter, Resource.AllTablesOf(alter.Keyspace)),
         DropType drop => (Permissions.Drop, Resource.AllTablesOf(drop.Keyspace)),
@@ -78,7 +78,7 @@ internal sealed class AccessControl(IMetadataView metadata)
 
                 break;
             case SchemaPlan schema:
-                var (permission, resource) = NeedOf(schema.Change, metadata.Current);
+                var (permission, resource) = RequiredPermission(schema.Change, metadata.Current);
                 Demand(authority, permission, resource);
                 break;
             case UsePlan or DescribePlan or DescribeClusterPlan or NothingPlan:
@@ -104,9 +104,9 @@ internal sealed class AccessControl(IMetadataView metadata)
 
     /// <summary>Whether every logged-in role may read the table.</summary>
     public static bool IsOpen(TableSchema table) => table.Keyspace is SystemTableDefinitions.Schema or SystemTableDefinitions.VirtualSchema
-        || (table.Keyspace == SystemTableDefinitions.System && OfDrivers.Contains(table.Name));
+        || (table.Keyspace == SystemTableDefinitions.System && DriverTables.Contains(table.Name));
 
-    private static Resource OfIndexed(ClusterMetadata metadata, DropIndex drop) =>
+    private static Resource IndexedTableResource(ClusterMetadata metadata, DropIndex drop) =>
         metadata.Keyspaces.GetValueOrDefault(drop.Keyspace)?.Tables.Values.FirstOrDefault(table => table.Indexes.ContainsKey(drop.Name)) is { } table
             ? Resource.OfTable(drop.Keyspace, table.Name)
             : Resource.AllTablesOf(drop.Keyspace);

@@ -22,7 +22,7 @@ public readonly record struct AuditEvent(AuditKind Kind, string? Role, IPEndPoin
 /// <summary>Records logins, denied requests, and changes with the role that made them. Must not block the caller.</summary>
 public interface IAuditLog
 {
-    void Note(in AuditEvent happened);
+    void Record(in AuditEvent happened);
 }
 
 /// <summary>An audit log that discards all events.</summary>
@@ -30,7 +30,7 @@ public sealed class NoAudit : IAuditLog
 {
     public static NoAudit Instance { get; } = new();
 
-    public void Note(in AuditEvent happened)
+    public void Record(in AuditEvent happened)
     {
     }
 }

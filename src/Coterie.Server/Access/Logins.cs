@@ -19,10 +19,10 @@ public sealed partial class Logins
     public const string Authenticator = "org.apache.cassandra.auth.PasswordAuthenticator";
 
     private const int NotedMax = 10_000;
-    private static readonly TimeSpan BetweenNotes = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AuditInterval = TimeSpan.FromHours(1);
 
     /// <summary>The minimum duration of a failed login. It is longer than a password check takes.</summary>
-    private static readonly TimeSpan WrongTakes = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan FailedLoginDuration = TimeSpan.FromMilliseconds(250);
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -32,14 +32,14 @@ public sealed partial class Logins
     private readonly ServerCounters _counters;
     private readonly ILogger _log;
     private readonly VerifiedPasswords _passwords;
-    private readonly LoginBrake _brake;
+    private readonly LoginThrottle _brake;
     private readonly ConcurrentDictionary<(Guid Role, IPAddress From), long> _noted = new();
 
     internal Logins(IMetadataView metadata, IPasswordHasher hasher, IdSource ids, IAuditLog audit, TimeProvider time, ServerCounters counters, ILogger log)
     {
         (_metadata, _audit, _time, _counters, _log) = (metadata, audit, time, counters, log);
-        _brake = new LoginBrake(time);
-        _passwords = new VerifiedPasswords(hasher, ids, LookAsync);
+        _brake = new LoginThrottle(time);
+        _passwords = new VerifiedPasswords(hasher, ids, CheckThrottledAsync);
     }
 
     /// <param name="withEachRequest">True if every request carries the password. Such logins are audited once an hour.</param>
@@ -50,7 +50,7 @@ public sealed partial class Logins
         var role = problem is null ? _metadata.Current.Roles.GetValueOrDefault(name) : null;
         if (role is not { PasswordHash: not null })
         {
-            await LookAsync(from.Address, static () => Task.FromResult(false));
+            await CheckThrottledAsync(from.Address, static () => Task.FromResult(false));
         }
         else if (await _passwords.IsRightAsync(from.Address, role, password))
         {
@@ -62,7 +62,7 @@ public sealed partial class Logins
             if (!withEachRequest || IsNew(role.Id, from.Address))
             {
                 _counters.Logins.Increment();
-                _audit.Note(new AuditEvent(AuditKind.Login, name, from, ""));
+                _audit.Record(new AuditEvent(AuditKind.Login, name, from, ""));
             }
 
             return new Login(role.Name, role.Id);
@@ -96,7 +96,7 @@ public sealed partial class Logins
     }
 
     /// <summary>Runs a throttled password check. All failures take equally long, so timing does not reveal which names exist.</summary>
-    private async Task<bool> LookAsync(IPAddress from, Func<Task<bool>> look)
+    private async Task<bool> CheckThrottledAsync(IPAddress from, Func<Task<bool>> check)
     {
         if (_brake.Take(from) is not { } wait)
         {
@@ -110,13 +110,13 @@ public sealed partial class Logins
         }
 
         var began = _time.GetTimestamp();
-        if (await look())
+        if (await check())
         {
             return true;
         }
 
         _brake.Fail(from);
-        if (WrongTakes - _time.GetElapsedTime(began) is var left && left > TimeSpan.Zero)
+        if (FailedLoginDuration - _time.GetElapsedTime(began) is var left && left > TimeSpan.Zero)
         {
             await Task.Delay(left, _time);
         }
@@ -126,7 +126,7 @@ public sealed partial class Logins
 
     private bool IsNew(Guid role, IPAddress from)
     {
-        if (_noted.TryGetValue((role, from), out var last) && _time.GetElapsedTime(last) < BetweenNotes)
+        if (_noted.TryGetValue((role, from), out var last) && _time.GetElapsedTime(last) < AuditInterval)
         {
             return false;
         }
@@ -144,7 +144,7 @@ public sealed partial class Logins
     {
         _counters.LoginsRefused.Increment();
         LogRefused(from, Quoted.Of(name));
-        _audit.Note(new AuditEvent(AuditKind.LoginRefused, name, from, message));
+        _audit.Record(new AuditEvent(AuditKind.LoginRefused, name, from, message));
         return new ClientErrorException(ErrorCode.BadCredentials, message);
     }
 

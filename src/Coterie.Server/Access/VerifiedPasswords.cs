@@ -20,15 +20,15 @@ internal sealed class VerifiedPasswords
 
     private readonly byte[] _key;
     private readonly IPasswordHasher _hasher;
-    private readonly Func<IPAddress, Func<Task<bool>>, Task<bool>> _look;
+    private readonly Func<IPAddress, Func<Task<bool>>, Task<bool>> _throttledCheck;
     private readonly ConcurrentDictionary<string, (string Hash, UInt128 Code)> _right = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string Hash, UInt128 Code), Lazy<Task<bool>>> _checking = new();
-    private readonly ConcurrentDictionary<IPAddress, int> _of = new();
+    private readonly ConcurrentDictionary<IPAddress, int> _checksByAddress = new();
 
-    /// <param name="look">Runs a password check when the login throttle allows it.</param>
-    public VerifiedPasswords(IPasswordHasher hasher, IdSource ids, Func<IPAddress, Func<Task<bool>>, Task<bool>> look)
+    /// <param name="throttledCheck">Runs a password check when the login throttle allows it.</param>
+    public VerifiedPasswords(IPasswordHasher hasher, IdSource ids, Func<IPAddress, Func<Task<bool>>, Task<bool>> throttledCheck)
     {
-        (_hasher, _look) = (hasher, look);
+        (_hasher, _throttledCheck) = (hasher, throttledCheck);
         _key = [.. ids.NextGuid().ToByteArray(), .. ids.NextGuid().ToByteArray()];
     }
 
@@ -44,7 +44,7 @@ internal sealed class VerifiedPasswords
     /// <summary>Caches a correct password before removing its pending check, so a concurrent login always finds one of them.</summary>
     private async Task<bool> CheckAsync(IPAddress from, Role role, (string Hash, UInt128 Code) one, string password)
     {
-        var ofAddress = _of.AddOrUpdate(from, 1, static (_, count) => count + 1);
+        var ofAddress = _checksByAddress.AddOrUpdate(from, 1, static (_, count) => count + 1);
         try
         {
             if (ofAddress > AtOnceMax)
@@ -52,7 +52,7 @@ internal sealed class VerifiedPasswords
                 throw new ClientErrorException(ErrorCode.Overloaded, $"{AtOnceMax} passwords from {from} are already being checked");
             }
 
-            var isRight = IsKnown(role, one) || await _look(from, async () => await _hasher.VerifyAsync(password, one.Hash));
+            var isRight = IsKnown(role, one) || await _throttledCheck(from, async () => await _hasher.VerifyAsync(password, one.Hash));
             if (isRight && (_right.Count < Limits.RolesMax || _right.ContainsKey(role.Name)))
             {
                 _right[role.Name] = one;
@@ -69,11 +69,11 @@ internal sealed class VerifiedPasswords
 
     private void Leave(IPAddress from)
     {
-        var left = _of.AddOrUpdate(from, 0, static (_, count) => count - 1);
+        var left = _checksByAddress.AddOrUpdate(from, 0, static (_, count) => count - 1);
         if (left == 0)
         {
             // Removes the entry only if its count is still zero.
-            _of.TryRemove(KeyValuePair.Create(from, 0));
+            _checksByAddress.TryRemove(KeyValuePair.Create(from, 0));
         }
     }
 

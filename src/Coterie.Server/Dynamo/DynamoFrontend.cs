@@ -46,7 +46,7 @@ public sealed class DynamoFrontend
                 var plan = await CompileAsync(request);
                 kind = plan is ReadsPlan or PagePlan ? RequestKind.Read : plan is WritesPlan ? RequestKind.Write : RequestKind.Other;
                 CheckAccess(request, plan);
-                if (await (kind == RequestKind.Other ? ChangeAsync(request, plan) : RunInTurnAsync(request, plan)) is { } answer)
+                if (await (kind == RequestKind.Other ? ChangeAsync(request, plan) : RunLimitedAsync(request, plan)) is { } answer)
                 {
                     return answer;
                 }
@@ -114,9 +114,9 @@ public sealed class DynamoFrontend
         }
     }
 
-    private async Task<DynamoAnswer?> RunInTurnAsync(DynamoRequest request, DynamoPlan plan)
+    private async Task<DynamoAnswer?> RunLimitedAsync(DynamoRequest request, DynamoPlan plan)
     {
-        using var turn = _services.Access.Shares.Of(request.Login) is { } turns ? await turns.BeginAsync() : (RoleTurns.Turn?)null;
+        using var turn = _services.Access.Shares.Of(request.Login) is { } turns ? await turns.BeginAsync() : (RoleLimiter.Permit?)null;
         switch (plan)
         {
             case GetPlan get:
@@ -160,7 +160,7 @@ public sealed class DynamoFrontend
             return null;
         }
 
-        _services.Access.Audit.Note(new AuditEvent(AuditKind.Changed, request.Login?.Role, request.From, $"{request.Operation} {table.Name}"));
+        _services.Access.Audit.Record(new AuditEvent(AuditKind.Changed, request.Login?.Role, request.From, $"{request.Operation} {table.Name}"));
         return plan is AlterTablePlan { Answer: { } answer } ? DynamoAnswer.Of(answer) : TableDescription.Changed(table, ScopeOf(request), isDeleted: plan is DeleteTablePlan);
     }
 
@@ -181,7 +181,7 @@ public sealed class DynamoFrontend
         }
         else if (error.Type == DynamoException.AccessDeniedType)
         {
-            _services.Access.Audit.Note(new AuditEvent(AuditKind.Refused, request.Login?.Role, request.From, e.Message));
+            _services.Access.Audit.Record(new AuditEvent(AuditKind.Refused, request.Login?.Role, request.From, e.Message));
         }
 
         if (e is BrokenInvariantException)

@@ -8,7 +8,7 @@ using Coterie.Server.Dynamo.Transactions;
 namespace Coterie.Server.Dynamo;
 
 /// <summary>Executes a put, an update or a delete of one item.</summary>
-internal sealed class ItemActions(ItemWriter writer, ItemHolds holds)
+internal sealed class ItemActions(ItemWriter writer, ItemIntents intents)
 {
     /// <returns>The item before the action (null for a blind write) and after it.</returns>
     /// <exception cref="DynamoException">The action failed, for example because it depends on an item that has a write intent.</exception>
@@ -20,7 +20,7 @@ internal sealed class ItemActions(ItemWriter writer, ItemHolds holds)
             return (null, action.Item);
         }
 
-        for (var attempt = 0; attempt < ItemHolds.MeetingsMax; attempt++)
+        for (var attempt = 0; attempt < ItemIntents.ConflictsMax; attempt++)
         {
             (ItemRow? seen, Item? after) = (null, null);
             await writer.ChangeAsync(
@@ -29,16 +29,16 @@ internal sealed class ItemActions(ItemWriter writer, ItemHolds holds)
                 row =>
                 {
                     seen = row;
-                    after = row.Stored.Hold is null ? action.Apply(row.Stored.Item) : null;
-                    return row.Stored.Hold is not null || (after is null && row.Stored.IsNothing) ? null : new StoredItem(after);
+                    after = row.Stored.Intent is null ? action.Apply(row.Stored.Item) : null;
+                    return row.Stored.Intent is not null || (after is null && row.Stored.IsNothing) ? null : new StoredItem(after);
                 },
                 action.ExpectsNothing);
-            if (seen!.Stored.Hold is null)
+            if (seen!.Stored.Intent is null)
             {
                 return (seen.Stored.Item, after);
             }
 
-            if (!await holds.TryClearAsync(action.Table, seen))
+            if (!await intents.TryClearAsync(action.Table, seen))
             {
                 break;
             }

@@ -7,7 +7,7 @@ using Coterie.Server.Dynamo.Transactions;
 namespace Coterie.Server.Dynamo;
 
 /// <summary>Reads single items, and pages of tables and of indexes.</summary>
-internal sealed class ItemReader(ItemRows rows, ItemHolds holds, EntrySweeper sweeper)
+internal sealed class ItemReader(ItemRows rows, ItemIntents intents, EntrySweeper sweeper)
 {
     /// <summary>The most index entries to read at a time, because each one costs a read of its item.</summary>
     private const int EntriesAtOnce = 128;
@@ -45,14 +45,14 @@ internal sealed class ItemReader(ItemRows rows, ItemHolds holds, EntrySweeper sw
             var entries = found.Select(one => index.Read(one.Key, one.Row)).OfType<IndexEntry>().ToList();
             var named = await Task.WhenAll(entries.Select(static entry => entry.Key).Distinct().Select(key => rows.ReadAsync(plan.Table, key, plan.IsConsistent).AsTask()));
             var byKey = named.ToDictionary(static row => row.Key);
-            foreach (var entry in entries.Where(entry => !entry.IsInForce(byKey[entry.Key].Stored)))
+            foreach (var entry in entries.Where(entry => !entry.IsValidFor(byKey[entry.Key].Stored)))
             {
                 sweeper.Offer(plan.Table, entry, byKey[entry.Key]);
             }
 
             var items = plan.IsConsistent
                 ? new EntryWindow(index, plan.Read, after, cursor.IsAtEnd || found.Count == 0 ? null : found[^1].Key).Arrange(await ResolveAsync(plan.Table, named))
-                : entries.Where(entry => entry.IsInForce(byKey[entry.Key].Stored with { Hold = null })).Select(entry => (entry.Key, Item: byKey[entry.Key].Stored.Item!));
+                : entries.Where(entry => entry.IsValidFor(byKey[entry.Key].Stored with { Intent = null })).Select(entry => (entry.Key, Item: byKey[entry.Key].Stored.Item!));
             foreach (var (_, item) in items.TakeWhile(_ => !page.IsFull).Where(one => added.Add(one.Key)))
             {
                 page.Add(item);
@@ -78,5 +78,5 @@ internal sealed class ItemReader(ItemRows rows, ItemHolds holds, EntrySweeper sw
 
     /// <summary>Returns the row's item. Only a consistent read resolves a write intent; other reads ignore it.</summary>
     private ValueTask<Item?> ItemOfAsync(DynamoTable table, ItemRow row, bool isConsistent) =>
-        isConsistent && row.Stored.Hold is not null ? new(holds.ResolveAsync(table, row)) : new(row.Stored.Item);
+        isConsistent && row.Stored.Intent is not null ? new(intents.ResolveAsync(table, row)) : new(row.Stored.Item);
 }

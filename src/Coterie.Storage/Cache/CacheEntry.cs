@@ -36,7 +36,7 @@ internal readonly unsafe struct CacheEntry(byte* memory)
     public ref bool IsTooLong => ref Head->IsTooLong;
 
     /// <summary>The merge of all writes to a long row since its value was cached.</summary>
-    public ReadOnlySpan<byte> Since => new(memory + sizeof(EntryHead) + Head->KeyLength + Head->ValueLength, Head->SinceLength);
+    public ReadOnlySpan<byte> LaterWrites => new(memory + sizeof(EntryHead) + Head->KeyLength + Head->ValueLength, Head->LaterWritesLength);
 
     /// <summary>True if the row is too long to be merged again on every write.</summary>
     public bool IsLong => Head->ValueLength > MergedBytesMax;
@@ -66,14 +66,14 @@ internal readonly unsafe struct CacheEntry(byte* memory)
 
         Head->Exists = exists;
         Head->ValueLength = value.Length;
-        Head->SinceLength = 0;
+        Head->LaterWritesLength = 0;
         Head->IsTooLong = false;
         value.CopyTo(new Span<byte>(memory + start, value.Length));
         return true;
     }
 
     /// <summary>Replaces the later writes stored after a long row. Returns false if they do not fit.</summary>
-    public bool TrySetSince(ReadOnlySpan<byte> since)
+    public bool TrySetLaterWrites(ReadOnlySpan<byte> since)
     {
         var start = sizeof(EntryHead) + Head->KeyLength + Head->ValueLength;
         if (since.Length > Head->Bytes - start)
@@ -81,7 +81,7 @@ internal readonly unsafe struct CacheEntry(byte* memory)
             return false;
         }
 
-        Head->SinceLength = since.Length;
+        Head->LaterWritesLength = since.Length;
         since.CopyTo(new Span<byte>(memory + start, since.Length));
         return true;
     }
@@ -94,7 +94,7 @@ internal readonly unsafe struct CacheEntry(byte* memory)
         public int Bytes;
         public int KeyLength;
         public int ValueLength;
-        public int SinceLength;
+        public int LaterWritesLength;
         public int Writes;
         public bool IsLinked;
         public bool Exists;

@@ -28,7 +28,7 @@ internal sealed class CacheShard
     private const int WholeBytesMax = 1024 * 1024;
 
     /// <summary>The largest row that a non-blocking (cachedOnly) read may process.</summary>
-    private const int AtOnceBytesMax = 64 * 1024;
+    private const int NonBlockingBytesMax = 64 * 1024;
 
     private readonly TrackedLock _lock = new();
     private readonly (uint Version, int Writes)[] _stripes = new (uint, int)[StripeCount];
@@ -72,7 +72,7 @@ internal sealed class CacheShard
         using (_lock.Enter())
         {
             var position = Find(hash, key);
-            if (position >= 0 && cachedOnly && EntryAt(position) is var one && (one.IsTooLong || one.Value.Length > AtOnceBytesMax))
+            if (position >= 0 && cachedOnly && EntryAt(position) is var one && (one.IsTooLong || one.Value.Length > NonBlockingBytesMax))
             {
                 (found, permit) = (GetResult.NotCached, default);
                 return true;
@@ -124,7 +124,7 @@ internal sealed class CacheShard
             {
                 Append(hash, key, exists, value, writes: 0, isSelected);
             }
-            else if (!EntryAt(position).Since.IsEmpty || EntryAt(position).IsTooLong)
+            else if (!EntryAt(position).LaterWrites.IsEmpty || EntryAt(position).IsTooLong)
             {
                 Replace(position, hash, key, exists, value, isSelected);
             }
@@ -213,12 +213,12 @@ internal sealed class CacheShard
             return false;
         }
 
-        if (entry.Exists && selector?.TrySelect(entry.Value, entry.Since, destination) == true)
+        if (entry.Exists && selector?.TrySelect(entry.Value, entry.LaterWrites, destination) == true)
         {
             return true;
         }
 
-        if (!entry.Since.IsEmpty || entry.Value.Length > WholeBytesMax)
+        if (!entry.LaterWrites.IsEmpty || entry.Value.Length > WholeBytesMax)
         {
             return false;
         }
@@ -281,16 +281,16 @@ internal sealed class CacheShard
                 return;
             }
 
-            if (entry.Since.IsEmpty)
+            if (entry.LaterWrites.IsEmpty)
             {
                 merged.Write(item.Value);
             }
             else
             {
-                merge(entry.Since, item.Value, merged);
+                merge(entry.LaterWrites, item.Value, merged);
             }
 
-            if (!entry.TrySetSince(merged.Span))
+            if (!entry.TrySetLaterWrites(merged.Span))
             {
                 Unlink(position);
             }

@@ -58,10 +58,10 @@ public sealed class Leaf
     public int WritesSince { get; internal set; }
 
     /// <summary>True if the leaf's hash is not needed, so that it is queued for hashing only once it is far too large.</summary>
-    internal bool IsLetAlone { get; set; }
+    internal bool IsHashingSkipped { get; set; }
 
-    /// <summary>The backoff level: how many times in a row the leaf was written soon after hashing. See <see cref="LeafRest"/>.</summary>
-    internal int Unrest { get; set; }
+    /// <summary>The backoff level: how many times in a row the leaf was written soon after hashing. See <see cref="LeafHashBackoff"/>.</summary>
+    internal int BackoffLevel { get; set; }
 
     /// <summary>The period in which the leaf was last hashed.</summary>
     internal long CleanSince { get; set; } = int.MinValue;
@@ -135,7 +135,7 @@ public sealed class Leaf
     /// <summary>Like <see cref="OldestPurgeable"/>, but only for data written since the current scan of the leaf began.</summary>
     internal long OldestNoted { get; set; } = long.MaxValue;
 
-    internal void NoteFormed(long oldest)
+    internal void NoteCreated(long oldest)
     {
         OldestPurgeable = Math.Min(OldestPurgeable, oldest);
         OldestNoted = Math.Min(OldestNoted, oldest);

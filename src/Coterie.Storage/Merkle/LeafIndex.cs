@@ -72,7 +72,7 @@ internal sealed class LeafIndex
     }
 
     /// <summary>The leaf's exclusive upper bound: the next leaf's start, or the end of the table.</summary>
-    public byte[] EndOf(Leaf leaf) => After(leaf)?.Start ?? TreeLeaves.EndOfTable(Table);
+    public byte[] EndOf(Leaf leaf) => After(leaf)?.Start ?? MerkleLeaves.EndOfTable(Table);
 
     /// <summary>Whether this leaf instance is still in the index. It may have been split or merged since it was looked up.</summary>
     public bool Contains(Leaf leaf) => ReferenceEquals(Find(leaf.Start), leaf);

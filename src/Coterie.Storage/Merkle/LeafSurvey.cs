@@ -46,7 +46,7 @@ public sealed class LeafSurvey
     public TableLeaves Describe(uint table, DigestForm? form = null)
     {
         var described = default(TableLeaves);
-        foreach (var view in Walk(_tables.GetValueOrDefault, StartOfTable(table), TreeLeaves.EndOfTable(table)))
+        foreach (var view in Walk(_tables.GetValueOrDefault, StartOfTable(table), MerkleLeaves.EndOfTable(table)))
         {
             described = described with
             {
@@ -143,7 +143,7 @@ public sealed class LeafSurvey
     {
         var views = new List<LeafView>();
         var entries = 0L;
-        foreach (var view in Walk(_tables.GetValueOrDefault, from, TreeLeaves.EndOfTable(BinaryPrimitives.ReadUInt32BigEndian(from))))
+        foreach (var view in Walk(_tables.GetValueOrDefault, from, MerkleLeaves.EndOfTable(BinaryPrimitives.ReadUInt32BigEndian(from))))
         {
             if (!isWanted(view) || view.Start.AsSpan().SequenceCompareTo(from) < 0)
             {

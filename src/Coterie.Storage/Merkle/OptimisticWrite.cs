@@ -9,7 +9,7 @@ public readonly record struct LeafBasis(IReadOnlyList<(Leaf Leaf, long LastBatch
 /// A write computed from the contents of some leaves, such as a hash or a sweep, that applies only if none has been written since. The
 /// writer loop decides this after all other writes of the same batch.
 /// </summary>
-public abstract class OptimisticWrite(TreeLeaves leaves, LeafBasis basis) : AwaitedWrite
+public abstract class OptimisticWrite(MerkleLeaves leaves, LeafBasis basis) : AwaitedWrite
 {
     /// <summary>Whether the leaves were unchanged. Valid after completion; the write's result says whether it is durable.</summary>
     public bool WasUnchanged { get; private set; }

@@ -8,7 +8,7 @@ internal static class TablesOnDisk
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public static IEnumerable<uint> Of(IStorageEngine engine)
     {
-        for (var from = (byte[])[]; TableFrom(engine, from) is { } table; from = TreeLeaves.EndOfTable(table))
+        for (var from = (byte[])[]; TableFrom(engine, from) is { } table; from = MerkleLeaves.EndOfTable(table))
         {
             yield return table;
         }

@@ -13,7 +13,7 @@ internal sealed class LaterAreas(nint db, nint[] options, nint[] families)
     private static readonly string[] Names = ["default", "local", "hints", "trees", "raft", "indexes", "agreements"];
 
     /// <summary>Sorted by format level, which is also the order of the area numbers.</summary>
-    private static readonly (StorageArea Area, FormatLevel Since)[] Later = [(StorageArea.Indexes, StorageAreas.IndexesSince), (StorageArea.Agreements, StorageAreas.AgreementsSince)];
+    private static readonly (StorageArea Area, FormatLevel Since)[] Later = [(StorageArea.Indexes, StorageAreas.IndexesSince), (StorageArea.Agreements, StorageAreas.PaxosSince)];
 
     /// <summary>The column families that a store of this level has.</summary>
     public static string[] NamesAt(FormatLevel level) => Names[..(Names.Length - Later.Count(later => later.Since > level))];

@@ -49,7 +49,7 @@ internal static class ManifestCut
     {
         using var stream = new FileStream(manifest, FileMode.Open, FileAccess.Read, FileShare.Read, LogFormat.BlockBytes);
         var damage = LogDamage.Find(stream);
-        isCut = damage is { WasSynced: false, Offset: > 0 } tail && CutRecord.IsAtEnd(stream, tail.Offset);
+        isCut = damage is { WasSynced: false, Offset: > 0 } tail && TornRecord.IsAtEnd(stream, tail.Offset);
         return damage?.Offset;
     }
 }

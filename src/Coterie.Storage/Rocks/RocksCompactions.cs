@@ -27,7 +27,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
     private const int RangesMax = 65_536;
 
     /// <summary>How long to wait for more deleted ranges. Ranges that a node hands over are deleted one by one, but share files.</summary>
-    private static readonly TimeSpan Gathering = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan BatchingDelay = TimeSpan.FromSeconds(1);
 
     private readonly nint _db;
     private readonly nint _files;
@@ -80,7 +80,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
         while (_removed.TryTake(out var first, Timeout.Infinite))
         {
             List<RemovedRange> ranges = [first];
-            while (ranges.Count < RangesMax && _removed.TryTake(out var next, Gathering))
+            while (ranges.Count < RangesMax && _removed.TryTake(out var next, BatchingDelay))
             {
                 ranges.Add(next);
             }

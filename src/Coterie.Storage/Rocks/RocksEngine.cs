@@ -219,7 +219,7 @@ public sealed partial class RocksEngine : IStorageEngine
     /// <summary>Takes a temporary, unnamed snapshot, which the caller copies and then disposes.</summary>
     /// <exception cref="StorageFullException">The disk is full.</exception>
     /// <exception cref="StorageFailedException">The snapshot could not be created.</exception>
-    public Task<LentStore> LendAsync() => RunAsync(_snapshots.Lend);
+    public Task<TemporarySnapshot> TemporarySnapshotAsync() => RunAsync(_snapshots.MakeTemporary);
 
     /// <summary>Lists the snapshots, oldest first.</summary>
     public Task<List<StoreSnapshot>> ListSnapshotsAsync() => RunAsync(_snapshots.List);

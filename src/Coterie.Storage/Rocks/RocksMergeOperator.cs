@@ -149,7 +149,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         // Two buffers per depth, because one half must be kept while the other is merged.
         private readonly List<(PooledBuffer Left, PooledBuffer Right)> _halves = [];
 
-        public ReadOnlySpan<byte> Fold(RowMergeFunction merge, ReadOnlySpan<byte> first, in Operands operands, int start, bool goOn, out int undecodable)
+        public ReadOnlySpan<byte> Fold(RowMergeFunction merge, ReadOnlySpan<byte> first, in Operands operands, int start, bool skipUndecodable, out int undecodable)
         {
             undecodable = 0;
             if (start == operands.Count)
@@ -164,7 +164,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             }
             catch (MalformedDataException)
             {
-                return FoldDecodable(merge, first, operands, start, goOn, out undecodable);
+                return FoldDecodable(merge, first, operands, start, skipUndecodable, out undecodable);
             }
         }
 
@@ -209,7 +209,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         }
 
         /// <summary>Merges the operands one by one, skipping those that cannot be decoded.</summary>
-        private ReadOnlySpan<byte> FoldDecodable(RowMergeFunction merge, ReadOnlySpan<byte> first, in Operands operands, int start, bool goOn, out int undecodable)
+        private ReadOnlySpan<byte> FoldDecodable(RowMergeFunction merge, ReadOnlySpan<byte> first, in Operands operands, int start, bool skipUndecodable, out int undecodable)
         {
             undecodable = 0;
             var folded = first;
@@ -225,7 +225,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
                 catch (MalformedDataException)
                 {
                     undecodable++;
-                    if (!goOn)
+                    if (!skipUndecodable)
                     {
                         return folded;
                     }

@@ -13,7 +13,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
 {
     private const string Coming = ".coming";
     private const string Going = ".going";
-    private const string Lent = ".lent";
+    private const string Temporary = ".lent";
 
     private readonly TrackedLock _lock = new();
     private readonly string _root = RootOf(store);
@@ -69,13 +69,13 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     /// <summary>Takes a temporary, unnamed snapshot for copying. There is one at a time: it replaces any that was not disposed.</summary>
     /// <exception cref="StorageFullException">The disk is full.</exception>
     /// <exception cref="StorageFailedException">The snapshot could not be created.</exception>
-    public LentStore Lend()
+    public TemporarySnapshot MakeTemporary()
     {
         using (_lock.Enter())
         {
-            ClearHalf(Lent);
-            Link(Lent);
-            return new LentStore(PathOf(Lent));
+            DeleteLeftovers(Temporary);
+            Link(Temporary);
+            return new TemporarySnapshot(PathOf(Temporary));
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
         Directory.Exists(_root) ? Directory.EnumerateDirectories(_root).Select(static path => Path.GetFileName(path)).Where(SnapshotName.IsValid) : [];
 
     /// <summary>Deletes a hidden directory left by an earlier attempt, and RocksDB's ".tmp" directory for it.</summary>
-    private void ClearHalf(string hidden)
+    private void DeleteLeftovers(string hidden)
     {
         foreach (var path in (string[])[PathOf(hidden), PathOf(hidden) + ".tmp"])
         {
@@ -126,7 +126,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
 
         try
         {
-            ClearHalf(Coming);
+            DeleteLeftovers(Coming);
             if (!Directory.Exists(_root))
             {
                 Directory.CreateDirectory(_root);
@@ -156,10 +156,10 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
 
         try
         {
-            ClearHalf(Going);
+            DeleteLeftovers(Going);
             Directory.Move(PathOf(name), PathOf(Going));
             DurableFile.Sync(_root);
-            ClearHalf(Going);
+            DeleteLeftovers(Going);
             return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

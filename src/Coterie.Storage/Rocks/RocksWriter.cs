@@ -83,7 +83,7 @@ internal sealed class RocksWriter : IDisposable
             return full;
         }
 
-        FoldHighPiles();
+        FoldLongChains();
         Fill(batch);
         _isSealDue = batch.IsSynced;
         var status = WriteThroughStalls(batch.IsSynced ? _syncedWrite : _unsyncedWrite);
@@ -100,7 +100,7 @@ internal sealed class RocksWriter : IDisposable
     /// <summary>Appends a synced empty record to the log, to prove that the last commit was synced. Called when idle.</summary>
     public unsafe void Seal()
     {
-        if (_failure is null && _isSealDue && _space.IsThereSome)
+        if (_failure is null && _isSealDue && _space.HasMinimalSpace)
         {
             _isSealDue = false;
             rocksdb_writebatch_put_log_data(_writeBatch, null, 0);
@@ -174,7 +174,7 @@ internal sealed class RocksWriter : IDisposable
 
     // Runs between batches, with no other writer, so it reads the complete row. The next batch starts with the folded row, and its own
     // merges apply on top.
-    private unsafe void FoldHighPiles()
+    private unsafe void FoldLongChains()
     {
         foreach (var (row, operandBytes) in _high)
         {

@@ -46,14 +46,14 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     public bool IsRunningOut => Free() < RunningOutFactor * freeBytesMin;
 
     /// <summary>True if there is enough space for an empty log record.</summary>
-    public bool IsThereSome => Free() >= SomeBytes;
+    public bool HasMinimalSpace => Free() >= SomeBytes;
 
     /// <summary>Whether the reserve has room for a small write that is needed to free space.</summary>
     public bool HasRoomInReserve()
     {
         using (_proving.Enter())
         {
-            return IsThereSome && CanTake(SomeBytes);
+            return HasMinimalSpace && CanTake(SomeBytes);
         }
     }
 

@@ -21,7 +21,7 @@ public sealed partial class StorageWriter : IStorageWriter
 {
     private readonly IStorageEngine _engine;
     private readonly StorageWriterOptions _options;
-    private readonly TreeLeaves? _leaves;
+    private readonly MerkleLeaves? _leaves;
     private readonly IReadOnlyList<IWriteListener> _listeners;
     private readonly ILogger _logger;
     private readonly Channel<IPendingWrite> _queue;
@@ -50,7 +50,7 @@ public sealed partial class StorageWriter : IStorageWriter
     /// <param name="logger">Receives events that an operator should know about.</param>
     /// <param name="leaves">The Merkle leaves to mark for each row write; null if this store is not compared with other replicas.</param>
     /// <param name="listeners">Notified of every batch; null if there are none.</param>
-    public StorageWriter(IStorageEngine engine, StorageWriterOptions options, ILogger<StorageWriter> logger, TreeLeaves? leaves = null, IReadOnlyList<IWriteListener>? listeners = null)
+    public StorageWriter(IStorageEngine engine, StorageWriterOptions options, ILogger<StorageWriter> logger, MerkleLeaves? leaves = null, IReadOnlyList<IWriteListener>? listeners = null)
     {
         Check.That(options.QueuedWritesMax > 0 && options.QueuedBytesMax > 0 && options.BatchBytesMax > 0);
         _engine = engine;
@@ -238,7 +238,7 @@ public sealed partial class StorageWriter : IStorageWriter
             var commit = _engine.CommitAsync(_batch);
             _leaves?.NoteRecent(_batch);
             await commit;
-            TellEnd(isApplied: true);
+            NotifyEndWrite(isApplied: true);
             _leaves?.OnBatchEnded(durable: true);
             NoteSync(_batch.IsSynced);
             Volatile.Write(ref _syncedBytes, _syncedBytes + _batch.Bytes);
@@ -251,7 +251,7 @@ public sealed partial class StorageWriter : IStorageWriter
         }
         catch (StorageFullException exception)
         {
-            TellEnd(isApplied: false);
+            NotifyEndWrite(isApplied: false);
             _leaves?.OnBatchEnded(durable: false);
             NoteSpace(exception);
             return WriteResult.Full;
@@ -263,7 +263,7 @@ public sealed partial class StorageWriter : IStorageWriter
         }
     }
 
-    private void TellEnd(bool isApplied)
+    private void NotifyEndWrite(bool isApplied)
     {
         foreach (var listener in _listeners)
         {

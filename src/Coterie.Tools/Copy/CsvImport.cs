@@ -56,11 +56,11 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
     /// <summary>Sends all rows and waits for the responses. Returns false if too many rows were rejected.</summary>
     private async Task<bool> SendAllAsync(Rows rows, RowSender sender, CancellationToken cancellationToken)
     {
-        var sorter = new RowSorter(sender, GoesOn);
+        var sorter = new RowSorter(sender, ShouldContinue);
         var areTooMany = false;
         try
         {
-            while (!areTooMany && GoesOn() && rows.Read < options.RowsMax && rows.TryRead(out var row))
+            while (!areTooMany && ShouldContinue() && rows.Read < options.RowsMax && rows.TryRead(out var row))
             {
                 areTooMany = Refused > options.RefusedMax;
                 if (row is not null && !areTooMany)
@@ -77,7 +77,7 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
 
         return !areTooMany && sender.Refused <= options.RefusedMax;
 
-        bool GoesOn() => !cancellationToken.IsCancellationRequested && sender.Failure is null && sender.Refused <= options.RefusedMax;
+        bool ShouldContinue() => !cancellationToken.IsCancellationRequested && sender.Failure is null && sender.Refused <= options.RefusedMax;
     }
 
     private async Task<IReadOnlyDictionary<string, WireType>> TypesAsync(CancellationToken cancellationToken)

@@ -19,7 +19,7 @@ internal sealed class RowConnections(CqlServer server, ConsistencyLevel level) :
     private const int Connections = 4;
 
     /// <summary>How many rows go to one connection before moving on to the next, so that they are flushed together.</summary>
-    private const int RowsInTurn = 64;
+    private const int RowsBeforeSwitch = 64;
 
     private readonly Lock _gate = new();
     private readonly Task<PipelinedConnection>?[] _connections = new Task<PipelinedConnection>?[Connections];
@@ -48,11 +48,11 @@ internal sealed class RowConnections(CqlServer server, ConsistencyLevel level) :
     {
         lock (_gate)
         {
-            ref var connection = ref _connections[_rows / RowsInTurn % Connections];
+            ref var connection = ref _connections[_rows / RowsBeforeSwitch % Connections];
             _rows += rows;
             if (connection is null || connection.IsFaulted || (connection.IsCompletedSuccessfully && connection.Result.Closed.IsCompleted))
             {
-                connection = PipelinedConnection.ConnectAsync(server, CancellationToken.None, gathers: true);
+                connection = PipelinedConnection.ConnectAsync(server, CancellationToken.None, coalesces: true);
             }
 
             return connection;

@@ -82,7 +82,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
 
     public void Dispose() => _stopping.Dispose();
 
-    private static bool IsPassing(CqlErrorException e) => e.CodeName is "Overloaded" or "Unavailable" or "IsBootstrapping" or "WriteTimeout" or "WriteFailure" or "ServerError";
+    private static bool IsTransient(CqlErrorException e) => e.CodeName is "Overloaded" or "Unavailable" or "IsBootstrapping" or "WriteTimeout" or "WriteFailure" or "ServerError";
 
     private async Task SendBatchAsync(RowBatch batch)
     {
@@ -124,7 +124,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
                 Interlocked.Add(ref _written, rows.Count);
                 return;
             }
-            catch (CqlErrorException e) when (IsPassing(e))
+            catch (CqlErrorException e) when (IsTransient(e))
             {
                 problem = $"{e.CodeName}: {e.Message}";
             }

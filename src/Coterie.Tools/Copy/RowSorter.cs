@@ -4,8 +4,8 @@ namespace Coterie.Tools.Copy;
 /// Sorts rows by token in large chunks, and sends one chunk while the next is collected. Consecutive writes are then adjacent in the nodes'
 /// memory and files, which halves their work, and the rows of a partition share a batch.
 /// </summary>
-/// <param name="goesOn">Checked before each row. Once it returns false, the remaining rows are not sent.</param>
-internal sealed class RowSorter(RowSender sender, Func<bool> goesOn)
+/// <param name="shouldContinue">Checked before each row. Once it returns false, the remaining rows are not sent.</param>
+internal sealed class RowSorter(RowSender sender, Func<bool> shouldContinue)
 {
     private const int RowsMax = 65_536;
     private const int BytesMax = 16 * 1024 * 1024;
@@ -48,7 +48,7 @@ internal sealed class RowSorter(RowSender sender, Func<bool> goesOn)
         rows.Sort(static (a, b) => a.Place.Token.CompareTo(b.Place.Token) is var order and not 0 ? order : a.Line.CompareTo(b.Line));
         foreach (var row in rows)
         {
-            if (!goesOn())
+            if (!shouldContinue())
             {
                 break;
             }

@@ -87,7 +87,7 @@ internal sealed class TokenRangeScan(CqlServer server, ConsistencyLevel level, C
                         return;
                     }
                 }
-                catch (Exception e) when (attempt < options.AttemptsMax && (e is IOException || (e is CqlErrorException error && IsPassing(error))))
+                catch (Exception e) when (attempt < options.AttemptsMax && (e is IOException || (e is CqlErrorException error && IsTransient(error))))
                 {
                     await (connection?.DisposeAsync() ?? ValueTask.CompletedTask);
                     connection = null;
@@ -101,5 +101,5 @@ internal sealed class TokenRangeScan(CqlServer server, ConsistencyLevel level, C
         }
     }
 
-    private static bool IsPassing(CqlErrorException e) => e.CodeName is "Overloaded" or "Unavailable" or "IsBootstrapping" or "ReadTimeout" or "ReadFailure" or "ServerError";
+    private static bool IsTransient(CqlErrorException e) => e.CodeName is "Overloaded" or "Unavailable" or "IsBootstrapping" or "ReadTimeout" or "ReadFailure" or "ServerError";
 }

@@ -30,7 +30,7 @@ public static class LinearizableRegister
         var answered = history.Where(static call => call.Returned is not null).ToList();
         var open = history.Where(static call => call.IsWrite && call.Returned is null).ToDictionary(static call => call.Value);
         var found = new Dictionary<long, long>();
-        var finders = new Queue<(long Value, long Returned)>(answered.Where(static call => Finds(call) is not null).Select(static call => (Finds(call)!.Value, call.Returned!.Value)));
+        var finders = new Queue<(long Value, long Returned)>(answered.Where(static call => ObservedValue(call) is not null).Select(static call => (ObservedValue(call)!.Value, call.Returned!.Value)));
         while (finders.TryDequeue(out var finder))
         {
             if (finder.Returned < found.GetValueOrDefault(finder.Value, long.MaxValue))
@@ -49,7 +49,7 @@ public static class LinearizableRegister
     }
 
     /// <summary>The register value that the call observed: a read's result or a compare-and-set's expected value, else null.</summary>
-    private static long? Finds(RegisterCall call) => call.IsWrite ? call.Expected : call.Value;
+    private static long? ObservedValue(RegisterCall call) => call.IsWrite ? call.Expected : call.Value;
 
     /// <summary>A partial linearization: the calls linearized so far, and the resulting value.</summary>
     /// <param name="Prefix">All calls with a lower index are linearized.</param>
@@ -72,7 +72,7 @@ public static class LinearizableRegister
         public Search(List<RegisterCall> answered)
         {
             _calls = [.. answered.OrderBy(static call => call.Called)];
-            _finders = Enumerable.Range(0, _calls.Length).Where(call => Finds(_calls[call]) is not null).ToLookup(call => Finds(_calls[call])!.Value);
+            _finders = Enumerable.Range(0, _calls.Length).Where(call => ObservedValue(_calls[call]) is not null).ToLookup(call => ObservedValue(_calls[call])!.Value);
         }
 
         public bool Run()

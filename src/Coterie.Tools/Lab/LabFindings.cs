@@ -52,7 +52,7 @@ public sealed class LabFindings
         switch (outcome)
         {
             case LabOutcome.Acknowledged when isThere == false:
-                Lose(what);
+                AddLost(what);
                 break;
             case LabOutcome.Acknowledged when isThere is null:
                 AddUnread(1);
@@ -66,7 +66,7 @@ public sealed class LabFindings
         }
     }
 
-    public void Lose(string what)
+    public void AddLost(string what)
     {
         lock (_gate)
         {
@@ -74,7 +74,7 @@ public sealed class LabFindings
         }
     }
 
-    public void Return(string what)
+    public void AddUnexpected(string what)
     {
         lock (_gate)
         {

@@ -17,7 +17,7 @@ internal sealed class LabNode : IAsyncDisposable
     {
         _server = server;
         _connections = new PipelinedConnection?[connections];
-        _keeping = [.. Enumerable.Range(0, connections).Select(KeepAsync)];
+        _keeping = [.. Enumerable.Range(0, connections).Select(KeepConnectedAsync)];
     }
 
     public int Connected => _connections.Count(static one => one is not null);
@@ -65,15 +65,15 @@ internal sealed class LabNode : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task KeepAsync(int index)
+    private async Task KeepConnectedAsync(int index)
     {
         while (!_stopping.IsCancellationRequested)
         {
             try
             {
-                using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-                patience.CancelAfter(ConnectTimeout);
-                await using var connection = await PipelinedConnection.ConnectAsync(_server, patience.Token);
+                using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
+                maxWait.CancelAfter(ConnectTimeout);
+                await using var connection = await PipelinedConnection.ConnectAsync(_server, maxWait.Token);
                 Volatile.Write(ref _connections[index], connection);
                 await connection.Closed.WaitAsync(_stopping.Token);
             }

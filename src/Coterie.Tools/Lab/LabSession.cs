@@ -18,7 +18,7 @@ public sealed class LabSession : IAsyncDisposable
     private const int IsBootstrapping = 0x1002;
 
     /// <summary>Longer than a node's own request timeout, so that the node's error arrives first.</summary>
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly LabNode[] _nodes;
     private int _next;
@@ -49,7 +49,7 @@ public sealed class LabSession : IAsyncDisposable
 
             try
             {
-                var result = await connection.ExecuteAsync(write.Statement, level, timestamp).WaitAsync(AnswerPatience);
+                var result = await connection.ExecuteAsync(write.Statement, level, timestamp).WaitAsync(AnswerTimeout);
                 return new LabAnswer(LabOutcome.Acknowledged, null, result, lost.Length > 0);
             }
             catch (CqlErrorException e) when (e.Code is Overloaded or IsBootstrapping || (e.Code == Unavailable && unavailable is null))

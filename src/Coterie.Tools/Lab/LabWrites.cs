@@ -14,7 +14,7 @@ public sealed class LabWrites : IAsyncDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
 
     private readonly IWorkload _workload;
     private readonly LabLoad _load;
@@ -69,8 +69,8 @@ public sealed class LabWrites : IAsyncDisposable
     /// <summary>Waits for connections to this many nodes. A timeout is not an error, since a missing node may come up later.</summary>
     public async Task ConnectedAsync(int nodes, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(ConnectPatience);
-        while (_session.Connected < nodes && !patience.IsCancellationRequested)
+        using var maxWait = new CancellationTokenSource(ConnectTimeout);
+        while (_session.Connected < nodes && !maxWait.IsCancellationRequested)
         {
             await Task.Delay(ConnectPause, cancellationToken);
         }

@@ -93,12 +93,12 @@ public sealed class LoadLoop
     private void AwaitLate(long start, double rate, CancellationToken cancellationToken)
     {
         var dueInAll = (long)((_measureTo - start) * rate / Stopwatch.Frequency);
-        var patience = Stopwatch.GetTimestamp() + Ticks(LongestLateness);
+        var maxWait = Stopwatch.GetTimestamp() + Ticks(LongestLateness);
         _issueMax = dueInAll;
         while (!cancellationToken.IsCancellationRequested && (_issued < dueInAll || _connections.Any(connection => connection.InFlight > 0)))
         {
             var now = Stopwatch.GetTimestamp();
-            if (now > patience)
+            if (now > maxWait)
             {
                 Count("Unanswered", dueInAll - _issued + _connections.Sum(connection => connection.InFlight), now);
                 return;

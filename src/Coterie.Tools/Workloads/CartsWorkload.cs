@@ -18,7 +18,7 @@ public sealed class CartsWorkload(string table, int nodes) : IWorkload
     private readonly string _put = $"UPDATE {table} SET items = items + ?, counts[?] = ? WHERE user = ?";
     private readonly string _take = $"UPDATE {table} SET items = items - ?, counts = counts - ? WHERE user = ?";
     private readonly string _select = $"SELECT items, counts FROM {table} WHERE user = ?";
-    private readonly CartBook _book = new();
+    private readonly CartModel _book = new();
     private readonly ConcurrentDictionary<long, CartStep> _steps = [];
 
     public string TableDefinition => $"CREATE TABLE {table} (user int PRIMARY KEY, items set<text>, counts map<text, int>)";
@@ -46,7 +46,7 @@ public sealed class CartsWorkload(string table, int nodes) : IWorkload
     }
 
     public Task CheckAsync(WorkloadReader reader, LabFindings findings, CancellationToken cancellationToken) => Parallel.ForEachAsync(
-        Enumerable.Range(0, CartBook.Users),
+        Enumerable.Range(0, CartModel.Users),
         new ParallelOptions { MaxDegreeOfParallelism = ReadsInFlight, CancellationToken = cancellationToken },
         async (user, stop) =>
         {

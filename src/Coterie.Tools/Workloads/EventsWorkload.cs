@@ -24,7 +24,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
 
     private readonly string _insert = $"INSERT INTO {table} (device, day, at, sequence, reading) VALUES (?, ?, ?, ?, ?) USING TTL ?";
     private readonly string _select = $"SELECT at, sequence, reading FROM {table} WHERE device = ? AND day = ? AND at >= ? AND at < ?";
-    private readonly EventBook _book = new();
+    private readonly EventModel _book = new();
     private readonly LabFindings _early = new();
     private long _lastEnded;
 
@@ -34,7 +34,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
     public WorkloadWrite Next(long number)
     {
         var next = _book.Next(number, time.GetUtcNow());
-        var life = EventBook.Expires(next.Device) ? Short : Long;
+        var life = EventModel.Expires(next.Device) ? Short : Long;
         return new WorkloadWrite(new CqlStatement(
             _insert,
             WireValue.Int(next.Device),
@@ -49,7 +49,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
     {
         var written = _book.Ended(number, answer.Outcome);
         Interlocked.Exchange(ref _lastEnded, time.GetTimestamp());
-        if (answer.Outcome != LabOutcome.Acknowledged || !EventBook.Expires(written.Device) || number / EventBook.Devices % ReadBackOneOf != 0)
+        if (answer.Outcome != LabOutcome.Acknowledged || !EventModel.Expires(written.Device) || number / EventModel.Devices % ReadBackOneOf != 0)
         {
             return;
         }
@@ -58,7 +58,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
         var lived = time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(written.At);
         if (rows is not null && lived < Short - Margin && !rows.Any(row => WireValue.ReadBigint(row[1]) == number && WireValue.ReadText(row[2]) == written.Reading))
         {
-            _early.Lose($"{EventBook.Describe(written)}, before it expired");
+            _early.AddLost($"{EventModel.Describe(written)}, before it expired");
         }
     }
 
@@ -66,16 +66,16 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
     {
         foreach (var lost in _early.Lost)
         {
-            findings.Lose(lost);
+            findings.AddLost(lost);
         }
 
         var ranges = _book.Partitions().SelectMany(static one => Ranges(one.Device, one.Day, one.First, one.Last)).ToList();
-        await EachAsync(ranges.Where(static one => !EventBook.Expires(one.Device)), CheckRangeAsync);
+        await EachAsync(ranges.Where(static one => !EventModel.Expires(one.Device)), CheckRangeAsync);
 
         // Wait for expiry from the end of the last write: an unanswered write may be applied late, and its TTL starts only then.
         var left = Short + Margin - time.GetElapsedTime(Interlocked.Read(ref _lastEnded));
         await Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero, time, cancellationToken);
-        await EachAsync(ranges.Where(static one => EventBook.Expires(one.Device)), CheckExpiredAsync);
+        await EachAsync(ranges.Where(static one => EventModel.Expires(one.Device)), CheckExpiredAsync);
 
         Task EachAsync(IEnumerable<EventRange> some, Func<EventRange, Task> check) => Parallel.ForEachAsync(
             some, new ParallelOptions { MaxDegreeOfParallelism = ReadsInFlight, CancellationToken = cancellationToken }, async (one, _) => await check(one));
@@ -98,7 +98,7 @@ public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
             var rows = await reader.ReadAsync(Range(range), cancellationToken);
             foreach (var row in rows ?? [])
             {
-                findings.Return($"event {WireValue.ReadBigint(row[1])} of device {range.Device}, which has expired");
+                findings.AddUnexpected($"event {WireValue.ReadBigint(row[1])} of device {range.Device}, which has expired");
             }
 
             findings.AddUnread(rows is null ? _book.Within(range.Device, range.Day, range.From, range.To).Count : 0);

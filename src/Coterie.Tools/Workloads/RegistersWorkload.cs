@@ -14,7 +14,7 @@ public sealed class RegistersWorkload(string table) : IWorkload
     private readonly string _create = $"INSERT INTO {table} (id, value) VALUES (?, ?) IF NOT EXISTS";
     private readonly string _swap = $"UPDATE {table} SET value = ? WHERE id = ? IF value = ?";
     private readonly string _select = $"SELECT value FROM {table} WHERE id = ?";
-    private readonly RegisterBook _book = new();
+    private readonly RegisterModel _book = new();
     private readonly ConcurrentDictionary<long, RegisterWrite> _writes = [];
 
     public string TableDefinition => $"CREATE TABLE {table} (id int PRIMARY KEY, value bigint)";

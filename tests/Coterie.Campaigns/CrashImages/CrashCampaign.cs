@@ -16,7 +16,7 @@ namespace Coterie.Campaigns.CrashImages;
 /// <param name="place">The directory for the images, where failed ones are kept. Null for a new directory.</param>
 internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, TextWriter progress, Action<RocksEngine>? scrub = null, string? place = null)
 {
-    private const int ImagesOfOne = 50;
+    private const int ImagesPerStore = 50;
 
     /// <summary>An in-memory file system, used if it exists.</summary>
     private const string Memory = "/dev/shm";
@@ -38,12 +38,12 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
     public async Task<int> RunAsync()
     {
         var root = place ?? MakeRoot();
-        var originals = (options.CrashImages + ImagesOfOne - 1) / ImagesOfOne;
+        var originals = (options.CrashImages + ImagesPerStore - 1) / ImagesPerStore;
         await Parallel.ForAsync(
             0,
             originals,
             new ParallelOptions { MaxDegreeOfParallelism = options.Parallel },
-            async (number, _) => await OneAsync(root, number, Math.Min(ImagesOfOne, options.CrashImages - (number * ImagesOfOne))));
+            async (number, _) => await OneAsync(root, number, Math.Min(ImagesPerStore, options.CrashImages - (number * ImagesPerStore))));
         var summary = new CrashSummary(
             _results.Count,
             originals,

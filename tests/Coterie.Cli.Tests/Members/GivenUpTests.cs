@@ -11,7 +11,7 @@ public sealed class GivenUpTests
     {
         var answer = new RemoveNodeAnswer(false, ["shop.once"], [new FewerCopies("shop.cart", 2, 3)]);
 
-        var lines = GivenUp.Describe(answer, [View(1, incomplete: 0), View(2, incomplete: 4), View(3, incomplete: null)]).ToList();
+        var lines = RemovalLosses.Describe(answer, [View(1, incomplete: 0), View(2, incomplete: 4), View(3, incomplete: null)]).ToList();
 
         Assert.Equal(5, lines.Count);
         Assert.StartsWith("writes to shop.cart that only 2 of 3 replicas have acknowledged", lines[1], StringComparison.Ordinal);

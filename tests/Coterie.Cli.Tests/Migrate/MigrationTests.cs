@@ -116,7 +116,7 @@ public sealed class MigrationTests : IDisposable
             await using var reader = new CqlReader(links.Source, links.Retries);
             await using var writer = new CqlWriter(links.Target, links.Retries);
             var definition = Assert.Single((await SchemaReader.ReadAsync(reader, ["k"], CancellationToken.None)).Tables);
-            var shape = new TableShape(definition, sourceTellsMany: false);
+            var shape = new TableShape(definition, sourceReportsMultiCell: false);
             var key = (await reader.ExecuteAsync(shape.SelectKeys(1), CancellationToken.None)).Columns!;
             var table = new TableCopy(shape, key, new TableProgress(default, default, HadRows: false, Ranges: 1));
             await new RangeCopy(links, writer, table, copiedUpTo: 1_000 + run, new Tally(1)).RunAsync(0, Path.Combine(_directory.FullName, "rows"), CancellationToken.None);

@@ -32,7 +32,7 @@ public sealed class RowPairsTests
     public void Rows_stand_by_token_then_key_then_clustering_in_its_order()
     {
         var order = new KeyOrder([NativeType.Int, NativeType.Text], [true, false]);
-        RowPlace[] places =
+        RowPosition[] places =
         [
             Place(1, "a"), // What is static comes first.
             Place(1, "a", Int(2), "b"u8.ToArray()),
@@ -45,11 +45,11 @@ public sealed class RowPairsTests
 
         Assert.Equal(places, places.Reverse().Order());
 
-        RowPlace Place(long token, string partition, params ReadOnlyMemory<byte>[] clustering) => order.Place(token, [System.Text.Encoding.UTF8.GetBytes(partition)], clustering);
+        RowPosition Place(long token, string partition, params ReadOnlyMemory<byte>[] clustering) => order.Place(token, [System.Text.Encoding.UTF8.GetBytes(partition)], clustering);
 
         static ReadOnlyMemory<byte> Int(int value) => new[] { (byte)(value >> 24), (byte)(value >> 16), (byte)(value >> 8), (byte)value };
     }
 
     private static IAsyncEnumerable<StoredRow> Rows(string tokens) => tokens.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-        .Select(static token => new StoredRow([], new RowPlace(long.Parse(token, System.Globalization.CultureInfo.InvariantCulture), default, default), false, [])).ToAsyncEnumerable();
+        .Select(static token => new StoredRow([], new RowPosition(long.Parse(token, System.Globalization.CultureInfo.InvariantCulture), default, default), false, [])).ToAsyncEnumerable();
 }

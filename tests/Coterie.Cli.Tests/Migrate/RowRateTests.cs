@@ -24,9 +24,9 @@ public sealed class RowRateTests
     [Fact]
     public void What_passes_is_tried_again_and_a_refusal_is_not()
     {
-        Assert.All(new[] { 0x0000, 0x1000, 0x1001, 0x1100, 0x1200 }, static code => Assert.True(Retries.IsPassing(new CqlErrorException(code, ""))));
-        Assert.All(new[] { CqlErrorException.Syntax, CqlErrorException.Invalid, CqlErrorException.Protocol, 0x2100 }, static code => Assert.False(Retries.IsPassing(new CqlErrorException(code, ""))));
-        Assert.True(Retries.IsPassing(new IOException()));
+        Assert.All(new[] { 0x0000, 0x1000, 0x1001, 0x1100, 0x1200 }, static code => Assert.True(Retries.IsTransient(new CqlErrorException(code, ""))));
+        Assert.All(new[] { CqlErrorException.Syntax, CqlErrorException.Invalid, CqlErrorException.Protocol, 0x2100 }, static code => Assert.False(Retries.IsTransient(new CqlErrorException(code, ""))));
+        Assert.True(Retries.IsTransient(new IOException()));
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class TableShapeTests
     [Fact]
     public void Only_times_are_asked_for_that_are_told()
     {
-        var shape = new TableShape(Table, sourceTellsMany: false);
+        var shape = new TableShape(Table, sourceReportsMultiCell: false);
         const string Singles = """SELECT token("p"), "p", "c", "s", writetime("s"), ttl("s"), "f", writetime("f"), ttl("f"), """;
         const string Range = """ FROM "k"."t" WHERE token("p") > -5 AND token("p") <= 7""";
 
@@ -42,7 +42,7 @@ public sealed class TableShapeTests
     [Fact]
     public void Statements_name_the_whole_key_and_for_static_columns_only_that_of_the_partition()
     {
-        var shape = new TableShape(Table, sourceTellsMany: true);
+        var shape = new TableShape(Table, sourceReportsMultiCell: true);
 
         Assert.Equal("""INSERT INTO "k"."t" ("p", "c", "f") VALUES (?, ?, ?) USING TIMESTAMP ? AND TTL ?""", shape.Insert([shape.Values[1]]));
         Assert.Equal("""UPDATE "k"."t" USING TIMESTAMP ? AND TTL ? SET "s" = ? WHERE "p" = ?""", shape.Update(["\"s\" = ?"], isStatic: true));

@@ -17,7 +17,7 @@ public sealed class FastBallotTests
     {
         var states = Enumerable.Repeat(PartitionState.Initial, replicas).ToArray();
         var majority = (replicas / 2) + 1;
-        var (early, fast) = (TestDecrees.New(0, 11, 1), TestDecrees.New(0, 22, 2));
+        var (early, fast) = (TestProposals.New(0, 11, 1), TestProposals.New(0, 22, 2));
 
         Assert.Equal(PromiseOutcome.Clear, Prepare(states, BallotOf(10, 1), majority).Outcome);
         var isDecided = Accept(states, BallotOf(21, 2), fast, Enumerable.Range(0, replicas - 1)) == replicas;
@@ -29,7 +29,7 @@ public sealed class FastBallotTests
     }
 
     /// <summary>Asks the last ones, so many of them.</summary>
-    private static (PromiseOutcome Outcome, Decree? InDoubt) Prepare(PartitionState[] states, Ballot ballot, int count)
+    private static (PromiseOutcome Outcome, Proposal? Pending) Prepare(PartitionState[] states, Ballot ballot, int count)
     {
         var tally = new PromiseTally(states.Length);
         var outcome = PromiseOutcome.Pending;
@@ -39,15 +39,15 @@ public sealed class FastBallotTests
             outcome = tally.Add(slot, new PartitionReply(isGranted, states[slot], default));
         }
 
-        return (outcome, tally.InDoubt);
+        return (outcome, tally.Pending);
     }
 
-    private static int Accept(PartitionState[] states, Ballot ballot, Decree decree, IEnumerable<int> slots)
+    private static int Accept(PartitionState[] states, Ballot ballot, Proposal proposal, IEnumerable<int> slots)
     {
         var accepted = 0;
         foreach (var slot in slots)
         {
-            (states[slot], var isGranted) = states[slot].Accept(ballot, decree);
+            (states[slot], var isGranted) = states[slot].Accept(ballot, proposal);
             accepted += isGranted ? 1 : 0;
         }
 

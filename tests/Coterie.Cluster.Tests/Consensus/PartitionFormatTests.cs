@@ -17,18 +17,18 @@ public sealed class PartitionFormatTests
     private const string Key = "00000007 8000000000000005 61 0000";
 
     private static readonly Ballot Ballot = new(6, new NodeId(new Guid(1, 0, 0, new byte[8])));
-    private static readonly Decree First = Decrees.Of(after: 0, stamp: 3);
-    private static readonly Decree Second = Decrees.Of(after: 3, stamp: 4);
+    private static readonly Proposal First = Proposals.Of(after: 0, stamp: 3);
+    private static readonly Proposal Second = Proposals.Of(after: 3, stamp: 4);
 
-    private static readonly PartitionState State = PartitionState.Initial.Settle(First).Prepare(Ballot).State.Accept(Ballot, Second).State;
+    private static readonly PartitionState State = PartitionState.Initial.Commit(First).Prepare(Ballot).State.Accept(Ballot, Second).State;
 
-    private static string Mutation => Convert.ToHexString(Decrees.Mutation);
+    private static string Mutation => Convert.ToHexString(Proposals.Mutation);
 
     private static string StateBytes
     {
         get
         {
-            var length = $"{8 + 8 + 16 + 1 + Decrees.Mutation.Length:X2}";
+            var length = $"{8 + 8 + 16 + 1 + Proposals.Mutation.Length:X2}";
             return $"02 0000000000000006 {Proposer} 0000000000000006 {Proposer} {length} 0000000000000003 0000000000000004 {Request} 00 {Mutation}"
                 + $" {length} 0000000000000000 0000000000000003 {Request} 00 {Mutation} 01 0000000000000000 {Request} {Written}";
         }
@@ -38,7 +38,7 @@ public sealed class PartitionFormatTests
     public void The_state_of_a_partition()
     {
         var read = PartitionState.Read(Golden(StateBytes, State.ToBytes()));
-        Assert.Equal((3, 4, true), (read.SettledStamp, read.InDoubt!.Stamp, read.HasDecided(First.Id, 0)));
+        Assert.Equal((3, 4, true), (read.CommittedStamp, read.Pending!.Stamp, read.HasDecided(First.Id, 0)));
         Assert.Equal(State.ToBytes(), read.ToBytes());
 
         // The first ones did not say when the newest was written.
@@ -49,9 +49,9 @@ public sealed class PartitionFormatTests
     [Fact]
     public void What_all_have_accepted_is_remembered_without_what_it_writes()
     {
-        var state = PartitionState.Initial.Settle(First, isAcceptedByAll: true);
-        Assert.True(state.ToBytes().Length < PartitionState.Initial.Settle(First).ToBytes().Length);
-        Assert.Equal((3, 1, true), (state.SettledStamp, PartitionState.Read(state.ToBytes()).Written, state.HasDecided(First.Id, 0)));
+        var state = PartitionState.Initial.Commit(First, isAcceptedByAll: true);
+        Assert.True(state.ToBytes().Length < PartitionState.Initial.Commit(First).ToBytes().Length);
+        Assert.Equal((3, 1, true), (state.CommittedStamp, PartitionState.Read(state.ToBytes()).Written, state.HasDecided(First.Id, 0)));
     }
 
     [Fact]
@@ -62,10 +62,10 @@ public sealed class PartitionFormatTests
         Assert.Null(PartitionPrepare.Decode(Golden($"0000000000000000 {Nobody} FF AA", new PartitionPrepare(Ballot.None, null, new byte[] { 0xAA }).ToBytes())).Rows);
 
         var accept = PartitionAccept.Decode(Golden($"0000000000000006 {Proposer} 00 0000000000000003 0000000000000004 {Request} 00 {Mutation}", new PartitionAccept(Ballot, null, Second).ToBytes()));
-        Assert.Equal((Ballot, null, Second.Stamp), (accept.Ballot, accept.Expected, accept.Decree.Stamp));
+        Assert.Equal((Ballot, null, Second.Stamp), (accept.Ballot, accept.Expected, accept.Proposal.Stamp));
         var rows = new ExpectedRows(new UInt128(1, 2), new byte[] { 0xAA });
         var fast = PartitionAccept.Decode(Golden($"0000000000000006 {Proposer} 11 0000000000000001 0000000000000002 AA 0000000000000003 0000000000000004 {Request} 00 {Mutation}", new PartitionAccept(Ballot, rows, Second).ToBytes()));
-        Assert.Equal((rows.Hash, 1, Second.Id), (fast.Expected!.Value.Hash, fast.Expected.Value.Command.Length, fast.Decree.Id));
+        Assert.Equal((rows.Hash, 1, Second.Id), (fast.Expected!.Value.Hash, fast.Expected.Value.Command.Length, fast.Proposal.Id));
 
         var length = new ArrayBufferWriter<byte>();
         length.WriteVariable((uint)State.ToBytes().Length);
@@ -77,11 +77,11 @@ public sealed class PartitionFormatTests
     public void A_decree_that_was_accepted_and_one_that_writes_nothing()
     {
         var key = Convert.FromHexString(Key.Replace(" ", "", StringComparison.Ordinal));
-        var accepted = AcceptedDecree.Decode(Golden($"{Request} {Key}", new AcceptedDecree(First.Id, key).ToBytes()));
+        var accepted = AcceptedProposal.Decode(Golden($"{Request} {Key}", new AcceptedProposal(First.Id, key).ToBytes()));
         Assert.Equal(First.Id, accepted.Id);
         Assert.Equal(key, accepted.Partition.ToArray());
 
-        var nothing = Decree.Read(Decree.Nothing(5, First.Id, Second).ToBytes());
+        var nothing = Proposal.Read(Proposal.Nothing(5, First.Id, Second).ToBytes());
         Assert.Equal((Second.After, 5), (nothing.After, nothing.Stamp));
         Assert.False(new Coterie.Model.Mutations.MutationReader(nothing.Mutation.Span).MoveNext());
     }
@@ -92,7 +92,7 @@ public sealed class PartitionFormatTests
         var key = Convert.FromHexString(Key.Replace(" ", "", StringComparison.Ordinal));
         var names = PartitionNames.Read(Golden($"02 7301 01 0F {Key}", new PartitionNames([key], new byte[] { 0x73, 1 }).ToBytes()));
         Assert.Equal(key.ToArray(), Assert.Single(names.Partitions).ToArray());
-        var review = PartitionReview.Read(Golden($"01 0F {Key} 01 000003E8", new PartitionReview([new PartitionDoubt(key, IsLocal: true, TimeSpan.FromSeconds(1))]).ToBytes()));
+        var review = PartitionReview.Read(Golden($"01 0F {Key} 01 000003E8", new PartitionReview([new PendingPartition(key, IsLocal: true, TimeSpan.FromSeconds(1))]).ToBytes()));
         Assert.Equal(TimeSpan.FromSeconds(1), Assert.Single(review.Partitions).Age);
     }
 

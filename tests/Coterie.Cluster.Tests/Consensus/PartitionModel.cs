@@ -26,7 +26,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     private const char Ended = '\u0003';
 
     private readonly Numbered<PartitionState> _states = new(PartitionState.Initial);
-    private readonly Numbered<Decree> _decrees = new(TestDecrees.New(0, 1, 0));
+    private readonly Numbered<Proposal> _proposals = new(TestProposals.New(0, 1, 0));
     private readonly Dictionary<(int, int, char), (char State, bool IsGranted)> _steps = [];
     private readonly Dictionary<string, string?> _judged = [];
 
@@ -37,7 +37,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     public bool LosesStore { get; init; }
 
     /// <summary>A planted mistake: who has lost it does not ask the others what they have accepted.</summary>
-    public bool ForgetsDoubts { get; init; }
+    public bool ForgetsPendingProposals { get; init; }
 
     /// <summary>Whether any majority must be able to go on.</summary>
     public bool AsksForProgress { get; init; } = true;
@@ -120,7 +120,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
                     yield return Accept(state, attempt, slot);
                 }
 
-                if (IsDecided(state, attempt) && (state[at] == Accepting || IsKnown(state, _decrees[state[at + 1]])))
+                if (IsDecided(state, attempt) && (state[at] == Accepting || IsKnown(state, _proposals[state[at + 1]])))
                 {
                     yield return Settle(state, attempt, slot);
                 }
@@ -135,13 +135,13 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
 
     private string Lose(string state, int lost)
     {
-        var recalled = PartitionState.Recalled([.. Enumerable.Range(0, replicas).Where(slot => slot != lost).Select(slot => _states[state[slot]])]);
-        var next = With(state, (lost, _states.NumberOf(ForgetsDoubts ? recalled.WithoutDoubt : recalled)), (Lost, '\u0001')).ToCharArray();
+        var recalled = PartitionState.Recovered([.. Enumerable.Range(0, replicas).Where(slot => slot != lost).Select(slot => _states[state[slot]])]);
+        var next = With(state, (lost, _states.NumberOf(ForgetsPendingProposals ? recalled.WithoutPending : recalled)), (Lost, '\u0001')).ToCharArray();
         next[replicas + lost] = (char)Enumerable.Range(0, replicas).Where(slot => slot != lost).Aggregate(0, (all, slot) => all | state[replicas + slot]);
         for (var attempt = 0; attempt < attempts.Length; attempt++)
         {
             var at = At(attempt);
-            var bit = state[at] == Accepting ? BitOf(_decrees[state[at + 1]]) : 0;
+            var bit = state[at] == Accepting ? BitOf(_proposals[state[at + 1]]) : 0;
             var hasBegun = state[at] != Asking || state.AsSpan(at + 4, replicas).ContainsAnyExcept('\0');
 
             // Where all have accepted, the client is told before anybody has applied it.
@@ -154,7 +154,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         return new string(next);
     }
 
-    private bool IsKnown(string state, Decree decree) => Enumerable.Range(0, replicas).Any(slot => _states[state[slot]].Settled?.Id == decree.Id);
+    private bool IsKnown(string state, Proposal proposal) => Enumerable.Range(0, replicas).Any(slot => _states[state[slot]].Committed?.Id == proposal.Id);
 
     private (string, string, string?) Prepare(string state, int attempt, int slot)
     {
@@ -177,8 +177,8 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     private (string, string, string?) Look(string state, int attempt, int slot)
     {
         var (at, seen) = (At(attempt), _states[state[slot]]);
-        var decree = _decrees.NumberOf(TestDecrees.New(seen.SettledStamp, Math.Max(seen.SettledStamp, BallotOf(attempt).Round) + 1, attempt + 1));
-        var next = seen.HasDoubt ? With(state, (at, Over)) : With(state, (at, Accepting), (at + 1, decree), (at + 3, state[replicas + slot]));
+        var proposal = _proposals.NumberOf(TestProposals.New(seen.CommittedStamp, Math.Max(seen.CommittedStamp, BallotOf(attempt).Round) + 1, attempt + 1));
+        var next = seen.HasPending ? With(state, (at, Over)) : With(state, (at, Accepting), (at + 1, proposal), (at + 3, state[replicas + slot]));
         return (next, _isTracing ? $"replica {slot} alone is asked for ballot {BallotOf(attempt).Round}" : "", null);
     }
 
@@ -203,13 +203,13 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         {
             var after = tally.Newest?.Stamp ?? 0;
             (state[at], state[at + 3]) = (Accepting, (char)read);
-            state[at + 1] = _decrees.NumberOf(TestDecrees.New(after, Math.Max(tally.HighestRound, ballot.Round) + 1, attempt + 1));
+            state[at + 1] = _proposals.NumberOf(TestProposals.New(after, Math.Max(tally.HighestRound, ballot.Round) + 1, attempt + 1));
             return AsksForFates ? FalseFate(new string(state), tally, after) : null;
         }
 
         if (outcome == PromiseOutcome.InDoubt)
         {
-            (state[at], state[at + 1]) = (Accepting, _decrees.NumberOf(tally.InDoubt!));
+            (state[at], state[at + 1]) = (Accepting, _proposals.NumberOf(tally.Pending!));
         }
 
         return null;
@@ -224,16 +224,16 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         var decided = DecidedBits(state);
         for (var tried = 0; tried < attempts.Length; tried++)
         {
-            var decree = _decrees[state[At(tried) + 1]];
-            if (state[At(tried)] != Accepting || decree.After == after)
+            var proposal = _proposals[state[At(tried) + 1]];
+            if (state[At(tried)] != Accepting || proposal.After == after)
             {
                 continue;
             }
 
-            var fate = tally.Granted.Select(one => one.Reply.State.HasDecided(decree.Id, decree.After)).FirstOrDefault(static known => known is not null);
-            if (fate is { } told && told != ((decided & BitOf(decree)) != 0))
+            var fate = tally.Granted.Select(one => one.Reply.State.HasDecided(proposal.Id, proposal.After)).FirstOrDefault(static known => known is not null);
+            if (fate is { } told && told != ((decided & BitOf(proposal)) != 0))
             {
-                return $"{Name(decree)} is {(told ? "not " : "")}decided, and its proposer takes it for {(told ? "decided" : "lost")}";
+                return $"{Name(proposal)} is {(told ? "not " : "")}decided, and its proposer takes it for {(told ? "decided" : "lost")}";
             }
         }
 
@@ -243,26 +243,26 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     private (string, string, string?) Accept(string state, int attempt, int slot)
     {
         var (at, ballot) = (At(attempt), BallotOf(attempt));
-        var decree = _decrees[state[at + 1]];
-        var (after, isGranted) = Step(1 + state[at + 1], attempt, state, slot, was => was.Accept(ballot, decree));
+        var proposal = _proposals[state[at + 1]];
+        var (after, isGranted) = Step(1 + state[at + 1], attempt, state, slot, was => was.Accept(ballot, proposal));
         var next = With(state, (slot, after), (at + 2, (char)(state[at + 2] | (isGranted ? 1 << slot : 0))));
-        return (next, _isTracing ? $"replica {slot} accepts {Name(decree)} in ballot {ballot.Round}" : "", null);
+        return (next, _isTracing ? $"replica {slot} accepts {Name(proposal)} in ballot {ballot.Round}" : "", null);
     }
 
     private (string, string, string?) Settle(string state, int attempt, int slot)
     {
         var number = state[At(attempt) + 1];
-        var (decree, isFast) = (_decrees[number], FastBallots.IsFast(BallotOf(attempt)));
+        var (proposal, isFast) = (_proposals[number], FastBallots.IsFast(BallotOf(attempt)));
         var key = (-1 - number, isFast ? 1 : 0, state[slot]);
         if (!_steps.TryGetValue(key, out var result))
         {
-            _steps.Add(key, result = (_states.NumberOf(_states[state[slot]].Settle(decree, isAcceptedByAll: isFast)), true));
+            _steps.Add(key, result = (_states.NumberOf(_states[state[slot]].Commit(proposal, isAcceptedByAll: isFast)), true));
         }
 
         // What all have accepted is known by its name alone: who has lost it since learns that it is decided, and not what it writes.
         var rows = replicas + slot;
-        var learned = isFast && _states[state[slot]].InDoubt?.Id != decree.Id ? 0 : BitOf(decree);
-        return (With(state, (slot, result.State), (rows, (char)(state[rows] | learned))), _isTracing ? $"replica {slot} learns that {Name(decree)} is decided" : "", null);
+        var learned = isFast && _states[state[slot]].Pending?.Id != proposal.Id ? 0 : BitOf(proposal);
+        return (With(state, (slot, result.State), (rows, (char)(state[rows] | learned))), _isTracing ? $"replica {slot} learns that {Name(proposal)} is decided" : "", null);
     }
 
     /// <summary>The first thing that is wrong with a state; null: nothing.</summary>
@@ -276,13 +276,13 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
                 continue;
             }
 
-            var decree = _decrees[state[At(one) + 1]];
-            bits |= BitOf(decree);
+            var proposal = _proposals[state[At(one) + 1]];
+            bits |= BitOf(proposal);
             for (var other = 0; other < one; other++)
             {
-                if (IsDecided(state, other) && _decrees[state[At(other) + 1]] is var rival && rival.Id != decree.Id && !HasRead(state, decree, rival) && !HasRead(state, rival, decree))
+                if (IsDecided(state, other) && _proposals[state[At(other) + 1]] is var rival && rival.Id != proposal.Id && !HasRead(state, proposal, rival) && !HasRead(state, rival, proposal))
                 {
-                    return $"{Name(decree)} and {Name(rival)} are both decided, and neither has read the other";
+                    return $"{Name(proposal)} and {Name(rival)} are both decided, and neither has read the other";
                 }
             }
         }
@@ -296,7 +296,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         return wrong;
     }
 
-    private bool HasRead(string state, Decree reader, Decree written) => (state[At(BitOperations.Log2((uint)BitOf(reader))) + 3] & BitOf(written)) != 0;
+    private bool HasRead(string state, Proposal reader, Proposal written) => (state[At(BitOperations.Log2((uint)BitOf(reader))) + 3] & BitOf(written)) != 0;
 
     /// <summary>Who is told by a majority that nothing is in doubt, and then reads any majority, finds all that is decided.</summary>
     private string? JudgeReads(string state, int decided)
@@ -338,17 +338,17 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
                 return true;
             }
 
-            var decree = outcome == PromiseOutcome.Behind ? tally.Newest! : tally.InDoubt!;
+            var proposal = outcome == PromiseOutcome.Behind ? tally.Newest! : tally.Pending!;
             var accepted = 0;
             foreach (var slot in alive)
             {
-                (now[slot], var isGranted) = outcome == PromiseOutcome.InDoubt ? now[slot].Accept(ballot, decree) : (now[slot], true);
+                (now[slot], var isGranted) = outcome == PromiseOutcome.InDoubt ? now[slot].Accept(ballot, proposal) : (now[slot], true);
                 accepted += isGranted ? 1 : 0;
             }
 
             foreach (var slot in accepted == alive.Count ? alive : [])
             {
-                now[slot] = now[slot].Settle(decree);
+                now[slot] = now[slot].Commit(proposal);
             }
         }
 
@@ -361,15 +361,15 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     private bool IsDecided(string state, int attempt) =>
         BitOperations.PopCount(state[At(attempt) + 2]) >= (FastBallots.IsFast(BallotOf(attempt)) ? replicas : Majority);
 
-    private int DecidedBits(string state) => Enumerable.Range(0, attempts.Length).Where(attempt => IsDecided(state, attempt)).Aggregate(0, (all, attempt) => all | BitOf(_decrees[state[At(attempt) + 1]]));
+    private int DecidedBits(string state) => Enumerable.Range(0, attempts.Length).Where(attempt => IsDecided(state, attempt)).Aggregate(0, (all, attempt) => all | BitOf(_proposals[state[At(attempt) + 1]]));
 
     /// <summary>Of whoever has formed it.</summary>
-    private static int BitOf(Decree decree) => 1 << (RequestOf(decree) - 1);
+    private static int BitOf(Proposal proposal) => 1 << (RequestOf(proposal) - 1);
 
-    private static int RequestOf(Decree decree)
+    private static int RequestOf(Proposal proposal)
     {
         Span<byte> id = stackalloc byte[16];
-        return decree.Id.TryWriteBytes(id) ? id[0] : 0;
+        return proposal.Id.TryWriteBytes(id) ? id[0] : 0;
     }
 
     /// <summary>Each step of a state is taken once, and remembered.</summary>
@@ -389,7 +389,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
 
     private static NodeId NodeOf(int number) => new(new Guid(number, 0, 0, new byte[8]));
 
-    private static string Name(Decree decree) => string.Create(CultureInfo.InvariantCulture, $"decree {RequestOf(decree)} ({decree.Stamp} after {decree.After})");
+    private static string Name(Proposal proposal) => string.Create(CultureInfo.InvariantCulture, $"decree {RequestOf(proposal)} ({proposal.Stamp} after {proposal.After})");
 
     private static string With(string state, params ReadOnlySpan<(int At, char Value)> changes)
     {

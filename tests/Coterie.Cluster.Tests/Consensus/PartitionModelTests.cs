@@ -28,7 +28,7 @@ public sealed class PartitionModelTests
 
     [Fact]
     public void A_lost_store_whose_replica_does_not_ask_what_is_in_doubt_is_found_out() =>
-        Assert.NotNull(new PartitionModel(3, 11, 20) { LosesStore = true, ForgetsDoubts = true, AsksForProgress = false, AsksForFates = false }.FindViolation(StatesMax));
+        Assert.NotNull(new PartitionModel(3, 11, 20) { LosesStore = true, ForgetsPendingProposals = true, AsksForProgress = false, AsksForFates = false }.FindViolation(StatesMax));
 
     private static void MustHold(PartitionModel model)
     {

@@ -20,7 +20,7 @@ public sealed class HearsayTests
     public void An_answer_that_one_had_is_heard_of_by_another_and_never_seems_younger()
     {
         var (one, two) = (Of(One), Of(Two));
-        one.Answered(Three, Start);
+        one.RecordReply(Three, Start);
         Assert.True(two.Join(one.ToBytes(Start + Seconds(1), Now, default), Start + Seconds(101), out _));
         Assert.InRange(two.LastAnswerOf(Three)!.Value, Start + Seconds(99.8), Start + Seconds(100));
 
@@ -42,10 +42,10 @@ public sealed class HearsayTests
     public void The_same_told_twice_is_no_news_and_neither_is_a_later_answer()
     {
         var (one, two) = (Of(One), Of(Two));
-        one.Answered(Three, Start);
+        one.RecordReply(Three, Start);
         Assert.True(two.Join(one.ToBytes(Start, Now, default), Start, out _));
         Assert.False(two.Join(one.ToBytes(Start, Now, default), Start, out _));
-        one.Answered(Three, Start + Seconds(5));
+        one.RecordReply(Three, Start + Seconds(5));
         Assert.False(two.Join(one.ToBytes(Start + Seconds(5), Now, default), Start + Seconds(5), out _));
         Assert.True(two.LastAnswerOf(Three) > Start + Seconds(4));
     }
@@ -74,7 +74,7 @@ public sealed class HearsayTests
     {
         var one = Of(One);
         Assert.Empty(one.Changed(Start, Seconds(10)));
-        one.Answered(Three, Start);
+        one.RecordReply(Three, Start);
         Assert.Equal([Three], one.Changed(Start + Seconds(1), Seconds(10)));
         Assert.Empty(one.Changed(Start + Seconds(2), Seconds(10)));
         Assert.Equal([Three], one.Changed(Start + Seconds(10), Seconds(10)));
@@ -88,7 +88,7 @@ public sealed class HearsayTests
         var two = new Hearsay(Two);
         two.Follow(Members(2));
         var one = Of(One);
-        one.Answered(Two, Start);
+        one.RecordReply(Two, Start);
         Assert.False(two.Join(one.ToBytes(Start, Now, default), Start, out _));
         Assert.Null(two.EpochOf(One));
         Assert.Throws<MalformedDataException>(() => two.Join([1, 2, 3], Start, out _));
@@ -99,7 +99,7 @@ public sealed class HearsayTests
     public void Its_bytes_are_as_described()
     {
         var one = Of(One);
-        one.Answered(Two, Start);
+        one.RecordReply(Two, Start);
         var bytes = one.ToBytes(Start + Seconds(1), Now, new WriteTimestamp(0x0102));
         Assert.Equal("0000000000000007" + "0000000000000102" + "FF0BFF" + "00FFFF", Convert.ToHexString(bytes.AsSpan(8)));
     }

@@ -12,8 +12,8 @@ public sealed class WatchPlanTests
     [Fact]
     public void In_a_small_cluster_everybody_watches_everybody()
     {
-        var metadata = Cluster(WatchPlan.EverybodyMax);
-        Assert.True(WatchPlan.IsOfEverybody(metadata));
+        var metadata = Cluster(WatchPlan.FullMeshMax);
+        Assert.True(WatchPlan.IsFullMesh(metadata));
         Assert.All(metadata.Nodes.Keys, node => Assert.Equal(metadata.Nodes.Keys.Where(other => other != node), WatchPlan.Of(metadata, node).Order()));
     }
 
@@ -22,7 +22,7 @@ public sealed class WatchPlanTests
         Assert.Equal(99, WatchPlan.Of(Cluster(100) with { FormatLevel = new FormatLevel(6) }, TestNode.IdOf(1)).Count);
 
     [Theory]
-    [InlineData(WatchPlan.EverybodyMax + 1)]
+    [InlineData(WatchPlan.FullMeshMax + 1)]
     [InlineData(100)]
     [InlineData(300)]
     public void In_a_large_one_each_is_watched_by_several_and_watches_no_more(int nodes)

@@ -52,6 +52,6 @@ public sealed class AbsencesTests
     private void Look(bool isAlive, int secondsLater)
     {
         _time.Advance(TimeSpan.FromSeconds(secondsLater));
-        _absences.Look([Node], _ => isAlive);
+        _absences.Update([Node], _ => isAlive);
     }
 }

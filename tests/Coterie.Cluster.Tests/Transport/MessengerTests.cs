@@ -87,7 +87,7 @@ public sealed class MessengerTests : IAsyncLifetime
         _two.Messenger.Send(_one.Id, Verb.Heartbeat, [], Second, greeting, 0);
         Assert.Equal(ReplyStatus.Ok, (await greeting.ReplyAsync()).Status);
 
-        Assert.Equal(_two.Address, _one.Messenger.ToldBy(_two.Id));
+        Assert.Equal(_two.Address, _one.Messenger.AnnouncedAddressOf(_two.Id));
         Assert.Equal(ReplyStatus.Unreachable, await AskAsync(_two.Id));
         _time.Advance(Second);
         Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
@@ -462,10 +462,10 @@ public sealed class MessengerTests : IAsyncLifetime
         Assert.True(end.Buffer.IsEmpty);
 
         // The connection ends before whoever read it has counted why.
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var maxWait = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (_two.Messenger.Counters.MalformedFrames.Value == 0)
         {
-            patience.Token.ThrowIfCancellationRequested();
+            maxWait.Token.ThrowIfCancellationRequested();
             await Task.Yield();
         }
 

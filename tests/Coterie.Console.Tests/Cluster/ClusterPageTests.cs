@@ -23,12 +23,12 @@ public sealed class ClusterPageTests : BunitContext
     [Fact]
     public void A_full_disk_is_named() => Assert.Equal(
         "The disk of node2 is full.",
-        Show(Moments.Of(Moments.Answer(1), Moments.Answer(2) with { Status = Moments.Status(2) with { Disk = "full" } }, Moments.Answer(3))).Find(".sentence").TextContent);
+        Show(FakeSnapshots.Of(FakeSnapshots.Answer(1), FakeSnapshots.Answer(2) with { Status = FakeSnapshots.Status(2) with { Disk = "full" } }, FakeSnapshots.Answer(3))).Find(".sentence").TextContent);
 
     [Fact]
     public void Three_nodes_that_are_well_are_drawn_with_their_shares_and_what_they_think_of_each_other()
     {
-        var page = Show(Moments.Calm());
+        var page = Show(FakeSnapshots.Calm());
 
         Assert.Equal("All 3 nodes are up, and they all agree.", page.Find(".calm .sentence").TextContent);
         Assert.Equal(9, page.FindAll(".opinion.up").Count);
@@ -41,7 +41,7 @@ public sealed class ClusterPageTests : BunitContext
     [Fact]
     public void Nodes_on_three_machines_have_one_admin_address_and_a_row_each()
     {
-        var calm = Moments.Calm();
+        var calm = FakeSnapshots.Calm();
 
         var page = Show(calm with { Answers = [.. calm.Answers.Select(static answer => answer with { Admin = "127.0.0.1:9180" })] });
 
@@ -51,8 +51,8 @@ public sealed class ClusterPageTests : BunitContext
     [Fact]
     public void The_page_follows_a_node_that_dies_and_says_why_it_is_silent()
     {
-        var page = Show(Moments.Calm());
-        _watch.Publish(Moments.Of(Moments.Answer(1, 3, 3), Moments.Answer(2, 3, 3), Moments.Silent(3)));
+        var page = Show(FakeSnapshots.Calm());
+        _watch.Publish(FakeSnapshots.Of(FakeSnapshots.Answer(1, 3, 3), FakeSnapshots.Answer(2, 3, 3), FakeSnapshots.Silent(3)));
 
         page.WaitForAssertion(() => Assert.Equal("node3 does not answer. node1 and node2 see node3 as down.", page.Find(".stirred .sentence").TextContent));
         Assert.Equal(2, page.FindAll(".opinion.down").Count);
@@ -68,11 +68,11 @@ public sealed class ClusterPageTests : BunitContext
         var page = Render<ClusterPage>();
         Assert.Equal("Asking the nodes…", page.Find("[role=status]").TextContent);
 
-        _watch.Publish(new ClusterMoment(1, [], null, 0));
+        _watch.Publish(new ClusterSnapshot(1, [], null, 0));
         page.WaitForAssertion(() => Assert.Equal("This console is not connected to any node.", page.Find(".sentence").TextContent));
         Assert.Empty(page.FindAll("table"));
 
-        _watch.Publish(new ClusterMoment(2, [Moments.Silent(1)], null, 0));
+        _watch.Publish(new ClusterSnapshot(2, [FakeSnapshots.Silent(1)], null, 0));
         page.WaitForAssertion(() => Assert.Equal("node1 does not answer.", page.Find(".sentence").TextContent));
         Assert.Empty(page.FindAll(".arc"));
     }
@@ -80,9 +80,9 @@ public sealed class ClusterPageTests : BunitContext
     [Fact]
     public void Of_ten_thousand_tables_the_worst_are_listed_and_the_rest_counted()
     {
-        var one = Moments.Answer(1);
-        var tables = Enumerable.Range(0, 10_000).Select(static i => new TableReport("k", $"t{i}", [new PairReport(Moments.Id(2), i == 77 ? null : i, null)])).ToList();
-        var page = Show(Moments.Of(one with { Status = one.Status! with { Tables = tables } }, Moments.Answer(2), Moments.Answer(3)));
+        var one = FakeSnapshots.Answer(1);
+        var tables = Enumerable.Range(0, 10_000).Select(static i => new TableReport("k", $"t{i}", [new PairReport(FakeSnapshots.Id(2), i == 77 ? null : i, null)])).ToList();
+        var page = Show(FakeSnapshots.Of(one with { Status = one.Status! with { Tables = tables } }, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
 
         Assert.Equal(15, page.FindAll("#equal tbody tr").Count);
         Assert.Equal(("k.t77", "not since start"), (page.Find("#equal tbody th").TextContent, page.Find("#equal tbody td").TextContent));
@@ -92,13 +92,13 @@ public sealed class ClusterPageTests : BunitContext
     [Fact]
     public void What_a_node_is_named_is_text_and_no_markup()
     {
-        var one = Moments.Answer(1, 1);
-        var page = Show(Moments.Of(one with { Status = one.Status! with { Cluster = "<img src=x>", Tables = [new TableReport("<b>", "t", [])] } }));
+        var one = FakeSnapshots.Answer(1, 1);
+        var page = Show(FakeSnapshots.Of(one with { Status = one.Status! with { Cluster = "<img src=x>", Tables = [new TableReport("<b>", "t", [])] } }));
         Assert.Empty(page.FindAll("img, b"));
         Assert.Contains("“<img src=x>”", page.Find(".health").TextContent, StringComparison.Ordinal);
     }
 
-    private IRenderedComponent<ClusterPage> Show(ClusterMoment moment)
+    private IRenderedComponent<ClusterPage> Show(ClusterSnapshot moment)
     {
         var page = Render<ClusterPage>();
         _watch.Publish(moment);

@@ -9,7 +9,7 @@ public sealed class ClusterViewTests
     [Fact]
     public void Three_nodes_that_see_each_other_are_calm()
     {
-        var report = ClusterView.Of(Moments.Calm());
+        var report = ClusterView.Of(FakeSnapshots.Calm());
 
         Assert.True(report.Calm);
         Assert.Equal("All 3 nodes are up, and they all agree.", report.Sentence);
@@ -21,7 +21,7 @@ public sealed class ClusterViewTests
     [Fact]
     public void A_node_that_is_dead_is_silent_in_its_row_and_down_in_its_column_and_keeps_its_place()
     {
-        var report = ClusterView.Of(Moments.Of(Moments.Answer(1, 3, 2), Moments.Silent(2), Moments.Answer(3)));
+        var report = ClusterView.Of(FakeSnapshots.Of(FakeSnapshots.Answer(1, 3, 2), FakeSnapshots.Silent(2), FakeSnapshots.Answer(3)));
 
         Assert.False(report.Calm);
         Assert.Equal("node2 does not answer. node1 sees node2 as down.", report.Sentence);
@@ -29,22 +29,22 @@ public sealed class ClusterViewTests
         Assert.Equal([Opinion.Silent, Opinion.Silent, Opinion.Silent], report.Views[1].Of);
         Assert.Equal([Opinion.Up, Opinion.Up, Opinion.Up], report.Views[2].Of);
         var dead = report.Nodes[1];
-        Assert.Equal((Moments.Id(2), "127.0.0.2:9042", null, null), (dead.Id, dead.CqlAddress, dead.LoadBytes, dead.RequestsPerSecond));
+        Assert.Equal((FakeSnapshots.Id(2), "127.0.0.2:9042", null, null), (dead.Id, dead.CqlAddress, dead.LoadBytes, dead.RequestsPerSecond));
         Assert.NotNull(dead.Ownership);
     }
 
     [Fact]
     public void With_nobody_that_answers_and_with_no_node_at_all_there_is_still_something_to_say()
     {
-        Assert.Equal("No node answers.", ClusterView.Of(new ClusterMoment(1, [Moments.Silent(1), Moments.Silent(2)], null, 0)).Sentence);
-        var nothing = ClusterView.Of(new ClusterMoment(1, [], null, 0));
+        Assert.Equal("No node answers.", ClusterView.Of(new ClusterSnapshot(1, [FakeSnapshots.Silent(1), FakeSnapshots.Silent(2)], null, 0)).Sentence);
+        var nothing = ClusterView.Of(new ClusterSnapshot(1, [], null, 0));
         Assert.Equal(("This console is not connected to any node.", false), (nothing.Sentence, nothing.Calm));
     }
 
     [Fact]
     public void Who_does_not_know_of_a_node_has_no_opinion_of_it()
     {
-        var report = ClusterView.Of(Moments.Of(Moments.Answer(1, 2), Moments.Answer(2, 3), Moments.Answer(3, 3)));
+        var report = ClusterView.Of(FakeSnapshots.Of(FakeSnapshots.Answer(1, 2), FakeSnapshots.Answer(2, 3), FakeSnapshots.Answer(3, 3)));
         Assert.Equal([Opinion.Up, Opinion.Up, Opinion.Unknown], report.Views[0].Of);
         Assert.Equal("Some nodes do not know about each other.", report.Sentence);
     }
@@ -52,23 +52,23 @@ public sealed class ClusterViewTests
     [Fact]
     public void Who_joins_and_who_leaves_is_said_and_how_far_they_are()
     {
-        var report = ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 3), Moving(3, 4)));
+        var report = ClusterView.Of(FakeSnapshots.Of(Moving(1, 0), Moving(2, 3), Moving(3, 4)));
 
         Assert.Equal("node3 is joining. node1 is leaving.", report.Sentence);
         Assert.Equal("1 node is joining and 1 node is leaving: step 1 of 2, copying data to the new replicas; 7 of 12 tables and groups of replicas are ready", report.Moving);
         Assert.EndsWith(
             "10 of 12 tables and groups of replicas are ready, the rest is up to 127.0.0.3:9042",
-            ClusterView.Of(Moments.Of(Moving(1, 0), Moving(2, 6), Moving(3, 4))).Moving,
+            ClusterView.Of(FakeSnapshots.Of(Moving(1, 0), Moving(2, 6), Moving(3, 4))).Moving,
             StringComparison.Ordinal);
-        Assert.Null(ClusterView.Of(Moments.Calm()).Moving);
+        Assert.Null(ClusterView.Of(FakeSnapshots.Calm()).Moving);
 
-        static NodeAnswer Moving(int number, int ready) => Moments.Answer(number) with
+        static NodeAnswer Moving(int number, int ready) => FakeSnapshots.Answer(number) with
         {
-            Status = Moments.Status(number) with
+            Status = FakeSnapshots.Status(number) with
             {
                 Ready = number != 3,
                 Moving = new MovingReport("Filling", number == 1 ? 0 : 6, ready),
-                Nodes = [Moments.Peer(1, true) with { Membership = Membership.Leaving }, Moments.Peer(2, true), Moments.Peer(3, true) with { Membership = Membership.Joining }],
+                Nodes = [FakeSnapshots.Peer(1, true) with { Membership = Membership.Leaving }, FakeSnapshots.Peer(2, true), FakeSnapshots.Peer(3, true) with { Membership = Membership.Joining }],
             },
         };
     }
@@ -78,15 +78,15 @@ public sealed class ClusterViewTests
     [InlineData(true, "ranges will start moving in a moment")]
     public void What_ranges_wait_for_has_a_name_unless_it_was_removed(bool isRemoved, string expected)
     {
-        var report = ClusterView.Of(Moments.Of(Waiting(1), Waiting(2), Moments.Silent(3)));
+        var report = ClusterView.Of(FakeSnapshots.Of(Waiting(1), Waiting(2), FakeSnapshots.Silent(3)));
         Assert.Equal(expected, report.Moving);
 
-        NodeAnswer Waiting(int number) => Moments.Answer(number) with
+        NodeAnswer Waiting(int number) => FakeSnapshots.Answer(number) with
         {
-            Status = Moments.Status(number) with
+            Status = FakeSnapshots.Status(number) with
             {
                 Moving = new MovingReport("None", 0, 0),
-                Nodes = [Moments.Peer(1, true), Moments.Peer(2, true), Moments.Peer(3, false) with { Removed = isRemoved }],
+                Nodes = [FakeSnapshots.Peer(1, true), FakeSnapshots.Peer(2, true), FakeSnapshots.Peer(3, false) with { Removed = isRemoved }],
             },
         };
     }
@@ -94,9 +94,9 @@ public sealed class ClusterViewTests
     [Fact]
     public void Hints_are_added_up_for_each_target()
     {
-        var one = Moments.Answer(1, 3, 3);
-        var two = Moments.Answer(2, 3, 3);
-        var report = ClusterView.Of(Moments.Of(Keeping(one, new HintsReport(10, 2_000, 5)), Keeping(two, new HintsReport(4, 500, 30)), Moments.Silent(3)));
+        var one = FakeSnapshots.Answer(1, 3, 3);
+        var two = FakeSnapshots.Answer(2, 3, 3);
+        var report = ClusterView.Of(FakeSnapshots.Of(Keeping(one, new HintsReport(10, 2_000, 5)), Keeping(two, new HintsReport(4, 500, 30)), FakeSnapshots.Silent(3)));
 
         var hint = Assert.Single(report.Hints);
         Assert.Equal(("node3", 14L, 2_500L, 30.0), (hint.For, hint.Count, hint.Bytes, hint.OldestSeconds));
@@ -104,7 +104,7 @@ public sealed class ClusterViewTests
 
         static NodeAnswer Keeping(NodeAnswer answer, HintsReport hints) => answer with
         {
-            Status = answer.Status! with { Nodes = [Moments.Peer(1, true), Moments.Peer(2, true), Moments.Peer(3, false, hints)] },
+            Status = answer.Status! with { Nodes = [FakeSnapshots.Peer(1, true), FakeSnapshots.Peer(2, true), FakeSnapshots.Peer(3, false, hints)] },
         };
     }
 
@@ -112,13 +112,13 @@ public sealed class ClusterViewTests
     public void Of_a_table_the_pair_that_lags_most_counts_and_the_worst_table_is_first()
     {
         var one = With(
-            Moments.Answer(1),
-            new TableReport("k", "a", [new PairReport(Moments.Id(2), 5, null), new PairReport(Moments.Id(3), 90, null)]),
-            new TableReport("k", "b", [new PairReport(Moments.Id(2), 7, null)]),
+            FakeSnapshots.Answer(1),
+            new TableReport("k", "a", [new PairReport(FakeSnapshots.Id(2), 5, null), new PairReport(FakeSnapshots.Id(3), 90, null)]),
+            new TableReport("k", "b", [new PairReport(FakeSnapshots.Id(2), 7, null)]),
             new TableReport("k", "none", []));
-        var two = With(Moments.Answer(2), new TableReport("k", "b", [new PairReport(Moments.Id(3), null, null)]));
+        var two = With(FakeSnapshots.Answer(2), new TableReport("k", "b", [new PairReport(FakeSnapshots.Id(3), null, null)]));
 
-        var report = ClusterView.Of(Moments.Of(one, two, Moments.Answer(3)));
+        var report = ClusterView.Of(FakeSnapshots.Of(one, two, FakeSnapshots.Answer(3)));
 
         Assert.Equal(["b", "a", "none"], report.Tables.Select(static table => table.Table));
         Assert.Equal((null, "node2 and node3", 2, 1), (report.Tables[0].SecondsSinceEqual, report.Tables[0].Worst, report.Tables[0].Pairs, report.Tables[0].PairsNever));
@@ -130,28 +130,28 @@ public sealed class ClusterViewTests
     [Fact]
     public void A_comparison_that_failed_names_nodes_as_people_know_them()
     {
-        var one = With(Moments.Answer(1), new TableReport("k", "a", [new PairReport(Moments.Id(3), 5, $"{Moments.Id(3)} is down")]));
-        Assert.Equal("node1 could not compare with node3: node3 is down", ClusterView.Of(Moments.Of(one, Moments.Answer(2), Moments.Answer(3))).Tables[0].Failure);
+        var one = With(FakeSnapshots.Answer(1), new TableReport("k", "a", [new PairReport(FakeSnapshots.Id(3), 5, $"{FakeSnapshots.Id(3)} is down")]));
+        Assert.Equal("node1 could not compare with node3: node3 is down", ClusterView.Of(FakeSnapshots.Of(one, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3))).Tables[0].Failure);
     }
 
     [Fact]
     public void Of_ten_thousand_tables_the_worst_thousand_are_listed()
     {
-        var tables = Enumerable.Range(0, 10_000).Select(i => new TableReport("k", $"t{i}", [new PairReport(Moments.Id(2), i, null)])).ToArray();
-        var report = ClusterView.Of(Moments.Of(With(Moments.Answer(1), tables), Moments.Answer(2), Moments.Answer(3)));
+        var tables = Enumerable.Range(0, 10_000).Select(i => new TableReport("k", $"t{i}", [new PairReport(FakeSnapshots.Id(2), i, null)])).ToArray();
+        var report = ClusterView.Of(FakeSnapshots.Of(With(FakeSnapshots.Answer(1), tables), FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
         Assert.Equal((10_000, ClusterView.TablesMax, "t9999"), (report.TablesTotal, report.Tables.Count, report.Tables[0].Table));
     }
 
     [Fact]
     public void An_old_leader_that_has_not_heard_of_the_new_one_leads_nothing()
     {
-        var report = ClusterView.Of(Moments.Of(Leading(1, 4), Leading(2, 5), Moments.Answer(3)));
+        var report = ClusterView.Of(FakeSnapshots.Of(Leading(1, 4), Leading(2, 5), FakeSnapshots.Answer(3)));
         Assert.Equal([0, 1, 0], report.Nodes.Select(static node => node.GroupsLed));
         Assert.Equal((1, 1), (report.Groups, report.GroupsLed));
 
         static NodeAnswer Leading(int number, long term)
         {
-            var answer = Moments.Answer(number);
+            var answer = FakeSnapshots.Answer(number);
             return answer with { Status = answer.Status! with { Groups = [new GroupReport("g", [], "Leader", answer.Status.Node, term, 1, 1, 1, 1)] } };
         }
     }
@@ -159,8 +159,8 @@ public sealed class ClusterViewTests
     [Fact]
     public void Rates_and_times_are_of_what_came_between()
     {
-        var before = Moments.Answer(1, 1) with { At = TimeSpan.FromSeconds(8), Metrics = Metrics(100, 10, 10) };
-        var report = ClusterView.Of(Moments.Of(Moments.Answer(1, 1) with { Metrics = Metrics(150, 10, 30), Before = before }));
+        var before = FakeSnapshots.Answer(1, 1) with { At = TimeSpan.FromSeconds(8), Metrics = Metrics(100, 10, 10) };
+        var report = ClusterView.Of(FakeSnapshots.Of(FakeSnapshots.Answer(1, 1) with { Metrics = Metrics(150, 10, 30), Before = before }));
 
         var node = Assert.Single(report.Nodes);
         Assert.Equal(25, node.RequestsPerSecond);
@@ -171,7 +171,7 @@ public sealed class ClusterViewTests
         Assert.Equal(1.99, node.Reads.P99Ms!.Value, 6);
         Assert.Null(node.Writes);
 
-        var restarted = ClusterView.Of(Moments.Of(Moments.Answer(1, 1) with { Metrics = Metrics(5, 0, 0), Before = before }));
+        var restarted = ClusterView.Of(FakeSnapshots.Of(FakeSnapshots.Answer(1, 1) with { Metrics = Metrics(5, 0, 0), Before = before }));
         Assert.Equal((null, null), (restarted.Nodes[0].RequestsPerSecond, restarted.Nodes[0].Reads));
     }
 

@@ -60,14 +60,14 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     public async Task Nodes_on_other_machines_are_asked_through_the_one_that_the_console_stands_beside()
     {
         // Each node binds its admin address to loopback, so all report the same one.
-        _node.Status = Moments.Status(1, 3) with { Nodes = [.. Enumerable.Range(1, 3).Select(i => Moments.Peer(i, true) with { AdminAddress = $"{_node.Address}" })] };
-        _node.Peers[Moments.Id(2)] = Moments.Status(2, 3);
-        _node.Peers[Moments.Id(3)] = Moments.Status(3, 3);
+        _node.Status = FakeSnapshots.Status(1, 3) with { Nodes = [.. Enumerable.Range(1, 3).Select(i => FakeSnapshots.Peer(i, true) with { AdminAddress = $"{_node.Address}" })] };
+        _node.Peers[FakeSnapshots.Id(2)] = FakeSnapshots.Status(2, 3);
+        _node.Peers[FakeSnapshots.Id(3)] = FakeSnapshots.Status(3, 3);
         await using var watch = Watch();
 
         var report = ClusterView.Of(await watch.NextAsync(0, Cancel));
 
-        Assert.Equal([Moments.Id(1), Moments.Id(2), Moments.Id(3)], report.Nodes.Select(static node => node.Id));
+        Assert.Equal([FakeSnapshots.Id(1), FakeSnapshots.Id(2), FakeSnapshots.Id(3)], report.Nodes.Select(static node => node.Id));
         Assert.Equal("All 3 nodes are up, and they all agree.", report.Sentence);
     }
 
@@ -75,15 +75,15 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     public async Task Peers_of_an_earlier_version_are_asked_themselves_and_one_that_cannot_be_reached_is_told()
     {
         await using var peer = await FakeAdmin.StartAsync(Cancel);
-        peer.Status = Moments.Status(2, 3);
-        _node.Status = Moments.Status(1, 3) with
+        peer.Status = FakeSnapshots.Status(2, 3);
+        _node.Status = FakeSnapshots.Status(1, 3) with
         {
             Nodes =
             [
-                Moments.Peer(1, true),
-                Moments.Peer(2, true) with { AdminAddress = $"{peer.Address}" },
-                Moments.Peer(3, true) with { AdminAddress = "127.0.0.1:1" },
-                Moments.Peer(4, true) with { AdminAddress = $"{peer.Address}" },
+                FakeSnapshots.Peer(1, true),
+                FakeSnapshots.Peer(2, true) with { AdminAddress = $"{peer.Address}" },
+                FakeSnapshots.Peer(3, true) with { AdminAddress = "127.0.0.1:1" },
+                FakeSnapshots.Peer(4, true) with { AdminAddress = $"{peer.Address}" },
             ],
         };
         await using var watch = Watch();
@@ -112,7 +112,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     private ClusterWatch Watch() => new(new ConsoleCluster([new ConsoleNode("this node", new IPEndPoint(IPAddress.Loopback, 1), _node.Address)]), _time);
 
     /// <summary>Advances the clock once the loop has started its timer, and returns the next snapshot.</summary>
-    private async Task<ClusterMoment> TurnedAsync(Task<ClusterMoment> next)
+    private async Task<ClusterSnapshot> TurnedAsync(Task<ClusterSnapshot> next)
     {
         await _time.Armed.Task.WaitAsync(Cancel);
         _time.Advance(TimeSpan.FromSeconds(2));

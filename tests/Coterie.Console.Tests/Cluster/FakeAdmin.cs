@@ -20,7 +20,7 @@ internal sealed class FakeAdmin : IAsyncDisposable
 
     public IPEndPoint Address { get; private set; } = new(IPAddress.None, 0);
 
-    public StatusReport Status { get; set; } = Moments.Status(1, 1);
+    public StatusReport Status { get; set; } = FakeSnapshots.Status(1, 1);
 
     /// <summary>The peers that it forwards requests to, by id. If empty, it acts like a node of an earlier version.</summary>
     public Dictionary<string, StatusReport> Peers { get; } = [];
@@ -73,7 +73,7 @@ internal sealed class FakeAdmin : IAsyncDisposable
         return context.Response.WriteAsync(path switch
         {
             "/api/status" => JsonSerializer.Serialize(status, AdminJson.Default.StatusReport),
-            "/api/ring" => JsonSerializer.Serialize(Moments.Ring(1), AdminJson.Default.RingReport),
+            "/api/ring" => JsonSerializer.Serialize(FakeSnapshots.Ring(1), AdminJson.Default.RingReport),
             "/api/partitions" => JsonSerializer.Serialize(Partitions, PartitionsJson.Default.PartitionsReport),
             HistoryReport.Path => JsonSerializer.Serialize(History, HistoryJson.Default.HistoryReport),
             _ => Metrics,

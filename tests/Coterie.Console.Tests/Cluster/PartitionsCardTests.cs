@@ -30,7 +30,7 @@ public sealed class PartitionsCardTests : BunitContext
             [new DeletedRowsRead("shop", "queue", "", 12_000, At)]);
         Services.AddSingleton(new Visitor(new ConsoleCluster([])));
         var card = Render<PartitionsCard>();
-        _watch.Publish(Moments.Of(Moments.Answer(1) with { Target = one.Address }, Moments.Answer(2) with { Target = two.Address }, Moments.Silent(3)));
+        _watch.Publish(FakeSnapshots.Of(FakeSnapshots.Answer(1) with { Target = one.Address }, FakeSnapshots.Answer(2) with { Target = two.Address }, FakeSnapshots.Silent(3)));
 
         card.WaitForState(() => card.FindAll("#partitions").Count == 1);
         Assert.Equal(

@@ -14,7 +14,7 @@ internal sealed class ConsoleOverSocket : IAsyncDisposable
 
     public ConsoleServer Server { get; }
 
-    public HttpClient Client { get; } = new(new DocumentedAnswers());
+    public HttpClient Client { get; } = new(new OpenApiValidatingHandler());
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

@@ -31,7 +31,7 @@ internal sealed class FakeNodes : ILabNodes
 }
 
 /// <summary>A fake lab that returns a given snapshot and records its commands.</summary>
-internal sealed class FakeDesk : ILabDesk
+internal sealed class FakeLabService : ILabService
 {
     public LabSnapshot Snapshot { get; set; } = Labs.Calm();
 

@@ -9,11 +9,11 @@ namespace Coterie.WebConsole.Tests.Lab;
 
 public sealed class LabPageTests : BunitContext
 {
-    private readonly FakeDesk _desk = new();
+    private readonly FakeLabService _service = new();
 
     public LabPageTests()
     {
-        Services.AddSingleton<ILabDesk>(_desk);
+        Services.AddSingleton<ILabService>(_service);
         Services.AddSingleton(TimeProvider.System);
         Services.AddSingleton(new Visitor(new ConsoleCluster([])));
     }
@@ -28,26 +28,26 @@ public sealed class LabPageTests : BunitContext
         Button(page, "node3", 1).Click();
         Assert.Equal("node3 is paused.", page.Find("#announced").TextContent);
 
-        Assert.Equal(["Kill node2", "Pause node3"], _desk.Asked);
+        Assert.Equal(["Kill node2", "Pause node3"], _service.Asked);
     }
 
     [Fact]
     public void A_dead_node_can_be_started_and_nothing_else()
     {
-        _desk.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, null);
+        _service.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, null);
         var page = Render<LabPage>();
 
         Assert.Equal("Start again node2", Button(page, "node2", 0).TextContent);
         Assert.True(Button(page, "node2", 1).HasAttribute("disabled"));
         Button(page, "node2", 0).Click();
 
-        Assert.Equal(["Start node2"], _desk.Asked);
+        Assert.Equal(["Start node2"], _service.Asked);
     }
 
     [Fact]
     public void While_one_waits_its_number_counts_in_red_and_the_time_has_a_red_ground()
     {
-        _desk.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, new LabFaultReport("node2", "killed", true, 9, null, 21, 1_000, ConditionalGapMs: 23), 1_000);
+        _service.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, new LabFaultReport("node2", "killed", true, 9, null, 21, 1_000, ConditionalGapMs: 23), 1_000);
         var page = Render<LabPage>();
 
         Assert.Equal("1,000 ms", page.Find(".stream.r .gap.bad.counting .gap-length").TextContent);
@@ -69,7 +69,7 @@ public sealed class LabPageTests : BunitContext
     {
         var lab = Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, new LabFaultReport("node2", "killed", true, 1, null, 21, milliseconds));
         var isDrawn = colour != "good";
-        _desk.Snapshot = lab with { Seconds = 20, LeaderBased = lab.LeaderBased with { Gaps = isDrawn ? [new LabGap(1, 1 + (milliseconds / 1000))] : [] } };
+        _service.Snapshot = lab with { Seconds = 20, LeaderBased = lab.LeaderBased with { Gaps = isDrawn ? [new LabGap(1, 1 + (milliseconds / 1000))] : [] } };
         var page = Render<LabPage>();
 
         Assert.Equal(["gap", colour], page.Find(".stream.r .gap").ClassList);
@@ -86,7 +86,7 @@ public sealed class LabPageTests : BunitContext
     [InlineData(LabPhase.Done)]
     public void An_outage_of_two_faults_is_one_in_the_table_and_in_the_large_number(LabPhase phase)
     {
-        _desk.Snapshot = Labs.With(phase, LabNodeState.Dead, 0, null) with
+        _service.Snapshot = Labs.With(phase, LabNodeState.Dead, 0, null) with
         {
             Faults =
             [
@@ -109,10 +109,10 @@ public sealed class LabPageTests : BunitContext
     public void The_large_number_gets_no_smaller_at_the_end()
     {
         var fault = new LabFaultReport("node2", "killed", true, 1, null, 21, 240);
-        _desk.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, fault, 14_800);
+        _service.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, fault, 14_800);
         Assert.Equal("14.8 s without a write, and counting", Render<LabPage>().Find(".stream.r .gap").TextContent);
 
-        _desk.Snapshot = Labs.With(LabPhase.Done, LabNodeState.Dead, 0, fault, 14_800);
+        _service.Snapshot = Labs.With(LabPhase.Done, LabNodeState.Dead, 0, fault, 14_800);
         Assert.Equal("14.8 s without a write until the end", Render<LabPage>().Find(".stream.r .gap").TextContent);
     }
 
@@ -120,7 +120,7 @@ public sealed class LabPageTests : BunitContext
     public void A_node_that_did_not_come_back_before_the_next_fault_was_not_away_for_a_time()
     {
         var killed = new LabFaultReport("node2", "killed", false, 1, 7.7, 21, 21);
-        _desk.Snapshot = Labs.Calm() with { Faults = [killed, killed with { Next = "killed" }, killed with { What = "paused", Next = "killed" }, killed with { To = null }] };
+        _service.Snapshot = Labs.Calm() with { Faults = [killed, killed with { Next = "killed" }, killed with { What = "paused", Next = "killed" }, killed with { To = null }] };
 
         Assert.Equal(["still", "then killed", "killed again", "6.7 s"], Render<LabPage>().FindAll(".faults tbody td:last-child").Select(static cell => cell.TextContent));
     }
@@ -131,7 +131,7 @@ public sealed class LabPageTests : BunitContext
         var page = Render<LabPage>();
         Assert.Equal("node2 leads. Both keyspaces take every write.", page.Find(".sentence").TextContent);
 
-        _desk.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Paused, 3, null);
+        _service.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Paused, 3, null);
 
         page.WaitForAssertion(() => Assert.Equal("paused", page.Find("[data-node=node2] .state").TextContent));
     }
@@ -139,16 +139,16 @@ public sealed class LabPageTests : BunitContext
     [Fact]
     public async Task The_writes_begin_with_the_chosen_workload_and_a_refusal_is_shown()
     {
-        _desk.Snapshot = Labs.Calm(LabPhase.Idle);
-        _desk.Refusal = "The writes cannot start: no node is running.";
+        _service.Snapshot = Labs.Calm(LabPhase.Idle);
+        _service.Refusal = "The writes cannot start: no node is running.";
         var page = Render<LabPage>();
 
         // This runs on the page's dispatcher, so that no render comes between finding an element and using it.
         await page.InvokeAsync(() => page.Find("#workload").Change("Carts"));
         await page.InvokeAsync(() => page.Find("#writes").Click());
 
-        page.WaitForAssertion(() => Assert.Equal(_desk.Refusal, page.Find("[role=alert]").TextContent));
-        Assert.Equal(["start Carts"], _desk.Asked);
+        page.WaitForAssertion(() => Assert.Equal(_service.Refusal, page.Find("[role=alert]").TextContent));
+        Assert.Equal(["start Carts"], _service.Asked);
         Assert.Equal("", page.Find("#announced").TextContent);
     }
 

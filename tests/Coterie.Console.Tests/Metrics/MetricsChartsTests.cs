@@ -34,7 +34,7 @@ public sealed class MetricsChartsTests : BunitContext
             RequestsPerSecond = 20, ErrorsPerSecond = 0.5, Reads = new(0.25, 12.5), Writes = new(2, 30), HintsWaiting = 1_200, DiskBytes = 5 << 20, SecondsSinceEqual = 75, PairsNeverEqual = 2,
         }]);
 
-        var charts = Show(Moments.Answer(1) with { Target = node.Address });
+        var charts = Show(FakeSnapshots.Answer(1) with { Target = node.Address });
 
         Assert.Equal(
             [
@@ -60,9 +60,9 @@ public sealed class MetricsChartsTests : BunitContext
         older.HistoryStatus = refusal;
 
         var charts = Show(
-            Moments.Answer(1) with { Target = older.Address },
-            Moments.Silent(2),
-            Moments.Answer(3) with { Target = young.Address, Status = Moments.Status(3) with { UptimeSeconds = 4 } });
+            FakeSnapshots.Answer(1) with { Target = older.Address },
+            FakeSnapshots.Silent(2),
+            FakeSnapshots.Answer(3) with { Target = young.Address, Status = FakeSnapshots.Status(3) with { UptimeSeconds = 4 } });
 
         Assert.EndsWith("node1 runs an earlier version, which keeps no history. node2 does not answer. node3 started 4s ago.", charts.Find("#gaps").TextContent, StringComparison.Ordinal);
         Assert.Empty(charts.FindAll(".trend-plot .trend-line"));
@@ -74,9 +74,9 @@ public sealed class MetricsChartsTests : BunitContext
     {
         await using var node = await FakeAdmin.StartAsync(Cancel);
         node.History = new HistoryReport(10, [Sample(0, 7)]);
-        var charts = Show(Moments.Answer(1) with { Target = node.Address });
+        var charts = Show(FakeSnapshots.Answer(1) with { Target = node.Address });
 
-        _watch.Publish(Moments.Of(Moments.Silent(1)));
+        _watch.Publish(FakeSnapshots.Of(FakeSnapshots.Silent(1)));
         await Until.TrueAsync("the sample is no longer of now", () =>
         {
             _time.Advance(TimeSpan.FromSeconds(5));
@@ -124,7 +124,7 @@ public sealed class MetricsChartsTests : BunitContext
     private IRenderedComponent<MetricsCharts> Show(params NodeAnswer[] answers)
     {
         var charts = Render<MetricsCharts>();
-        _watch.Publish(Moments.Of(answers));
+        _watch.Publish(FakeSnapshots.Of(answers));
         charts.WaitForState(() => charts.FindAll("[aria-busy]").Count == 0);
         return charts;
     }

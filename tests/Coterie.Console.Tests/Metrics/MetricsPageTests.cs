@@ -24,7 +24,7 @@ public sealed class MetricsPageTests : BunitContext
     [Fact]
     public void Nodes_stand_side_by_side_and_one_that_is_dead_is_named()
     {
-        var page = Show(Moments.Of(With(1, Text), Moments.Silent(2)));
+        var page = Show(FakeSnapshots.Of(With(1, Text), FakeSnapshots.Silent(2)));
 
         Assert.Equal(["metric", "node1", "node2"], page.FindAll("thead th").Select(static head => head.TextContent));
         Assert.Equal(["a_total counterApples", "b gaugeBees"], page.FindAll(".family th").Select(static head => head.TextContent));
@@ -35,7 +35,7 @@ public sealed class MetricsPageTests : BunitContext
     [Fact]
     public void The_filter_works_as_it_is_typed_and_the_address_restores_it()
     {
-        var page = Show(Moments.Of(With(1, Text)));
+        var page = Show(FakeSnapshots.Of(With(1, Text)));
         Assert.Equal("2 metrics", page.Find("#found").TextContent);
 
         page.Find("#filter").Input("apples red");
@@ -62,14 +62,14 @@ public sealed class MetricsPageTests : BunitContext
     [Fact]
     public void Of_ten_thousand_series_some_are_shown_and_the_rest_counted()
     {
-        var page = Show(Moments.Of(With(1, "# TYPE a gauge\n" + string.Concat(Enumerable.Range(0, 10_000).Select(static i => $"a{{table=\"t{i}\"}} {i}\n")) + "b 1\n")));
+        var page = Show(FakeSnapshots.Of(With(1, "# TYPE a gauge\n" + string.Concat(Enumerable.Range(0, 10_000).Select(static i => $"a{{table=\"t{i}\"}} {i}\n")) + "b 1\n")));
         Assert.Contains("and 9,992 more series; filter by its name", page.Markup, StringComparison.Ordinal);
         Assert.InRange(page.FindAll("tr").Count, 10, 20);
     }
 
-    private static NodeAnswer With(int number, string text) => Moments.Answer(number) with { Metrics = MetricsParser.Parse(text) };
+    private static NodeAnswer With(int number, string text) => FakeSnapshots.Answer(number) with { Metrics = MetricsParser.Parse(text) };
 
-    private IRenderedComponent<MetricsPage> Show(ClusterMoment moment)
+    private IRenderedComponent<MetricsPage> Show(ClusterSnapshot moment)
     {
         var page = Render<MetricsPage>();
         _watch.Publish(moment);

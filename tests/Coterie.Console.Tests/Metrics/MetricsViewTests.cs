@@ -12,7 +12,7 @@ public sealed class MetricsViewTests
     public void Values_stand_side_by_side_and_only_what_counts_up_has_a_rate()
     {
         var one = With(1, Text) with { Before = With(1, Text.Replace("} 10", "} 4", StringComparison.Ordinal)) with { At = TimeSpan.FromSeconds(7) } };
-        var report = MetricsView.Of(Moments.Of(one, Moments.Silent(2), With(3, "# TYPE b gauge\nb 8\n")), "");
+        var report = MetricsView.Of(FakeSnapshots.Of(one, FakeSnapshots.Silent(2), With(3, "# TYPE b gauge\nb 8\n")), "");
 
         Assert.Equal(["a_total", "b"], report.Families.Select(static family => family.Name));
         var red = report.Families[0].Lines[0];
@@ -34,7 +34,7 @@ public sealed class MetricsViewTests
     [InlineData("  ", 3, 2)]
     public void Every_word_of_the_filter_must_be_somewhere(string filter, int lines, int families)
     {
-        var report = MetricsView.Of(Moments.Of(With(1, Text)), filter);
+        var report = MetricsView.Of(FakeSnapshots.Of(With(1, Text)), filter);
         Assert.Equal((lines, families, 2), (report.Families.Sum(static family => family.Lines.Count), report.FamiliesFound, report.FamiliesTotal));
     }
 
@@ -42,26 +42,26 @@ public sealed class MetricsViewTests
     public void Ten_thousand_series_leave_room_for_the_others_until_they_are_asked_for()
     {
         var many = "# TYPE a gauge\n" + string.Concat(Enumerable.Range(0, 10_000).Select(static i => $"a{{table=\"t{i}\"}} {i}\n")) + "# TYPE b gauge\nb 7\n";
-        var all = MetricsView.Of(Moments.Of(With(1, many)), "");
+        var all = MetricsView.Of(FakeSnapshots.Of(With(1, many)), "");
         Assert.Equal([MetricsView.LinesOfOneMax, 1], all.Families.Select(static family => family.Lines.Count));
         Assert.Equal(10_000, all.Families[0].LinesTotal);
 
-        Assert.Equal(MetricsView.LinesMax, Assert.Single(MetricsView.Of(Moments.Of(With(1, many)), "table").Families).Lines.Count);
-        Assert.Equal("a{table=\"t9999\"}", Assert.Single(Assert.Single(MetricsView.Of(Moments.Of(With(1, many)), "t9999").Families).Lines).Series);
+        Assert.Equal(MetricsView.LinesMax, Assert.Single(MetricsView.Of(FakeSnapshots.Of(With(1, many)), "table").Families).Lines.Count);
+        Assert.Equal("a{table=\"t9999\"}", Assert.Single(Assert.Single(MetricsView.Of(FakeSnapshots.Of(With(1, many)), "t9999").Families).Lines).Series);
     }
 
     [Fact]
     public void However_many_families_there_are_few_lines_are_shown()
     {
-        var report = MetricsView.Of(Moments.Of(With(1, string.Concat(Enumerable.Range(0, 10_000).Select(static i => $"m{i} 1\n")))), "");
+        var report = MetricsView.Of(FakeSnapshots.Of(With(1, string.Concat(Enumerable.Range(0, 10_000).Select(static i => $"m{i} 1\n")))), "");
         Assert.Equal((MetricsView.FamiliesMax, 10_000), (report.Families.Count, report.FamiliesFound));
     }
 
     [Fact]
     public void What_cannot_be_read_is_told()
     {
-        Assert.Equal("2 lines cannot be read: line 1: it is not a sample", MetricsView.Of(Moments.Of(With(1, "<html>\n</html>\n")), "").Nodes[0].Problem);
+        Assert.Equal("2 lines cannot be read: line 1: it is not a sample", MetricsView.Of(FakeSnapshots.Of(With(1, "<html>\n</html>\n")), "").Nodes[0].Problem);
     }
 
-    private static NodeAnswer With(int number, string text) => Moments.Answer(number) with { Metrics = MetricsParser.Parse(text) };
+    private static NodeAnswer With(int number, string text) => FakeSnapshots.Answer(number) with { Metrics = MetricsParser.Parse(text) };
 }

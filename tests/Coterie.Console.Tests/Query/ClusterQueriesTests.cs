@@ -20,8 +20,8 @@ public sealed class ClusterQueriesTests
     [Fact]
     public async Task A_node_that_is_lost_between_request_and_answer_is_not_asked_again_and_the_next_request_goes_to_another()
     {
-        await using var dying = new OneNode(result: null);
-        await using var well = new OneNode(RowsOf(Int));
+        await using var dying = new FakeCqlNode(result: null);
+        await using var well = new FakeCqlNode(RowsOf(Int));
         var queries = Over(dying.Place, well.Place);
 
         var first = await queries.AskAsync(Request, Cancel);
@@ -39,8 +39,8 @@ public sealed class ClusterQueriesTests
     [Fact]
     public async Task An_answer_that_cannot_be_read_is_no_loss_of_the_node()
     {
-        await using var node = new OneNode(RowsOf(Tuple));
-        var queries = Over(node.Place, Nobody());
+        await using var node = new FakeCqlNode(RowsOf(Tuple));
+        var queries = Over(node.Place, UnreachableNode());
 
         for (var i = 1; i <= 2; i++)
         {
@@ -54,8 +54,8 @@ public sealed class ClusterQueriesTests
     [Fact]
     public async Task A_node_that_cannot_be_reached_is_passed_over()
     {
-        await using var well = new OneNode(RowsOf(Int));
-        var outcome = await Over(Nobody(), well.Place).AskAsync(Request, Cancel);
+        await using var well = new FakeCqlNode(RowsOf(Int));
+        var outcome = await Over(UnreachableNode(), well.Place).AskAsync(Request, Cancel);
         Assert.Equal($"{well.Place.Cql}", outcome.Answer?.Node);
     }
 
@@ -64,7 +64,7 @@ public sealed class ClusterQueriesTests
     private static ClusterQueries Over(ConsoleCluster cluster) => new(cluster, new FirstNode(), new Visitor(cluster), TimeProvider.System);
 
     /// <summary>A node that nothing listens for: its port was free a moment ago.</summary>
-    private static ConsoleNode Nobody()
+    private static ConsoleNode UnreachableNode()
     {
         using var free = new TcpListener(IPAddress.Loopback, 0);
         free.Start();

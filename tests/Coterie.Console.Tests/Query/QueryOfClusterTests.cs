@@ -12,7 +12,7 @@ namespace Coterie.WebConsole.Tests.Query;
 /// <summary>Tests <c>/api/query</c> against real nodes.</summary>
 public sealed partial class QueryOfClusterTests : IAsyncLifetime
 {
-    private readonly HttpClient _client = new(new DocumentedAnswers());
+    private readonly HttpClient _client = new(new OpenApiValidatingHandler());
     private CoterieCluster _cluster = null!;
     private ConsoleServer _console = null!;
 

@@ -17,7 +17,7 @@ public sealed class QuorumPageTests : BunitContext
     public QuorumPageTests()
     {
         Services.AddSingleton<Predictions>();
-        Services.AddSingleton<ITrialDesk>(new FakeTrialDesk());
+        Services.AddSingleton<ITrialService>(new FakeTrialService());
         Services.AddSingleton<TimeProvider>(_time);
         SetRendererInfo(new RendererInfo("Server", isInteractive: true));
     }

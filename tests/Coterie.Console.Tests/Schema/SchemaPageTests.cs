@@ -65,7 +65,7 @@ public sealed class SchemaPageTests : BunitContext
     {
         var cancel = Xunit.TestContext.Current.CancellationToken;
         await using var server = await ConsoleServer.StartAsync(new IPEndPoint(IPAddress.Loopback, 0), _cluster, TimeProvider.System, NullLoggerFactory.Instance, null, cancel);
-        using var client = new HttpClient(new DocumentedAnswers());
+        using var client = new HttpClient(new OpenApiValidatingHandler());
         foreach (var path in new[] { "schema", "schema/system/local", "schema/%27%3B/%3C" })
         {
             using var answer = await client.GetAsync($"http://{server.Address}/api/{path}", cancel);

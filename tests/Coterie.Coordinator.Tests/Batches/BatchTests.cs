@@ -124,22 +124,22 @@ public sealed class BatchTests
     [Fact]
     public void A_mutation_is_too_late_if_nobody_took_it_and_somebody_never_will()
     {
-        Assert.True(BatchReplayCore.IsTooLate([ReplayedTo.Gone, ReplayedTo.Hinted]));
-        Assert.False(BatchReplayCore.IsTooLate([ReplayedTo.Gone, ReplayedTo.Applied]));
-        Assert.False(BatchReplayCore.IsTooLate([ReplayedTo.Hinted, ReplayedTo.Hinted]));
+        Assert.True(BatchReplayCore.IsTooLate([ReplicaReplayResult.Gone, ReplicaReplayResult.Hinted]));
+        Assert.False(BatchReplayCore.IsTooLate([ReplicaReplayResult.Gone, ReplicaReplayResult.Applied]));
+        Assert.False(BatchReplayCore.IsTooLate([ReplicaReplayResult.Hinted, ReplicaReplayResult.Hinted]));
     }
 
     [Fact]
     public void A_mutation_is_settled_when_everyone_has_it_or_a_hint_or_one_has_it_and_hints_are_over_their_limits()
     {
-        Assert.True(BatchReplayCore.IsSettled([ReplayedTo.Applied, ReplayedTo.Hinted, ReplayedTo.Gone]));
-        Assert.True(BatchReplayCore.IsSettled([ReplayedTo.Hinted, ReplayedTo.Hinted]));
-        Assert.True(BatchReplayCore.IsSettled([ReplayedTo.Applied, ReplayedTo.Missed]));
-        Assert.False(BatchReplayCore.IsSettled([ReplayedTo.Hinted, ReplayedTo.Missed]));
-        Assert.False(BatchReplayCore.IsSettled([ReplayedTo.Refused, ReplayedTo.Refused]));
-        Assert.True(BatchReplayCore.IsHopeless([ReplayedTo.Refused, ReplayedTo.Refused], isTooOld: true));
-        Assert.False(BatchReplayCore.IsHopeless([ReplayedTo.Refused, ReplayedTo.Refused], isTooOld: false));
-        Assert.False(BatchReplayCore.IsHopeless([ReplayedTo.Refused, ReplayedTo.Missed], isTooOld: true));
+        Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Applied, ReplicaReplayResult.Hinted, ReplicaReplayResult.Gone]));
+        Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Hinted, ReplicaReplayResult.Hinted]));
+        Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Applied, ReplicaReplayResult.Missed]));
+        Assert.False(BatchReplayCore.IsSettled([ReplicaReplayResult.Hinted, ReplicaReplayResult.Missed]));
+        Assert.False(BatchReplayCore.IsSettled([ReplicaReplayResult.Refused, ReplicaReplayResult.Refused]));
+        Assert.True(BatchReplayCore.IsHopeless([ReplicaReplayResult.Refused, ReplicaReplayResult.Refused], isTooOld: true));
+        Assert.False(BatchReplayCore.IsHopeless([ReplicaReplayResult.Refused, ReplicaReplayResult.Refused], isTooOld: false));
+        Assert.False(BatchReplayCore.IsHopeless([ReplicaReplayResult.Refused, ReplicaReplayResult.Missed], isTooOld: true));
     }
 
     private static Coordinator.Writes.WriteRequest[] Two(TestCluster cluster, ConsistencyLevel level) =>

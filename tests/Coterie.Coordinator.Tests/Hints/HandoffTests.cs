@@ -167,10 +167,10 @@ public sealed class HandoffTests
 
     internal static async Task UntilAsync(TestCluster cluster, Func<bool> condition)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var maxWait = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (!condition())
         {
-            Assert.False(patience.IsCancellationRequested, "not within 30 s");
+            Assert.False(maxWait.IsCancellationRequested, "not within 30 s");
             cluster.Time.Advance(TimeSpan.FromMilliseconds(100));
             await Task.Yield();
         }

@@ -29,7 +29,7 @@ public sealed class HintLedgerTests
     public void Places_are_behind_those_that_the_store_had_at_the_start()
     {
         var ledger = new HintLedger(Options);
-        ledger.Load([new HintsOfTarget(One, 2, 100, 99_000_000, OldestFormed: 5)]);
+        ledger.Load([new HintsOfTarget(One, 2, 100, 99_000_000, OldestCreated: 5)]);
         Assert.Null(ledger.TryTake(Two, 1, 0, 0, out var place));
         Assert.True(place > 99_000_000);
         Assert.Equal([new HintsWaiting(One, 2, 100, 5), new HintsWaiting(Two, 1, 1, 0)], ledger.Waiting());
@@ -52,7 +52,7 @@ public sealed class HintLedgerTests
     public void What_was_there_before_a_restart_counts_against_the_caps()
     {
         var ledger = new HintLedger(Options);
-        ledger.Load([new HintsOfTarget(One, 3, 590, 1, OldestFormed: 0)]);
+        ledger.Load([new HintsOfTarget(One, 3, 590, 1, OldestCreated: 0)]);
         Assert.Null(ledger.TryTake(One, 10, 0, 0, out _));
         Assert.Equal(HintDrop.Full, ledger.TryTake(One, 1, 0, 0, out _));
     }
@@ -76,7 +76,7 @@ public sealed class HintLedgerTests
     public void After_a_restart_the_oldest_hint_says_how_long_a_target_has_been_down()
     {
         var ledger = new HintLedger(Options);
-        ledger.Load([new HintsOfTarget(One, 1, 1, 1, OldestFormed: 0)]);
+        ledger.Load([new HintsOfTarget(One, 1, 1, 1, OldestCreated: 0)]);
         ledger.Down(One, 2 * Hour);
         Assert.Null(ledger.TryTake(One, 1, 3 * Hour, 3 * Hour, out _));
         Assert.Equal(HintDrop.Window, ledger.TryTake(One, 1, 4 * Hour, 4 * Hour, out _));

@@ -40,7 +40,7 @@ public sealed class ReplayCoreTests
         Play(core, 2, static _ => ReplyStatus.Ok);
         Assert.Equal(2, core.Window);
         var (end, sent) = Play(core, 10, index => index == 3 ? trouble : ReplyStatus.Ok);
-        Assert.True(core.IsTroubled);
+        Assert.True(core.MustBackOff);
         Assert.Equal(1, core.Window);
         Assert.True(sent < 10);
         Assert.Equal(new ReplayEnd(3, 30, 3, 4), end);
@@ -52,7 +52,7 @@ public sealed class ReplayCoreTests
         var core = new ReplayCore(4);
         var (end, _) = Play(core, 4, static index => index == 1 ? ReplyStatus.Failed : ReplyStatus.Ok);
         Assert.Equal(new ReplayEnd(1, 10, 1, 2), end);
-        Assert.False(core.IsTroubled);
+        Assert.False(core.MustBackOff);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class ReplayCoreTests
         {
             var (end, _) = Play(core, 2, static _ => ReplyStatus.Failed);
             Assert.Equal(0, end.Count);
-            Assert.True(core.IsTroubled);
+            Assert.True(core.MustBackOff);
         }
     }
 
@@ -116,11 +116,11 @@ public sealed class ReplayCoreTests
     {
         var pace = new ReplayPace(1_000);
         pace.Spend(500, TimeSpan.FromSeconds(10));
-        Assert.Equal(TimeSpan.FromSeconds(10.5), pace.Free);
+        Assert.Equal(TimeSpan.FromSeconds(10.5), pace.NextSendAt);
         pace.Spend(1_000, TimeSpan.FromSeconds(10.1));
-        Assert.Equal(TimeSpan.FromSeconds(11.5), pace.Free);
+        Assert.Equal(TimeSpan.FromSeconds(11.5), pace.NextSendAt);
         pace.Spend(1_000, TimeSpan.FromSeconds(60));
-        Assert.Equal(TimeSpan.FromSeconds(61), pace.Free);
+        Assert.Equal(TimeSpan.FromSeconds(61), pace.NextSendAt);
     }
 
     [Fact]

@@ -155,7 +155,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
         _asked.Add(verb);
         if (verb == Verb.LeaderCompareAndSetOnce)
         {
-            Compare(CompareAndSet.Read(body[(sizeof(ulong) + AskedWrite.Bytes)..]), sink, slot);
+            Compare(CompareAndSet.Read(body[(sizeof(ulong) + RetryableWrite.Bytes)..]), sink, slot);
             return;
         }
 
@@ -216,8 +216,8 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
         var read = new ReadCommand { Table = TestCluster.TableId, NowSeconds = 1, PartitionKey = "k"u8.ToArray(), Token = new Token(0), Slices = [], Limit = 1 };
         var mutation = System.Text.Encoding.UTF8.GetBytes(written ?? "");
         var own = new OwnWrites(new MemberCatchUp(new GroupSurvey(this), requests, this, _cluster.Time), _cluster.Time, TestReplicas.Node(0));
-        var lines = new RivalLines(context, new CoordinatorOptions { RivalsWaitInLine = false });
-        return await new ConditionalWriteCoordinator(context, requests, own, lines, _cluster.Counters).WriteAsync(new ConditionalRequest(
+        var queues = new WaitQueues(context, new CoordinatorOptions { UsesWaitQueues = false });
+        return await new ConditionalWriteCoordinator(context, requests, own, queues, _cluster.Counters).WriteAsync(new ConditionalRequest(
             _cluster.Keyspace, _cluster.Table, read, rows => condition(ValueIn(rows)) ? (ReadOnlyMemory<byte>?)mutation : null, expectsNothing, TimeSpan.FromSeconds(2)));
     }
 }

@@ -46,13 +46,13 @@ public sealed class GroupSurveyTests
 
     private static List<(NodeId Node, bool Leads, long? Behind)> Told(Dictionary<NodeId, GroupProgress> before, Dictionary<NodeId, GroupProgress> after)
     {
-        var vote = new Vote
+        var report = new ReplicaReport
         {
             Required = 1,
-            Replicas = [.. ((NodeId[])[First, Second, Third]).Select(static node => new VoteEntry(node, node != Second, Vote.DataRole, null, null, false, false))],
+            Replicas = [.. ((NodeId[])[First, Second, Third]).Select(static node => new ReplicaReportEntry(node, node != Second, ReplicaReport.DataRole, null, null, false, false))],
         };
-        var told = GroupSurvey.Told(vote, before, after);
-        Assert.True(told.IsOfGroup);
+        var told = GroupSurvey.WithProgress(report, before, after);
+        Assert.True(told.IsLeaderBased);
         return [.. told.Replicas.Select(static entry => (entry.Node, entry.Leads, entry.Behind))];
     }
 }

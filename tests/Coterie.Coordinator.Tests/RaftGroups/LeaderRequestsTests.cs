@@ -21,8 +21,8 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     private readonly FakeTimeProvider _time = new();
     private readonly Queue<(NodeId Node, ReplyStatus Status, LeaderReply Reply, Action? Before)> _script = [];
     private readonly List<NodeId> _asked = [];
-    private readonly List<TimeSpan> _patience = [];
-    private readonly List<AskedWrite> _writes = [];
+    private readonly List<TimeSpan> _maxWait = [];
+    private readonly List<RetryableWrite> _writes = [];
     private NodeId? _heardOf;
     private bool _isLeaving;
     private ReplicaSet _members = Members;
@@ -65,7 +65,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
 
         Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(3)), await EndAsync(WriteAsync()));
         Assert.Equal(_writes[0].Id, _writes[1].Id);
-        Assert.Equal([false, mayBeDone], _writes.Select(static write => write.IsAskedAgain));
+        Assert.Equal([false, mayBeDone], _writes.Select(static write => write.IsRetry));
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
 
         Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(3)), await EndAsync(Requests(1).BarrierAsync(Members, Timeout)));
-        Assert.Equal([TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1)], _patience);
+        Assert.Equal([TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1)], _maxWait);
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
 
         Assert.Equal(RequestResult.Success, (await EndAsync(WriteAsync())).Result);
-        Assert.Equal((_patience[1], false), (_writes[1].Span, _writes[1].IsAskedAgain));
+        Assert.Equal((_maxWait[1], false), (_writes[1].Span, _writes[1].IsRetry));
     }
 
     [Fact]
@@ -223,12 +223,12 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         var (node, status, reply, before) = _script.Dequeue();
         Assert.Equal(node, target);
         _asked.Add(target);
-        _patience.Add(timeout);
+        _maxWait.Add(timeout);
         before?.Invoke();
         if (verb == Verb.LeaderWriteOnce)
         {
             var reader = new ByteReader(body[sizeof(ulong)..]);
-            _writes.Add(AskedWrite.Read(ref reader));
+            _writes.Add(RetryableWrite.Read(ref reader));
         }
 
         if (status == Never)

@@ -61,7 +61,7 @@ internal sealed class Database
     /// <summary>Executes a statement that writes. Returns how many mutations it made.</summary>
     public int Write(string text, params object?[] values)
     {
-        var stamp = new StampContext(new WriteTimestamp(NextTimestamp++), new FormationTime(NowSeconds * 1000));
+        var stamp = new StampContext(new WriteTimestamp(NextTimestamp++), new CreationTime(NowSeconds * 1000));
         var bound = Bind(values);
         _mutations.Clear();
         if (Compile(text) is BatchPlan batch)
@@ -88,15 +88,15 @@ internal sealed class Database
     /// <summary>Executes a statement or batch with conditions. Null: it was applied; else what is shown, column by column.</summary>
     public List<string>? WriteIf(string text, params object?[] values)
     {
-        var formed = new FormationTime(NowSeconds * 1000);
+        var created = new CreationTime(NowSeconds * 1000);
         var plan = Compile(text);
         IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements = plan is BatchPlan batch
             ? [.. batch.Statements.Select(one => (one.Plan, Bind([.. values.Skip(one.FirstMarker).Take(one.Plan.Markers.Length)])))]
             : [(Assert.IsAssignableFrom<ModificationPlan>(plan), Bind(values))];
-        var write = new ConditionalWrite(statements, plan is BatchPlan, formed, IsLeaderBased);
+        var write = new ConditionalWrite(statements, plan is BatchPlan, created, IsLeaderBased);
         var rows = _store.Read(write.Read);
         _mutations.Clear();
-        if (write.TryAppendTo(_mutations, new StampContext(new WriteTimestamp(NextTimestamp++), formed), rows))
+        if (write.TryAppendTo(_mutations, new StampContext(new WriteTimestamp(NextTimestamp++), created), rows))
         {
             Assert.True(_mutations.Count <= 1, "a conditional write is one mutation");
             for (var i = 0; i < _mutations.Count; i++)
@@ -108,7 +108,7 @@ internal sealed class Database
         }
 
         var shown = new ArrayBufferWriter<byte>();
-        var count = write.ShowRefusal(rows, write.ShownBeside is { } beside ? _store.Read(beside) : [], shown);
+        var count = write.ShowRefusal(rows, write.ReadForResult is { } beside ? _store.Read(beside) : [], shown);
         return Split(write.Columns, shown.WrittenSpan, count);
     }
 
@@ -152,7 +152,7 @@ internal sealed class Database
         increments.Add(increment);
         var known = _store.Read(increments.Read(increment.Span, NowSeconds)).SingleOrDefault();
         var sums = new ArrayBufferWriter<byte>();
-        increments.Write(known, CounterElement.KeyOf(default(CountingId)), stamp.Timestamp, stamp.Formed, increment.Span, sums);
+        increments.Write(known, CounterElement.KeyOf(default(CountingId)), stamp.Timestamp, stamp.Created, increment.Span, sums);
         return sums.WrittenSpan;
     }
 

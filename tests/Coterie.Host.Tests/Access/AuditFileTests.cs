@@ -32,7 +32,7 @@ public sealed class AuditFileTests : IDisposable
     {
         var path = Path.Combine(_directory.FullName, "missing", "audit");
         var audit = new AuditFile(path, TimeProvider.System, NullLogger<AuditFile>.Instance);
-        audit.Note(new AuditEvent(AuditKind.Login, "ann", From, ""));
+        audit.Record(new AuditEvent(AuditKind.Login, "ann", From, ""));
         await audit.DisposeAsync();
         Assert.False(File.Exists(path));
     }
@@ -43,9 +43,9 @@ public sealed class AuditFileTests : IDisposable
     {
         var file = OperatorFile.Create(_directory.FullName, IPEndPoint.Parse("127.0.0.1:9180"));
         Assert.Equal(file, OperatorFile.Read(_directory.FullName));
-        Assert.True(file.IsShown(file.Secret));
-        Assert.False(file.IsShown(file.Secret[1..]));
-        Assert.False(file.IsShown(null));
+        Assert.True(file.Matches(file.Secret));
+        Assert.False(file.Matches(file.Secret[1..]));
+        Assert.False(file.Matches(null));
         Assert.NotEqual(file.Secret, OperatorFile.Create(_directory.FullName, IPEndPoint.Parse("127.0.0.1:9180")).Secret);
         if (!OperatingSystem.IsWindows())
         {
@@ -58,7 +58,7 @@ public sealed class AuditFileTests : IDisposable
         await using var audit = new AuditFile(path, TimeProvider.System, NullLogger<AuditFile>.Instance);
         foreach (var happened in events)
         {
-            audit.Note(happened);
+            audit.Record(happened);
         }
     }
 }

@@ -37,9 +37,9 @@ public sealed class BackupCoverageTests
     {
         var before = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3)).WithShop(replicas, KeyspaceConsistency.Eventual, "a");
         var after = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3), Members.Node(4)).WithShop(replicas, KeyspaceConsistency.Eventual, "a");
-        var kept = new KeptRanges(after);
+        var kept = new BackupPlacement(after);
 
-        var found = BackupCoverage.GapsOf([new KeptRanges(before), kept], after, after.Keyspaces["shop"].Tables.Values, (node, table, end) => kept.Has(node, table.Keyspace, end));
+        var found = BackupCoverage.GapsOf([new BackupPlacement(before), kept], after, after.Keyspaces["shop"].Tables.Values, (node, table, end) => kept.Has(node, table.Keyspace, end));
 
         Assert.Equal(gaps, string.Join(", ", found.Select(static gap => $"{gap.After}..{gap.End} without {string.Join(' ', gap.Missing)}")));
     }
@@ -49,6 +49,6 @@ public sealed class BackupCoverageTests
     private static IReadOnlyList<RangeGap> Gaps(int replicas, KeyspaceConsistency consistency, Func<NodeId, string, bool> isThere)
     {
         var metadata = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3)).WithShop(replicas, consistency, "a", "b");
-        return BackupCoverage.GapsOf([new KeptRanges(metadata)], metadata, metadata.Keyspaces["shop"].Tables.Values, (node, table, _) => isThere(node, table.Name));
+        return BackupCoverage.GapsOf([new BackupPlacement(metadata)], metadata, metadata.Keyspaces["shop"].Tables.Values, (node, table, _) => isThere(node, table.Name));
     }
 }

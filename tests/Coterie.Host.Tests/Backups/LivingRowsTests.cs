@@ -20,7 +20,7 @@ public sealed class LivingRowsTests
     private const long NowSeconds = 1_000;
 
     private static readonly ColumnId Column = new(3);
-    private static readonly FormationTime Now = new(NowSeconds * 1_000);
+    private static readonly CreationTime Now = new(NowSeconds * 1_000);
 
     [Fact]
     public void Of_what_replicas_have_of_a_row_the_newest_is_restored_with_its_time()
@@ -32,14 +32,14 @@ public sealed class LivingRowsTests
     [Fact]
     public void What_one_replica_has_deleted_is_gone_and_so_is_the_deletion()
     {
-        var deleted = new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(9), Formed = new FormationTime(1) };
+        var deleted = new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(9), Created = new CreationTime(1) };
         Assert.Equal(["p b b@1"], Restore([Row("p", "a", Cell(5, "a")), Row("p", "b", Cell(1, "b"))], [Row("p", "a", deleted)]));
     }
 
     [Fact]
     public void Deletions_of_a_partition_and_of_a_range_take_what_is_older_than_they()
     {
-        var deletion = new Deletion(new WriteTimestamp(5), new FormationTime(1));
+        var deletion = new Deletion(new WriteTimestamp(5), new CreationTime(1));
         var header = Entry("p", EntryKey.Header, (ref writer) => writer.RowDeletion(deletion));
         var range = new ArrayBufferWriter<byte>();
         EntryKey.WriteRangeTombstone(RowKey("a"), RowKey("c"), range);
@@ -164,7 +164,7 @@ public sealed class LivingRowsTests
     private static List<RestoredRows> Mutations(IEnumerable<(byte[] Key, byte[] Row)[]> replicas, RowContent? content, int rowBytesMax)
     {
         using var merged = new MergedRows([.. replicas.Select(static rows => new ListedRows(rows))]);
-        var living = new LivingRows(merged, content, new StorageId(2), Now, rowBytesMax);
+        var living = new LiveRowMutations(merged, content, new StorageId(2), Now, rowBytesMax);
         var mutations = new List<RestoredRows>();
         while (living.Next() is { } mutation)
         {

@@ -33,7 +33,7 @@ public sealed class SignatureGateTests : IAuditLog
         Give(_file.Seal("K1", Secret, default));
     }
 
-    void IAuditLog.Note(in AuditEvent happened) => _noted.Add(happened);
+    void IAuditLog.Record(in AuditEvent happened) => _noted.Add(happened);
 
     [Fact]
     public void A_key_signs_day_after_day_and_in_any_region_and_is_audited_once_an_hour()

@@ -13,15 +13,15 @@ public sealed class TelemetryTests : IDisposable
     private const ulong ServerSpan = 2;
     private const ulong ErrorStatus = 2;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    private readonly CancellationTokenSource _patience = new(Patience);
+    private readonly CancellationTokenSource _maxWait = new(MaxWait);
 
     private readonly string _headers = Path.GetTempFileName();
 
     public void Dispose()
     {
-        _patience.Dispose();
+        _maxWait.Dispose();
         File.Delete(_headers);
     }
 
@@ -34,8 +34,8 @@ public sealed class TelemetryTests : IDisposable
         await using var collector = await Collector.StartAsync(isGrpc);
         await using var cluster = await StartAsync(collector.Endpoint, new() { ["Telemetry:Protocol"] = isGrpc ? "grpc" : "http/protobuf", ["Telemetry:HeadersFile"] = _headers });
 
-        var requests = await collector.MetricAsync(static metric => metric.Name == "coterie.cql_requests", _patience.Token);
-        await collector.MetricAsync(static metric => metric.Name == "dotnet.gc.collections", _patience.Token);
+        var requests = await collector.MetricAsync(static metric => metric.Name == "coterie.cql_requests", _maxWait.Token);
+        await collector.MetricAsync(static metric => metric.Name == "dotnet.gc.collections", _maxWait.Token);
 
         Assert.Equal(("coterie", "testing", "datacenter1", "rack1"), (requests.Resource["service.name"], requests.Resource["service.namespace"], requests.Resource["coterie.datacenter"], requests.Resource["coterie.rack"]));
         Assert.True(Guid.TryParse(requests.Resource["service.instance.id"], out _), requests.Resource["service.instance.id"]);
@@ -63,13 +63,13 @@ public sealed class TelemetryTests : IDisposable
                 nodesWithWrites.UnionWith(count > 0 ? [metric.Resource["service.instance.id"]] : []);
                 return count == 20;
             },
-            _patience.Token)).Histogram("write")!;
+            _maxWait.Token)).Histogram("write")!;
 
         // There is one process, and so one place where the library hears of all three.
         Assert.Single(nodesWithWrites);
         Assert.Equal(20, writes.Packed(6).Sum(static count => (long)count));
         Assert.Equal(64e-6, BitConverter.UInt64BitsToDouble(writes.Packed(7)[0]));
-        Assert.InRange(writes.Double(5), 20 * 1e-6, Patience.TotalSeconds);
+        Assert.InRange(writes.Double(5), 20 * 1e-6, MaxWait.TotalSeconds);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class TelemetryTests : IDisposable
                 replicas.AddRange(span.Name == "replica" ? [span] : []);
                 return span.Name == "INSERT shop.cart";
             },
-            _patience.Token);
+            _maxWait.Token);
         var (attributes, quorum) = (request.Attributes, 2);
         Assert.Equal((ServerSpan, 0UL), (request.Kind, request.Status));
         Assert.Equal(session.ToString(), attributes["coterie.session_id"]);
@@ -117,8 +117,8 @@ public sealed class TelemetryTests : IDisposable
         await client.CreateTableAsync(replicas: 1);
         await Assert.ThrowsAsync<CqlErrorException>(() => client.AskAsync("INSERT INTO shop.cart (id, v) VALUES (1, 2)"));
 
-        await collector.SpanAsync(static span => span is { Name: "CREATE shop.cart", Status: 0 }, _patience.Token);
-        var failed = await collector.SpanAsync(static span => span.Status == ErrorStatus, _patience.Token);
+        await collector.SpanAsync(static span => span is { Name: "CREATE shop.cart", Status: 0 }, _maxWait.Token);
+        var failed = await collector.SpanAsync(static span => span.Status == ErrorStatus, _maxWait.Token);
         Assert.Equal(("CQL", "Invalid"), (failed.Name, failed.Attributes["error.type"]));
         Assert.DoesNotContain("coterie.session_id", failed.Attributes);
 
@@ -144,7 +144,7 @@ public sealed class TelemetryTests : IDisposable
         }
 
         // Of the first the client keeps nothing itself.
-        var request = await collector.SpanAsync(static _ => true, _patience.Token);
+        var request = await collector.SpanAsync(static _ => true, _maxWait.Token);
         Assert.Equal((Trace, Parent, "SELECT system.local"), (request.TraceId, request.Parent, request.Name));
         await cluster.Nodes[0].StopAsync();
         Assert.Equal(0, collector.SpansLeft);
@@ -174,7 +174,7 @@ public sealed class TelemetryTests : IDisposable
             await client.CreateTableAsync(replicas: 1);
         }
 
-        await cluster.Nodes[0].StopAsync().WaitAsync(_patience.Token);
+        await cluster.Nodes[0].StopAsync().WaitAsync(_maxWait.Token);
     }
 
     /// <summary>The benchmark <c>stop</c> bounds how long it takes.</summary>
@@ -184,9 +184,9 @@ public sealed class TelemetryTests : IDisposable
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         await using var cluster = await StartAsync(new Uri($"http://{silent.LocalEndpoint}"));
-        using var taken = await silent.AcceptTcpClientAsync(_patience.Token);
+        using var taken = await silent.AcceptTcpClientAsync(_maxWait.Token);
 
-        await cluster.Nodes[0].StopAsync().WaitAsync(_patience.Token);
+        await cluster.Nodes[0].StopAsync().WaitAsync(_maxWait.Token);
     }
 
     private static byte[] WithPayload(byte[] frame, string key, string value)

@@ -55,10 +55,10 @@ public sealed class RowDescriptionTests
     {
         var row = Row(static writer =>
         {
-            writer.RowDeletion(new Deletion(new WriteTimestamp(3), new FormationTime(1)));
+            writer.RowDeletion(new Deletion(new WriteTimestamp(3), new CreationTime(1)));
             writer.BeginCollection(new ColumnId(1), Deletion.None);
             writer.Element("k"u8, new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(10), Value = [0, 0, 0, 5] });
-            writer.SimpleColumn(new ColumnId(2), new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(11), Formed = new FormationTime(1) });
+            writer.SimpleColumn(new ColumnId(2), new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(11), Created = new CreationTime(1) });
             writer.SimpleColumn(new ColumnId(9), new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(12), Value = [1, 2] });
             return writer;
         });

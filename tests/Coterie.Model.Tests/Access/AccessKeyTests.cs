@@ -14,7 +14,7 @@ public sealed class AccessKeyTests
 
     private static readonly ClusterMetadata Roles = TestSchema.After(
         ClusterMetadata.Empty,
-        TestSchema.Formation with { FormatLevel = AccessKey.Since },
+        TestSchema.Bootstrap with { FormatLevel = AccessKey.Since },
         new CreateRole("ann", Ann, RoleSettings.None with { RequestLimits = new RoleLimits(1, 2) }, false),
         new CreateRole("ben", Ben, RoleSettings.None, false));
 

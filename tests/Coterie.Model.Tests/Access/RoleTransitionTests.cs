@@ -9,7 +9,7 @@ public sealed class RoleTransitionTests
     private static readonly Resource Carts = Resource.OfTable("shop", "carts");
 
     private ClusterMetadata _metadata = TestSchema.After(
-        ClusterMetadata.Empty with { FormatLevel = RoleChange.Since }, TestSchema.Formation with { FormatLevel = RoleChange.Since }, new CreateKeyspace(TestSchema.Keyspace("shop"), false), New("ann"), New("staff"));
+        ClusterMetadata.Empty with { FormatLevel = RoleChange.Since }, TestSchema.Bootstrap with { FormatLevel = RoleChange.Since }, new CreateKeyspace(TestSchema.Keyspace("shop"), false), New("ann"), New("staff"));
 
     [Fact]
     public void What_is_granted_on_a_thing_is_allowed_on_what_it_stands_for()

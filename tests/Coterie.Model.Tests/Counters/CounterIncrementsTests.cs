@@ -178,7 +178,7 @@ public sealed class CounterIncrementsTests
     private static List<string> Write(PartitionRows? known, CounterIncrements increments, long stamp)
     {
         var written = new ArrayBufferWriter<byte>();
-        increments.Write(known, Own, new WriteTimestamp(stamp), new FormationTime(1), Increment((First, 1)), written);
+        increments.Write(known, Own, new WriteTimestamp(stamp), new CreationTime(1), Increment((First, 1)), written);
         MutationReader.Validate(written.WrittenSpan);
         var rows = new List<string>();
         var reader = new MutationReader(written.WrittenSpan);
@@ -198,7 +198,7 @@ public sealed class CounterIncrementsTests
     private static byte[] Mutation(params (byte[] Key, byte[] Row)[] rows)
     {
         var mutation = new ArrayBufferWriter<byte>();
-        var writer = new MutationWriter(mutation, new StorageId(7), Partitioner.TokenOf(Key), new FormationTime(1), Key);
+        var writer = new MutationWriter(mutation, new StorageId(7), Partitioner.TokenOf(Key), new CreationTime(1), Key);
         foreach (var (key, row) in rows)
         {
             writer.Entry(key, row);

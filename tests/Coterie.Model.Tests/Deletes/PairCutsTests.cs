@@ -12,11 +12,11 @@ public sealed class PairCutsTests
     [Fact]
     public void The_horizon_is_the_least_cut_of_all_pairs()
     {
-        var cuts = PairCuts.None(3).Raise(0, 1, new FormationTime(50)).Raise(2, 1, new FormationTime(30));
+        var cuts = PairCuts.None(3).Raise(0, 1, new CreationTime(50)).Raise(2, 1, new CreationTime(30));
         Assert.Equal(0, cuts.Horizon.Milliseconds);
         Assert.Equal((0, 2), cuts.Slowest());
 
-        cuts = cuts.Raise(2, 0, new FormationTime(40));
+        cuts = cuts.Raise(2, 0, new CreationTime(40));
         Assert.Equal(30, cuts.Horizon.Milliseconds);
         Assert.Equal((1, 2), cuts.Slowest());
     }
@@ -24,15 +24,15 @@ public sealed class PairCutsTests
     [Fact]
     public void A_cut_never_falls()
     {
-        var cuts = PairCuts.None(2).Raise(0, 1, new FormationTime(50));
-        Assert.Same(cuts, cuts.Raise(1, 0, new FormationTime(49)));
+        var cuts = PairCuts.None(2).Raise(0, 1, new CreationTime(50));
+        Assert.Same(cuts, cuts.Raise(1, 0, new CreationTime(49)));
         Assert.Equal(50, cuts.Horizon.Milliseconds);
     }
 
     [Fact]
     public void A_replica_by_itself_has_a_cut_with_itself()
     {
-        var cuts = PairCuts.None(1).Raise(0, 0, new FormationTime(7));
+        var cuts = PairCuts.None(1).Raise(0, 0, new CreationTime(7));
         Assert.Equal(7, cuts.Horizon.Milliseconds);
         Assert.Equal((0, 0), cuts.Slowest());
     }
@@ -49,11 +49,11 @@ public sealed class PairCutsTests
     public void Cuts_from_before_a_replica_lost_its_store_count_for_nothing()
     {
         var before = PairCuts.From([0, 0, 0], [10, 20, 30]);
-        var after = before.Reborn(2, 7);
+        var after = before.WithIncarnation(2, 7);
         Assert.Equal(PairCuts.From([0, 0, 7], [0, 0, 0]), after);
         Assert.Equal(after, before.Merge(after));
-        Assert.Equal(PairCuts.From([0, 0, 7], [0, 0, 5]), after.Raise(1, 2, new FormationTime(5)).Merge(PairCuts.From([0, 0, 0], [15, 40, 50])));
-        Assert.Same(after, after.Reborn(2, 7));
+        Assert.Equal(PairCuts.From([0, 0, 7], [0, 0, 5]), after.Raise(1, 2, new CreationTime(5)).Merge(PairCuts.From([0, 0, 0], [15, 40, 50])));
+        Assert.Same(after, after.WithIncarnation(2, 7));
     }
 
     [Fact]
@@ -66,8 +66,8 @@ public sealed class PairCutsTests
             {
                 for (var right = members == 1 ? left : left + 1; right < members; right++)
                 {
-                    var cuts = PairCuts.None(members).Raise(left, right, new FormationTime(1));
-                    Assert.Equal(cuts, PairCuts.None(members).Raise(right, left, new FormationTime(1)));
+                    var cuts = PairCuts.None(members).Raise(left, right, new CreationTime(1));
+                    Assert.Equal(cuts, PairCuts.None(members).Raise(right, left, new CreationTime(1)));
                     places.Add(string.Join(',', cuts.ToArray()));
                 }
             }

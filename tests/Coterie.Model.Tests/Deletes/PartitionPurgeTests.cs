@@ -30,7 +30,7 @@ public sealed class PartitionPurgeTests
         one =>
         {
             var entries = Build(one.Partition, one.Ranges, one.Rows, one.Static);
-            var horizon = new FormationTime(one.Horizon);
+            var horizon = new CreationTime(one.Horizon);
             var before = Visible(entries, horizon);
 
             Sweep(entries, horizon, () => Assert.Equal(before, Visible(entries, horizon)));
@@ -48,11 +48,11 @@ public sealed class PartitionPurgeTests
     public void The_flag_of_ranges_goes_with_the_last_range()
     {
         var entries = Build(Deletion.None, [(1, 2, Deleted(5, 1)), (2, 2, Deleted(6, 9))], [], null);
-        Sweep(entries, new FormationTime(2), () => { });
+        Sweep(entries, new CreationTime(2), () => { });
         Assert.Equal(2, entries.Count);
         Assert.True(new RowReader(entries[HeaderKey]).HasRanges);
 
-        Sweep(entries, new FormationTime(10), () => { });
+        Sweep(entries, new CreationTime(10), () => { });
         Assert.Empty(entries);
     }
 
@@ -60,7 +60,7 @@ public sealed class PartitionPurgeTests
     public void A_deletion_that_came_while_rows_were_swept_stays()
     {
         var purge = new PartitionPurge();
-        purge.Begin(new FormationTime(100));
+        purge.Begin(new CreationTime(100));
         purge.Header(Deleting(Deleted(5, 1)));
 
         Assert.Equal(PurgeAction.Remove, purge.LastHeader(Deleting(Deleted(5, 1)), anyRangeLeft: false, new ArrayBufferWriter<byte>()));
@@ -97,7 +97,7 @@ public sealed class PartitionPurgeTests
     }
 
     /// <summary>All rows as a reader sees them, as text, with what the horizon allows to be swept left out.</summary>
-    private static string Visible(SortedDictionary<byte[], byte[]> entries, FormationTime horizon)
+    private static string Visible(SortedDictionary<byte[], byte[]> entries, CreationTime horizon)
     {
         var purge = Shown(entries, default);
         var seen = new List<string>();
@@ -114,7 +114,7 @@ public sealed class PartitionPurgeTests
         return string.Join('\n', seen);
     }
 
-    private static void Sweep(SortedDictionary<byte[], byte[]> entries, FormationTime horizon, Action afterEach)
+    private static void Sweep(SortedDictionary<byte[], byte[]> entries, CreationTime horizon, Action afterEach)
     {
         var purge = Shown(entries, horizon);
         foreach (var (key, row) in entries.Where(entry => IsRow(entry.Key)).ToList())
@@ -143,7 +143,7 @@ public sealed class PartitionPurgeTests
         }
     }
 
-    private static PartitionPurge Shown(SortedDictionary<byte[], byte[]> entries, FormationTime horizon)
+    private static PartitionPurge Shown(SortedDictionary<byte[], byte[]> entries, CreationTime horizon)
     {
         var purge = new PartitionPurge();
         purge.Begin(horizon);
@@ -179,7 +179,7 @@ public sealed class PartitionPurgeTests
     private static string Render(SortedDictionary<byte[], byte[]> entries) =>
         string.Join('\n', entries.Select(entry => $"{Convert.ToHexString(entry.Key)}: {Convert.ToHexString(entry.Value)}"));
 
-    private static Deletion Deleted(long timestamp, long formed) => new(new WriteTimestamp(timestamp), new FormationTime(formed));
+    private static Deletion Deleted(long timestamp, long created) => new(new WriteTimestamp(timestamp), new CreationTime(created));
 
     private static byte[] Deleting(Deletion deletion) => new RowState { Deletion = deletion }.Encode();
 

@@ -12,8 +12,8 @@ public sealed class RowPurgeTests
     private const int Iterations = 10_000;
 
     /// <summary>About the formations (0 to 2 ms) and the expiries (0 to 2 s) of generated rows.</summary>
-    private static readonly Gen<FormationTime> Horizons =
-        Gen.OneOf(0L, 1, 2, 3, 1000, 1001, 2001, long.MaxValue).Select(milliseconds => new FormationTime(milliseconds));
+    private static readonly Gen<CreationTime> Horizons =
+        Gen.OneOf(0L, 1, 2, 3, 1000, 1001, 2001, long.MaxValue).Select(milliseconds => new CreationTime(milliseconds));
 
     [Fact]
     public void What_is_left_is_what_was_neither_deleted_nor_expired_before_the_horizon() =>
@@ -80,9 +80,9 @@ public sealed class RowPurgeTests
 
     private static RowState Purge(RowState row, long horizon, long newest = long.MaxValue)
     {
-        bool Goes(CellState cell) => cell.Timestamp <= newest && (cell.Kind == CellKind.Tombstone ? cell.Formed < horizon
+        bool Goes(CellState cell) => cell.Timestamp <= newest && (cell.Kind == CellKind.Tombstone ? cell.Created < horizon
             : cell.Kind == CellKind.Expiring && (decimal)cell.ExpiresAt * 1000 < horizon);
-        Deletion Kept(Deletion deletion) => deletion.Timestamp.Microseconds <= newest && deletion.Formed.Milliseconds < horizon ? Deletion.None : deletion;
+        Deletion Kept(Deletion deletion) => deletion.Timestamp.Microseconds <= newest && deletion.Created.Milliseconds < horizon ? Deletion.None : deletion;
 
         var left = new RowState { HasRanges = row.HasRanges, Deletion = Kept(row.Deletion), Marker = row.Marker is null || Goes(row.Marker) ? null : row.Marker };
         foreach (var (id, cell) in row.Simple.Where(one => !Goes(one.Value)))

@@ -18,7 +18,7 @@ public sealed class UndropTests
     private static readonly Guid NewId = new(9, 0, 0, new byte[8]);
 
     private static readonly ClusterMetadata Shop = TestSchema.After(
-        TestSchema.Formed with { FormatLevel = FormatLevel.Newest },
+        TestSchema.Bootstrapped with { FormatLevel = FormatLevel.Newest },
         new CreateKeyspace(TestSchema.Keyspace("shop"), false),
         new CreateType((UserType)CqlTypeParser.Parse(Phone), false),
         new CreateTable(TestSchema.Table("shop", "orders"), false),

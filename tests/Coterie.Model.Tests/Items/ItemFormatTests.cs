@@ -33,9 +33,9 @@ public sealed class ItemFormatTests
     [
         ("key-only", new StoredItem(Key)),
         ("each-kind", new StoredItem(OfEachKind) { Entries = [new EntryMark(-2, 1_700_000_000_000_000)] }),
-        ("held-for-a-put", StoredItem.Nothing with { Hold = new ItemHold("token", Attempt, Writes: true, Key) }),
-        ("held-for-a-delete", new StoredItem(Key) { Hold = new ItemHold("token", Attempt, Writes: true, null) }),
-        ("held-for-a-check", new StoredItem(Key) { Hold = new ItemHold("token", Attempt, Writes: false, null) }),
+        ("held-for-a-put", StoredItem.Nothing with { Intent = new ItemIntent("token", Attempt, Writes: true, Key) }),
+        ("held-for-a-delete", new StoredItem(Key) { Intent = new ItemIntent("token", Attempt, Writes: true, null) }),
+        ("held-for-a-check", new StoredItem(Key) { Intent = new ItemIntent("token", Attempt, Writes: false, null) }),
     ];
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class ItemFormatTests
         {
             var read = ItemCodec.Read(Encode(stored), Key);
 
-            Assert.Equal((stored.Item, stored.Hold), (read.Item, read.Hold));
+            Assert.Equal((stored.Item, stored.Intent), (read.Item, read.Intent));
             Assert.Equal(stored.Entries, read.Entries);
         }
     }

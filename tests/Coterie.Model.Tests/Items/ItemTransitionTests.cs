@@ -15,7 +15,7 @@ public sealed class ItemTransitionTests
     internal static ItemTable Orders { get; } = new("orders", Noon) { Indexes = [ByBuyer], ExpiryAttribute = "ends", Tags = TableOptions.Default.Extra.Add("team", "web") };
 
     internal static ClusterMetadata WithOrders { get; } = TestSchema.After(
-        TestSchema.Formed with { FormatLevel = ItemRole.Since },
+        TestSchema.Bootstrapped with { FormatLevel = ItemRole.Since },
         new CreateKeyspace(TestSchema.Keyspace(ItemSchema.Keyspace), false),
         new CreateKeyspace(TestSchema.Keyspace(ItemSchema.LeaderlessKeyspace), false),
         Create(ItemSchema.Keyspace, Orders));

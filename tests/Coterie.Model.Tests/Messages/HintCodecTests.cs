@@ -123,7 +123,7 @@ public sealed class HintCodecTests
         writer.SimpleColumn(new ColumnId(1), new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(10), Value = [7] });
         writer.Finish();
         var destination = new ArrayBufferWriter<byte>();
-        var mutation = new MutationWriter(destination, new StorageId(7), Partitioner.TokenOf(key), new FormationTime(5), key);
+        var mutation = new MutationWriter(destination, new StorageId(7), Partitioner.TokenOf(key), new CreationTime(5), key);
         mutation.Entry([(byte)EntryKind.Row, 1], row.WrittenSpan);
         mutation.Finish();
         return destination.WrittenSpan.ToArray();

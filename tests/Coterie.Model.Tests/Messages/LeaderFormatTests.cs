@@ -27,8 +27,8 @@ public sealed class LeaderFormatTests
     {
         get
         {
-            var bytes = new byte[AskedWrite.Bytes];
-            new AskedWrite(new Guid("01020304-0506-0708-090a-0b0c0d0e0f10"), TimeSpan.FromSeconds(2), IsAskedAgain: true).Write(bytes);
+            var bytes = new byte[RetryableWrite.Bytes];
+            new RetryableWrite(new Guid("01020304-0506-0708-090a-0b0c0d0e0f10"), TimeSpan.FromSeconds(2), IsRetry: true).Write(bytes);
             return bytes;
         }
     }
@@ -58,11 +58,11 @@ public sealed class LeaderFormatTests
         Assert.Equal(Rows, unequal.Rows.ToArray());
 
         var reader = new ByteReader(Asked);
-        Assert.Equal(Asked, Rewritten(AskedWrite.Read(ref reader)));
+        Assert.Equal(Asked, Rewritten(RetryableWrite.Read(ref reader)));
         Assert.Throws<MalformedDataException>(static () =>
         {
             var damaged = new ByteReader([.. Asked[..^1], 2]);
-            AskedWrite.Read(ref damaged);
+            RetryableWrite.Read(ref damaged);
         });
 
         Assert.Equal(new GroupProgress(3, false, 100, 98), GroupProgress.Read(new GroupProgress(3, false, 100, 98).ToBytes()));
@@ -100,9 +100,9 @@ public sealed class LeaderFormatTests
 
     private static string Hex(byte[] bytes) => Convert.ToHexString(bytes);
 
-    private static byte[] Rewritten(AskedWrite asked)
+    private static byte[] Rewritten(RetryableWrite asked)
     {
-        var bytes = new byte[AskedWrite.Bytes];
+        var bytes = new byte[RetryableWrite.Bytes];
         asked.Write(bytes);
         return bytes;
     }

@@ -40,14 +40,14 @@ public sealed class MessageFormatTests
     [Fact]
     public void The_notice_of_a_horizon()
     {
-        var notice = new HorizonNotice(Table, new Token(-1), new FormationTime(800));
+        var notice = new HorizonNotice(Table, new Token(-1), new CreationTime(800));
         Assert.Equal(notice, HorizonNotice.Read(Golden("00000007 FFFFFFFFFFFFFFFF 0000000000000320", notice.ToBytes())));
     }
 
     [Fact]
     public void The_request_about_an_exchange()
     {
-        var known = new ExchangeRequest(Table, [.. Nodes], Nodes[1], new FormationTime(1000), SomeCuts, new FormationTime(800));
+        var known = new ExchangeRequest(Table, [.. Nodes], Nodes[1], new CreationTime(1000), SomeCuts, new CreationTime(800));
         var unknown = known with { Cuts = null, Horizon = default };
         foreach (var (request, cuts) in new[] { (known, Cuts), (unknown, "") })
         {
@@ -62,9 +62,9 @@ public sealed class MessageFormatTests
     {
         foreach (var (flags, reply) in new[]
         {
-            ("01", new ExchangeReply(true, false, false, SomeCuts, new FormationTime(800))),
-            ("02", new ExchangeReply(false, true, false, SomeCuts, new FormationTime(800))),
-            ("04", new ExchangeReply(false, false, true, SomeCuts, new FormationTime(800))),
+            ("01", new ExchangeReply(true, false, false, SomeCuts, new CreationTime(800))),
+            ("02", new ExchangeReply(false, true, false, SomeCuts, new CreationTime(800))),
+            ("04", new ExchangeReply(false, false, true, SomeCuts, new CreationTime(800))),
         })
         {
             Assert.Equal(reply, ExchangeReply.Read(Golden($"{flags} {Cuts}", reply.ToBytes()), 2));

@@ -8,7 +8,7 @@ public sealed class AlterTableTests
 {
     private static readonly DateTimeOffset Today = DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000);
     private static readonly ClusterMetadata WithCarts =
-        TestSchema.After(TestSchema.Formed, new CreateKeyspace(TestSchema.Keyspace("shop"), false), new CreateTable(TestSchema.Table("shop", "carts"), false));
+        TestSchema.After(TestSchema.Bootstrapped, new CreateKeyspace(TestSchema.Keyspace("shop"), false), new CreateTable(TestSchema.Table("shop", "carts"), false));
 
     [Fact]
     public void The_id_of_a_dropped_column_is_nobody_elses()

@@ -169,7 +169,7 @@ public sealed class MetadataCodecTests
     [Fact]
     public void The_schema_version_follows_the_schema_and_nothing_else()
     {
-        var formed = TestSchema.Formed;
+        var formed = TestSchema.Bootstrapped;
         var created = TestSchema.After(formed, new CreateKeyspace(TestSchema.Keyspace("shop"), false), new CreateTable(TestSchema.Table("shop", "carts"), false));
 
         Assert.Equal(ClusterMetadata.Empty.SchemaVersion, formed.SchemaVersion);
@@ -196,14 +196,14 @@ public sealed class MetadataCodecTests
         var ends = bank.Ring.Leaders.Keyspaces["bank"].Where(span => span.Group == group).Select(static span => new Token(span.End.Value - 10)).ToList();
         var divided = TestSchema.After(bank, new DivideGroup(group, [new Token(ends[0].Value - 10), ends[0]]));
         var part = divided.Ring.Leaders!.Groups.First(static one => one.Value.Parent is not null);
-        return TestSchema.After(divided, new TakeSeats(ImmutableSortedDictionary<GroupId, ulong>.Empty.Add(part.Key, part.Value.Present)));
+        return TestSchema.After(divided, new ConfirmRaftMembers(ImmutableSortedDictionary<GroupId, ulong>.Empty.Add(part.Key, part.Value.Present)));
     }
 
     private static ClusterMetadata Seated()
     {
         var bank = TestSchema.After(WithRing, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false), new CreateTable(TestSchema.Table("bank", "accounts"), false));
-        var (group, seats) = bank.Ring.Leaders!.Groups.First();
-        return TestSchema.After(bank, new MoveSeats([new SeatMove(group, seats.Roster[0], TestSchema.Node(3, "dc1", "r2").Id)]));
+        var (group, roster) = bank.Ring.Leaders!.Groups.First();
+        return TestSchema.After(bank, new MoveRaftMembers([new MemberMove(group, roster.Nodes[0], TestSchema.Node(3, "dc1", "r2").Id)]));
     }
 
     /// <summary>To write the files anew: delete them and run the test, which fails once and leaves them in the source tree.</summary>

@@ -9,7 +9,7 @@ namespace Coterie.Model.Tests.Metadata;
 
 public sealed class MetadataTransitionTests
 {
-    private static readonly ClusterMetadata WithShop = TestSchema.After(TestSchema.Formed, new CreateKeyspace(TestSchema.Keyspace("shop"), false));
+    private static readonly ClusterMetadata WithShop = TestSchema.After(TestSchema.Bootstrapped, new CreateKeyspace(TestSchema.Keyspace("shop"), false));
     private static readonly ClusterMetadata WithCarts = TestSchema.After(WithShop, new CreateTable(TestSchema.Table("shop", "carts"), false));
 
     /// <summary>But for <see cref="TakeOver"/>, which leaves out those that others may have used.</summary>
@@ -17,7 +17,7 @@ public sealed class MetadataTransitionTests
     public void Every_entry_takes_one_epoch_refused_or_not()
     {
         var metadata = ClusterMetadata.Empty;
-        MetadataChange[] changes = [new DropKeyspace("nothing", false), .. TestSchema.OneOfEach.Where(static change => change is not TakeOver), TestSchema.Formation, new DropKeyspace("nothing", true)];
+        MetadataChange[] changes = [new DropKeyspace("nothing", false), .. TestSchema.OneOfEach.Where(static change => change is not TakeOver), TestSchema.Bootstrap, new DropKeyspace("nothing", true)];
         foreach (var change in changes)
         {
             var next = MetadataTransition.Apply(metadata, change).Metadata;
@@ -30,7 +30,7 @@ public sealed class MetadataTransitionTests
     public void Formation_names_nodes_and_makes_the_first_of_the_list_voters()
     {
         var nodes = Enumerable.Range(1, 7).Select(i => TestSchema.Node(8 - i, "dc1", "r1", i)).ToArray();
-        var outcome = MetadataTransition.Apply(ClusterMetadata.Empty, new FormCluster(TestSchema.Formation.ClusterId, "c", [.. nodes]));
+        var outcome = MetadataTransition.Apply(ClusterMetadata.Empty, new FormCluster(TestSchema.Bootstrap.ClusterId, "c", [.. nodes]));
 
         Assert.True(outcome.Changed);
         Assert.Equal(nodes.OrderBy(node => node.Id).Select(node => node.Id), outcome.Metadata.Nodes.Keys);
@@ -39,12 +39,12 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void A_cluster_is_formed_once() => AssertRefused(TestSchema.Formed, TestSchema.Formation, ChangeRefusal.Invalid, "already formed");
+    public void A_cluster_is_formed_once() => AssertRefused(TestSchema.Bootstrapped, TestSchema.Bootstrap, ChangeRefusal.Invalid, "already formed");
 
     [Fact]
     public void A_formation_that_makes_no_sense_is_refused()
     {
-        var id = TestSchema.Formation.ClusterId;
+        var id = TestSchema.Bootstrap.ClusterId;
         var node = TestSchema.Node(1, "dc1", "r1", 5);
         var twin = TestSchema.Node(2, "dc1", "r1", 6);
         AssertRefused(ClusterMetadata.Empty, new FormCluster(id, "c", []), ChangeRefusal.Invalid, "nodes");
@@ -58,17 +58,17 @@ public sealed class MetadataTransitionTests
     [Fact]
     public void A_member_takes_its_place_among_the_voters_to_its_new_addresses()
     {
-        var before = TestSchema.Formed.Nodes.Values.First();
+        var before = TestSchema.Bootstrapped.Nodes.Values.First();
         var change = new ChangeAddresses(before.Id, IPEndPoint.Parse("10.0.0.7:7000"), IPEndPoint.Parse("10.0.0.7:9042"), IPEndPoint.Parse("10.0.0.7:9180"));
 
-        var outcome = MetadataTransition.Apply(TestSchema.Formed, change);
+        var outcome = MetadataTransition.Apply(TestSchema.Bootstrapped, change);
 
         Assert.True(outcome.Changed);
         var after = outcome.Metadata.Nodes[before.Id];
         Assert.Equal((change.PeerAddress, change.CqlAddress, change.AdminAddress), (after.PeerAddress, after.CqlAddress, after.AdminAddress));
         Assert.Equal(before.Tokens, after.Tokens);
         Assert.Equal(
-            TestSchema.Formed.Voters.Select(voter => voter.Equals(before.PeerAddress) ? change.PeerAddress : voter),
+            TestSchema.Bootstrapped.Voters.Select(voter => voter.Equals(before.PeerAddress) ? change.PeerAddress : voter),
             outcome.Metadata.Voters);
         Assert.Equal(before.Id, outcome.Metadata.MemberAt(change.PeerAddress));
         Assert.Null(outcome.Metadata.MemberAt(before.PeerAddress));
@@ -78,11 +78,11 @@ public sealed class MetadataTransitionTests
     [Fact]
     public void A_member_takes_no_address_of_another_and_no_stranger_takes_any()
     {
-        var (one, other) = (TestSchema.Formed.Nodes.Values.First(), TestSchema.Formed.Nodes.Values.Last());
+        var (one, other) = (TestSchema.Bootstrapped.Nodes.Values.First(), TestSchema.Bootstrapped.Nodes.Values.Last());
         AssertRefused(
-            TestSchema.Formed, new ChangeAddresses(one.Id, other.PeerAddress, one.CqlAddress, one.AdminAddress), ChangeRefusal.Invalid, $"another member, {other.Id}");
+            TestSchema.Bootstrapped, new ChangeAddresses(one.Id, other.PeerAddress, one.CqlAddress, one.AdminAddress), ChangeRefusal.Invalid, $"another member, {other.Id}");
         AssertRefused(
-            TestSchema.Formed, new ChangeAddresses(TestSchema.Node(9, "dc1", "r1").Id, one.PeerAddress, one.CqlAddress, one.AdminAddress), ChangeRefusal.Invalid, "not a member");
+            TestSchema.Bootstrapped, new ChangeAddresses(TestSchema.Node(9, "dc1", "r1").Id, one.PeerAddress, one.CqlAddress, one.AdminAddress), ChangeRefusal.Invalid, "not a member");
     }
 
     [Fact]

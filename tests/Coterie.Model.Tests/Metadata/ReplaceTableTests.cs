@@ -9,7 +9,7 @@ namespace Coterie.Model.Tests.Metadata;
 public sealed class ReplaceTableTests
 {
     private static readonly ClusterMetadata TwoTables = TestSchema.After(
-        TestSchema.Formed with { FormatLevel = FormatLevel.Newest },
+        TestSchema.Bootstrapped with { FormatLevel = FormatLevel.Newest },
         new CreateKeyspace(TestSchema.Keyspace("shop"), false),
         new CreateTable(TestSchema.Table("shop", "orders"), false),
         IndexOf("orders", "tags", "by_tag"),

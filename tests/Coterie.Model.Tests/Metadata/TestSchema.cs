@@ -13,10 +13,10 @@ namespace Coterie.Model.Tests.Metadata;
 
 internal static class TestSchema
 {
-    public static FormCluster Formation { get; } = new(
+    public static FormCluster Bootstrap { get; } = new(
         new ClusterId(Guid.Parse("11111111-2222-4333-8444-555555555555")), "test", [Node(2, "dc1", "r1", 10, 20), Node(1, "dc2", "r1", -5)]);
 
-    public static ClusterMetadata Formed { get; } = MetadataTransition.Apply(ClusterMetadata.Empty, Formation).Metadata;
+    public static ClusterMetadata Bootstrapped { get; } = MetadataTransition.Apply(ClusterMetadata.Empty, Bootstrap).Metadata;
 
     public static NodeInfo Node(int number, string datacenter, string rack, params long[] tokens) => new(
         new NodeId(new Guid(number, 0, 0, new byte[8])),
@@ -48,7 +48,7 @@ internal static class TestSchema
     /// <summary>One of each kind of change, all of which apply in this order, but for the last: the other form of the first.</summary>
     public static ImmutableArray<MetadataChange> OneOfEach { get; } =
     [
-        Formation,
+        Bootstrap,
         new CreateKeyspace(Keyspace("shop"), false),
         new CreateKeyspace(
             new KeyspaceSchema(
@@ -66,7 +66,7 @@ internal static class TestSchema
         new CreateKeyspace(Keyspace("bank"), false),
         new AlterKeyspace("bank", false, new SimpleStrategy(2), true, KeyspaceConsistency.Global),
         new RaiseFormatLevel(new FormatLevel(1)),
-        new ChangeAddresses(Formation.Nodes[0].Id, new IPEndPoint(IPAddress.IPv6Loopback, 7001), IPEndPoint.Parse("10.0.0.1:9042"), IPEndPoint.Parse("127.0.0.1:9180")),
+        new ChangeAddresses(Bootstrap.Nodes[0].Id, new IPEndPoint(IPAddress.IPv6Loopback, 7001), IPEndPoint.Parse("10.0.0.1:9042"), IPEndPoint.Parse("127.0.0.1:9180")),
         new AlterTable("shop", "orders", false, new AddColumns([new AddedColumn("colour", CqlTypeParser.Parse("text"), false), new AddedColumn("vip", CqlTypeParser.Parse("boolean"), true)], true)),
         new AlterTable("shop", "orders", true, new DropColumns(["colour"], true, DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_123))),
         new AlterTable("shop", "orders", false, new RenameColumns([("id", "number")])),
@@ -85,7 +85,7 @@ internal static class TestSchema
         new ChangePermissions(Permissions.Select | Permissions.Unmask, Resource.OfTable("shop", "orders"), "staff", IsRevoked: false),
         new MadeBy(new CreateTable(Table("shop", "events"), false), "ann"),
         new DropRole("nobody", true),
-        Formation with { FormatLevel = new FormatLevel(1) },
+        Bootstrap with { FormatLevel = new FormatLevel(1) },
         new AlterRole("staff", RoleSettings.None with { RequestLimits = new RoleLimits(1_000, 64) }, false),
         new AddNode(Node(3, "dc1", "r2")),
         new RemoveNode(Node(3, "dc1", "r2").Id, IsGone: true),
@@ -100,11 +100,11 @@ internal static class TestSchema
         new UndropTable(new DroppedName("shop", "orders@42"), "shop", "orders", new Guid(9, 0, 0, new byte[8])),
         new UndropKeyspace("shop@43", "shop"),
         new ForgetDropped([new DroppedName("shop@43", null), new DroppedName("shop", "orders@42")]),
-        new MoveSeats([new SeatMove(new GroupId(7), Node(1, "dc1", "r1").Id, Node(2, "dc1", "r1").Id)]),
+        new MoveRaftMembers([new MemberMove(new GroupId(7), Node(1, "dc1", "r1").Id, Node(2, "dc1", "r1").Id)]),
         new DivideGroup(new GroupId(7), [new Token(-5), new Token(5)]),
         new DivideGroup(new GroupId(7), [], "bank"),
-        new MoveSeats([new SeatMove(new GroupId(7), null, Node(2, "dc1", "r1").Id), new SeatMove(new GroupId(7), Node(1, "dc1", "r1").Id, null)]),
-        new TakeSeats(ImmutableSortedDictionary<GroupId, ulong>.Empty.Add(new GroupId(7), 0b110)),
+        new MoveRaftMembers([new MemberMove(new GroupId(7), null, Node(2, "dc1", "r1").Id), new MemberMove(new GroupId(7), Node(1, "dc1", "r1").Id, null)]),
+        new ConfirmRaftMembers(ImmutableSortedDictionary<GroupId, ulong>.Empty.Add(new GroupId(7), 0b110)),
         new KeepNode(Node(3, "dc1", "r2").Id),
         new HoldRangesBack(new Epoch(8), [Node(1, "dc1", "r1").Id, Node(2, "dc1", "r1").Id]),
         new TakeOver([Node(1, "dc1", "r1").Id, Node(2, "dc1", "r1").Id], [Node(3, "dc1", "r2").Id]) { Tie = 7 },

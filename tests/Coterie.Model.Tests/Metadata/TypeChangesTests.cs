@@ -10,7 +10,7 @@ public sealed class TypeChangesTests
     private const string Phone = "shop.\"phone\"{\"country\" int}";
 
     private static readonly ClusterMetadata WithTypes = TestSchema.After(
-        TestSchema.Formed with { FormatLevel = FormatLevel.Newest },
+        TestSchema.Bootstrapped with { FormatLevel = FormatLevel.Newest },
         new CreateKeyspace(TestSchema.Keyspace("shop"), false),
         Create(Phone),
         Create($"shop.\"person\"{{\"phones\" list<frozen<{Phone}>>}}"),

@@ -20,12 +20,12 @@ public sealed class MutationCodecTests
     public void What_is_written_is_read_and_is_valid() =>
         Gen.Select(Gen.Byte.Array[1, 40], Gen.Long[0, long.MaxValue], Entries.Array[1, 6]).ForAll((key, formed, entries) =>
         {
-            var bytes = Encode(key, new FormationTime(formed), entries);
+            var bytes = Encode(key, new CreationTime(formed), entries);
             MutationReader.Validate(bytes);
             var reader = new MutationReader(bytes);
             Assert.Equal(new StorageId(42), reader.Table);
             Assert.Equal(Partitioner.TokenOf(key), reader.Token);
-            Assert.Equal(formed, reader.Formed.Milliseconds);
+            Assert.Equal(formed, reader.Created.Milliseconds);
             Assert.Equal(key, reader.PartitionKey.ToArray());
             foreach (var (entryKey, row) in entries)
             {
@@ -43,16 +43,16 @@ public sealed class MutationCodecTests
     {
         var row = GoldenRow("insert");
         var destination = new ArrayBufferWriter<byte>();
-        _ = new MutationWriter(destination, new StorageId(42), Partitioner.TokenOf(PartitionKey), new FormationTime(9), PartitionKey);
+        _ = new MutationWriter(destination, new StorageId(42), Partitioner.TokenOf(PartitionKey), new CreationTime(9), PartitionKey);
         MutationWriter.Resume(destination).Entry(RowKey, row);
         MutationWriter.Resume(destination).Finish();
-        Assert.Equal(Encode(PartitionKey, new FormationTime(9), [(RowKey, row)]), destination.WrittenSpan.ToArray());
+        Assert.Equal(Encode(PartitionKey, new CreationTime(9), [(RowKey, row)]), destination.WrittenSpan.ToArray());
     }
 
     [Fact]
     public void Every_truncation_and_every_wrong_length_is_malformed_and_nothing_else()
     {
-        var bytes = Encode(PartitionKey, new FormationTime(9), [(EntryKey.Header.ToArray(), GoldenRow("header")), (RowKey, GoldenRow("insert"))]);
+        var bytes = Encode(PartitionKey, new CreationTime(9), [(EntryKey.Header.ToArray(), GoldenRow("header")), (RowKey, GoldenRow("insert"))]);
         for (var length = 0; length < bytes.Length; length++)
         {
             AssertMalformed(bytes[..length]);
@@ -64,7 +64,7 @@ public sealed class MutationCodecTests
     [Fact]
     public void Any_changed_byte_is_still_valid_or_malformed_and_nothing_else()
     {
-        var bytes = Encode(PartitionKey, new FormationTime(9), [(EntryKey.Header.ToArray(), GoldenRow("header")), (RowKey, GoldenRow("collections"))]);
+        var bytes = Encode(PartitionKey, new CreationTime(9), [(EntryKey.Header.ToArray(), GoldenRow("header")), (RowKey, GoldenRow("collections"))]);
         var refused = 0;
         for (var i = 0; i < bytes.Length; i++)
         {
@@ -112,9 +112,9 @@ public sealed class MutationCodecTests
     public void The_bytes_are_what_they_were() =>
         GoldenFile.Check("mutations.txt",
         [
-            "one-row " + Convert.ToHexString(Encode(PartitionKey, new FormationTime(1_790_000_000_123), [(RowKey, GoldenRow("insert"))])),
+            "one-row " + Convert.ToHexString(Encode(PartitionKey, new CreationTime(1_790_000_000_123), [(RowKey, GoldenRow("insert"))])),
             "header-and-range " + Convert.ToHexString(Encode(
-                PartitionKey, new FormationTime(1_790_000_000_123), [(EntryKey.Header.ToArray(), GoldenRow("has-ranges")), (Range([7]), GoldenRow("deletion"))])),
+                PartitionKey, new CreationTime(1_790_000_000_123), [(EntryKey.Header.ToArray(), GoldenRow("has-ranges")), (Range([7]), GoldenRow("deletion"))])),
         ]);
 
     private static byte[] Range(byte[] key, bool backwards = false)
@@ -128,10 +128,10 @@ public sealed class MutationCodecTests
 
     private static byte[] GoldenRow(string name) => Convert.FromHexString(GoldenFile.Read("rows.txt").Single(line => line[0] == name)[1]);
 
-    private static byte[] Encode(byte[] partitionKey, FormationTime formed, (byte[] Key, byte[] Row)[] entries)
+    private static byte[] Encode(byte[] partitionKey, CreationTime created, (byte[] Key, byte[] Row)[] entries)
     {
         var destination = new ArrayBufferWriter<byte>();
-        var writer = new MutationWriter(destination, new StorageId(42), Partitioner.TokenOf(partitionKey), formed, partitionKey);
+        var writer = new MutationWriter(destination, new StorageId(42), Partitioner.TokenOf(partitionKey), created, partitionKey);
         foreach (var (key, row) in entries)
         {
             writer.Entry(key, row);

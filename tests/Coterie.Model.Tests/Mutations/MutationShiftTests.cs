@@ -42,7 +42,7 @@ public sealed class MutationShiftTests
         MutationShift.Write(mutation, new WriteTimestamp(newest + Difference), NoLists, destination);
         MutationReader.Validate(destination.WrittenSpan);
         var reader = new MutationReader(destination.WrittenSpan);
-        Assert.Equal((new StorageId(7), 99L), (reader.Table, reader.Formed.Milliseconds));
+        Assert.Equal((new StorageId(7), 99L), (reader.Table, reader.Created.Milliseconds));
         foreach (var row in rows)
         {
             Assert.True(reader.MoveNext());
@@ -191,7 +191,7 @@ public sealed class MutationShiftTests
     private static byte[] Mutation(IReadOnlyList<byte[]> rows)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        var writer = new MutationWriter(bytes, new StorageId(7), Partitioner.TokenOf("key"u8), new FormationTime(99), "key"u8);
+        var writer = new MutationWriter(bytes, new StorageId(7), Partitioner.TokenOf("key"u8), new CreationTime(99), "key"u8);
         for (var i = 0; i < rows.Count; i++)
         {
             writer.Entry([(byte)EntryKind.Row, 0x40, (byte)i], rows[i]);

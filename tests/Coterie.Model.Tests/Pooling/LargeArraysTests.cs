@@ -15,7 +15,7 @@ public sealed class LargeArraysTests
         Assert.Same(first, arrays.Rent(2_900));
         Assert.NotSame(first, arrays.Rent(2_900));
         arrays.Return(first);
-        arrays.Forget();
+        arrays.Clear();
         Assert.NotSame(first, arrays.Rent(2_900));
     }
 

@@ -12,7 +12,7 @@ public sealed class ReadCodecTests
 {
     private static readonly byte[] PartitionKey = "cart:7"u8.ToArray();
     private static readonly byte[] RowKey = [(byte)EntryKind.Row, 0x40, 0x80, 0x00, 0x00, 0x01];
-    private static readonly Deletion SomeDeletion = new(new WriteTimestamp(1_790_000_000_000_000), new FormationTime(1_790_000_000_123));
+    private static readonly Deletion SomeDeletion = new(new WriteTimestamp(1_790_000_000_000_000), new CreationTime(1_790_000_000_123));
 
     public static TheoryData<string> Commands => ["single", "resumed", "range", "columns"];
 

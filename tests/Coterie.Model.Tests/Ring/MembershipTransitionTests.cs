@@ -14,7 +14,7 @@ public sealed class MembershipTransitionTests
     /// <summary>Nodes 1 and 2 are in one rack, 3 and 4 in another, and each has one of two copies.</summary>
     private static readonly ClusterMetadata TwoRacks = TestSchema.After(
         ClusterMetadata.Empty,
-        new FormCluster(TestSchema.Formation.ClusterId, "test", [Node(1, 100), Node(2, 200), Node(3, 300) with { Rack = "r2" }, Node(4, 400) with { Rack = "r2" }]) { FormatLevel = MembershipChange.Since },
+        new FormCluster(TestSchema.Bootstrap.ClusterId, "test", [Node(1, 100), Node(2, 200), Node(3, 300) with { Rack = "r2" }, Node(4, 400) with { Rack = "r2" }]) { FormatLevel = MembershipChange.Since },
         new CreateKeyspace(TestSchema.Keyspace("shop") with { Replication = new NetworkTopologyStrategy(ImmutableSortedDictionary<string, int>.Empty.Add("dc1", 2)) }, false),
         new CreateTable(TestSchema.Table("shop", "carts"), false));
 
@@ -96,7 +96,7 @@ public sealed class MembershipTransitionTests
 
         var altered = Step(Step(TestSchema.After(begun, Without(begun, 1)), RingMove.Join), RingMove.Finish);
         Assert.Equal(["1 2 4 > 1 4 Filling", "2 4", "1 2 3 > 2 3 Filling", "1 3 4 > 1 3 Filling"], Keepers(altered));
-        Assert.Equal((new SimpleStrategy(2), null), (altered.Keyspaces["shop"].Replication, altered.Keyspaces["shop"].ToCome));
+        Assert.Equal((new SimpleStrategy(2), null), (altered.Keyspaces["shop"].Replication, altered.Keyspaces["shop"].PendingReplication));
     }
 
     /// <summary>With it there will be more copies than now, and without it as many.</summary>
@@ -228,11 +228,11 @@ public sealed class MembershipTransitionTests
     {
         var five = TestSchema.After(
             ClusterMetadata.Empty,
-            new FormCluster(TestSchema.Formation.ClusterId, "test", [Node(1, 100), Node(2, 200), Node(3, 300), Node(4, 400)]) { FormatLevel = MembershipChange.Since },
+            new FormCluster(TestSchema.Bootstrap.ClusterId, "test", [Node(1, 100), Node(2, 200), Node(3, 300), Node(4, 400)]) { FormatLevel = MembershipChange.Since },
             new CreateKeyspace(TestSchema.Keyspace("shop"), false),
             new CreateTable(TestSchema.Table("shop", "carts"), false));
         var asked = TestSchema.After(five, Copies(1));
-        Assert.Equal(new SimpleStrategy(1), asked.Keyspaces["shop"].Asked);
+        Assert.Equal(new SimpleStrategy(1), asked.Keyspaces["shop"].RequestedReplication);
         Assert.Equal(Keepers(five), Keepers(asked));
         Assert.Equal(ChangeRefusal.None, MetadataTransition.Apply(asked, Copies(1)).Refusal);
 
@@ -242,7 +242,7 @@ public sealed class MembershipTransitionTests
         var finished = Step(Step(begun, RingMove.Join), RingMove.Finish);
         Assert.Equal(["1", "2", "3", "4"], Keepers(finished));
         Assert.All(finished.Ring.TenuresOf("shop").Spans, span => Assert.Equal(finished.Epoch, span.Tenure.Began));
-        Assert.Equal((new SimpleStrategy(1), null), (finished.Keyspaces["shop"].Replication, finished.Keyspaces["shop"].ToCome));
+        Assert.Equal((new SimpleStrategy(1), null), (finished.Keyspaces["shop"].Replication, finished.Keyspaces["shop"].PendingReplication));
     }
 
     /// <summary>Two operators give opposite orders: the last one counts, and what the first one began does not get in its way.</summary>
@@ -253,8 +253,8 @@ public sealed class MembershipTransitionTests
         var joint = Step(TestSchema.After(asked, Begin(asked, (1, 100), (2, 200), (3, 300))), RingMove.Join);
         var back = TestSchema.After(joint, Copies(3));
         Assert.Equal(["1 2 3"], Keepers(back));
-        Assert.Equal((null, null), (back.Ring.Change, back.Keyspaces["shop"].ToCome));
-        Assert.Equal(new SimpleStrategy(1), TestSchema.After(joint, Copies(1)).Keyspaces["shop"].ToCome);
+        Assert.Equal((null, null), (back.Ring.Change, back.Keyspaces["shop"].PendingReplication));
+        Assert.Equal(new SimpleStrategy(1), TestSchema.After(joint, Copies(1)).Keyspaces["shop"].PendingReplication);
     }
 
     /// <summary>Nodes join, which can take hours; the keyspace waits for the next change.</summary>
@@ -268,14 +268,14 @@ public sealed class MembershipTransitionTests
 
         var finished = Step(Step(altered, RingMove.Join), RingMove.Finish);
         Assert.Equal(["1 2 4", "2 3 4", "1 2 3", "1 3 4"], Keepers(finished));
-        Assert.Equal(new SimpleStrategy(2), finished.Keyspaces["shop"].ToCome);
+        Assert.Equal(new SimpleStrategy(2), finished.Keyspaces["shop"].PendingReplication);
     }
 
     [Fact]
     public void A_keyspace_without_tables_has_other_copies_at_once()
     {
         var empty = TestSchema.After(Three, new DropTable("shop", "carts", false), Copies(2));
-        Assert.Equal((new SimpleStrategy(2), null), (empty.Keyspaces["shop"].Replication, empty.Keyspaces["shop"].ToCome));
+        Assert.Equal((new SimpleStrategy(2), null), (empty.Keyspaces["shop"].Replication, empty.Keyspaces["shop"].PendingReplication));
     }
 
     [Fact]
@@ -285,7 +285,7 @@ public sealed class MembershipTransitionTests
         var filling = TestSchema.After(asked, Begin(asked, (1, 100), (2, 200), (3, 300)));
         var read = MetadataCodec.DecodeMetadata(MetadataCodec.Encode(filling));
         Assert.Equal(Keepers(filling), Keepers(read));
-        Assert.Equal(filling.Keyspaces["shop"].ToCome, read.Keyspaces["shop"].ToCome);
+        Assert.Equal(filling.Keyspaces["shop"].PendingReplication, read.Keyspaces["shop"].PendingReplication);
     }
 
     [Fact]
@@ -301,8 +301,8 @@ public sealed class MembershipTransitionTests
         var without = Step(Step(TestSchema.After(leaving, Begin(leaving, (2, 200), (3, 300), (4, 150))), RingMove.Join), RingMove.Finish);
         Assert.Contains(Id(1), without.Nodes.Keys);
         var group = Assert.Single(without.Ring.Leaders!.Groups).Key;
-        Assert.False(MetadataTransition.Apply(without, new MoveSeats([new SeatMove(group, Id(1), Id(2))])).Changed);
-        var moving = TestSchema.After(without, new MoveSeats([new SeatMove(group, Id(1), Id(4))]));
+        Assert.False(MetadataTransition.Apply(without, new MoveRaftMembers([new MemberMove(group, Id(1), Id(2))])).Changed);
+        var moving = TestSchema.After(without, new MoveRaftMembers([new MemberMove(group, Id(1), Id(4))]));
         Assert.Equal(["1 2 3 > 2 3 4 Filling"], Keepers(moving, "bank"));
         Assert.False(MetadataTransition.Apply(moving, Taken(group, 0b0111)).Changed);
         var taken = TestSchema.After(moving, Taken(group, 0b1110));
@@ -320,14 +320,14 @@ public sealed class MembershipTransitionTests
             Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false), new CreateTable(TestSchema.Table("bank", "accounts"), false), new AddNode(Node(4)));
         var four = Step(Step(TestSchema.After(global, Begin(global, (1, 100), (2, 200), (3, 300), (4, 150))), RingMove.Join), RingMove.Finish);
         var group = Assert.Single(four.Ring.Leaders!.Groups).Key;
-        var back = TestSchema.After(four, new MoveSeats([new SeatMove(group, Id(1), Id(4))]), new MoveSeats([new SeatMove(group, Id(4), Id(1))]));
-        var seats = back.Ring.Leaders!.Groups[group];
-        Assert.True(seats.IsMoving && seats.Has(Id(4)));
+        var back = TestSchema.After(four, new MoveRaftMembers([new MemberMove(group, Id(1), Id(4))]), new MoveRaftMembers([new MemberMove(group, Id(4), Id(1))]));
+        var roster = back.Ring.Leaders!.Groups[group];
+        Assert.True(roster.IsMoving && roster.Has(Id(4)));
         Assert.Equal(MetadataCodec.Encode(back), MetadataCodec.Encode(MetadataCodec.DecodeMetadata(MetadataCodec.Encode(back))));
 
-        seats = TestSchema.After(back, Taken(group, seats.Wanted)).Ring.Leaders!.Groups[group];
-        Assert.False(seats.IsMoving || seats.Has(Id(4)));
-        Assert.True(seats.Has(Id(1)));
+        roster = TestSchema.After(back, Taken(group, roster.Wanted)).Ring.Leaders!.Groups[group];
+        Assert.False(roster.IsMoving || roster.Has(Id(4)));
+        Assert.True(roster.Has(Id(1)));
     }
 
     [Fact]
@@ -342,14 +342,14 @@ public sealed class MembershipTransitionTests
         Assert.False(MetadataTransition.Apply(four, new DivideGroup(new GroupId(1), [new Token(5)])).Changed);
 
         var divided = TestSchema.After(four, new DivideGroup(group, [new Token(0)]));
-        var (part, seats) = divided.Ring.Leaders!.Groups.Single(one => one.Key != group);
+        var (part, roster) = divided.Ring.Leaders!.Groups.Single(one => one.Key != group);
         Assert.Equal([new GroupSpan(new Token(0), group), new GroupSpan(new Token(long.MaxValue), part)], divided.Ring.Leaders.Keyspaces["bank"]);
         Assert.Equal(divided.Epoch, divided.Ring.LeastPlaced);
-        Assert.All([group, part], one => Assert.False(MetadataTransition.Apply(divided, new MoveSeats([new SeatMove(one, Id(1), Id(4))])).Changed));
+        Assert.All([group, part], one => Assert.False(MetadataTransition.Apply(divided, new MoveRaftMembers([new MemberMove(one, Id(1), Id(4))])).Changed));
         Assert.All([group, part], one => Assert.False(MetadataTransition.Apply(divided, new DivideGroup(one, [new Token(-5), new Token(5)])).Changed));
 
-        var begun = TestSchema.After(divided, Taken(part, seats.Present));
-        Assert.All([group, part], one => Assert.True(MetadataTransition.Apply(begun, new MoveSeats([new SeatMove(one, Id(1), Id(4))])).Changed));
+        var begun = TestSchema.After(divided, Taken(part, roster.Present));
+        Assert.All([group, part], one => Assert.True(MetadataTransition.Apply(begun, new MoveRaftMembers([new MemberMove(one, Id(1), Id(4))])).Changed));
         Assert.Equal((divided.Epoch, begun.Epoch), (divided.Ring.Leaders.PartsChangedAt(group), begun.Ring.Leaders!.PartsChangedAt(group)));
     }
 
@@ -449,5 +449,5 @@ public sealed class MembershipTransitionTests
         Assert.False(MetadataTransition.Apply(joined, Begin(joined, (1, 100), (2, 200), (3, 300), (7, 150))).Changed);
     }
 
-    private static TakeSeats Taken(GroupId group, ulong seats) => new(ImmutableSortedDictionary<GroupId, ulong>.Empty.Add(group, seats));
+    private static ConfirmRaftMembers Taken(GroupId group, ulong memberIds) => new(ImmutableSortedDictionary<GroupId, ulong>.Empty.Add(group, memberIds));
 }

@@ -12,7 +12,7 @@ public sealed class TakeOverTests
 {
     private static readonly ClusterMetadata Seven = TestSchema.After(
         ClusterMetadata.Empty,
-        new FormCluster(TestSchema.Formation.ClusterId, "test", [.. Enumerable.Range(1, 7).Select(static node => Node(node, node * 100))]) { FormatLevel = MembershipChange.Since },
+        new FormCluster(TestSchema.Bootstrap.ClusterId, "test", [.. Enumerable.Range(1, 7).Select(static node => Node(node, node * 100))]) { FormatLevel = MembershipChange.Since },
         new CreateKeyspace(TestSchema.Keyspace("shop"), false));
 
     [Fact]

@@ -12,7 +12,7 @@ internal static class TestRing
 {
     public static ClusterMetadata Three { get; } = TestSchema.After(
         ClusterMetadata.Empty,
-        new FormCluster(TestSchema.Formation.ClusterId, "test", [Node(1, 100), Node(2, 200), Node(3, 300)]) { FormatLevel = MembershipChange.Since },
+        new FormCluster(TestSchema.Bootstrap.ClusterId, "test", [Node(1, 100), Node(2, 200), Node(3, 300)]) { FormatLevel = MembershipChange.Since },
         new CreateKeyspace(TestSchema.Keyspace("shop"), false),
         new CreateTable(TestSchema.Table("shop", "carts"), false));
 

@@ -4,12 +4,12 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Tests.Rows;
 
 /// <summary>A cell as an ordinary object, compared by a list of numbers and a string: slow, and nothing like the code under test.</summary>
-internal sealed record CellState(CellKind Kind, long Timestamp, long ExpiresAt, int Ttl, long Formed, string ValueHex)
+internal sealed record CellState(CellKind Kind, long Timestamp, long ExpiresAt, int Ttl, long Created, string ValueHex)
 {
     public static CellState Greater(CellState left, CellState right) => left.IsLess(right) ? right : left;
 
     public static CellState Of(Cell cell) => new(
-        cell.Kind, cell.Timestamp.Microseconds, cell.ExpiresAtSeconds, cell.TtlSeconds, cell.Formed.Milliseconds, Convert.ToHexString(cell.Value));
+        cell.Kind, cell.Timestamp.Microseconds, cell.ExpiresAtSeconds, cell.TtlSeconds, cell.Created.Milliseconds, Convert.ToHexString(cell.Value));
 
     public bool IsLive(long nowSeconds) => Kind == CellKind.Plain || (Kind == CellKind.Expiring && ExpiresAt > nowSeconds);
 
@@ -19,11 +19,11 @@ internal sealed record CellState(CellKind Kind, long Timestamp, long ExpiresAt, 
         Timestamp = new WriteTimestamp(Timestamp),
         ExpiresAtSeconds = ExpiresAt,
         TtlSeconds = Ttl,
-        Formed = new FormationTime(Formed),
+        Created = new CreationTime(Created),
         Value = Convert.FromHexString(ValueHex),
     };
 
-    private long[] Rank() => [Timestamp, Kind switch { CellKind.Plain => 0, CellKind.Expiring => 1, _ => 2 }, ExpiresAt, Formed, Ttl];
+    private long[] Rank() => [Timestamp, Kind switch { CellKind.Plain => 0, CellKind.Expiring => 1, _ => 2 }, ExpiresAt, Created, Ttl];
 
     private bool IsLess(CellState other)
     {

@@ -33,7 +33,7 @@ internal static class RowGen
     /// <summary>A deletion that may be none, and is later than little else.</summary>
     public static readonly Gen<Deletion> Deletions = Gen.Frequency(
         (2, Gen.Const(Deletion.None)),
-        (1, Gen.Select(Timestamps, Times).Select((timestamp, formed) => new Deletion(new WriteTimestamp(timestamp), new FormationTime(formed)))));
+        (1, Gen.Select(Timestamps, Times).Select((timestamp, created) => new Deletion(new WriteTimestamp(timestamp), new CreationTime(created)))));
 
     /// <summary>Any state, normal or not.</summary>
     public static readonly Gen<RowState> States = Gen.Select(

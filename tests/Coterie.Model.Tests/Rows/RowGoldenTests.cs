@@ -12,7 +12,7 @@ public sealed class RowGoldenTests
 {
     private const long Now = 1_795_478_400_000_000;
 
-    private static readonly FormationTime Formed = new(1_795_478_400_123);
+    private static readonly CreationTime Created = new(1_795_478_400_123);
 
     [Fact]
     public void The_bytes_of_rows_are_golden()
@@ -47,11 +47,11 @@ public sealed class RowGoldenTests
         yield return ("marker", Write((ref RowWriter writer) => writer.Marker(Plain(Now))));
         yield return ("marker-at-zero", Write((ref RowWriter writer) => writer.Marker(Plain(0))));
         yield return ("has-ranges", Write((ref RowWriter writer) => writer.HasRanges()));
-        yield return ("deletion", Write((ref RowWriter writer) => writer.RowDeletion(new Deletion(new WriteTimestamp(Now), Formed))));
+        yield return ("deletion", Write((ref RowWriter writer) => writer.RowDeletion(new Deletion(new WriteTimestamp(Now), Created))));
         yield return ("header", Write((ref RowWriter writer) =>
         {
             writer.HasRanges();
-            writer.RowDeletion(new Deletion(new WriteTimestamp(Now), Formed));
+            writer.RowDeletion(new Deletion(new WriteTimestamp(Now), Created));
         }));
         yield return ("insert", Write((ref RowWriter writer) =>
         {
@@ -69,19 +69,19 @@ public sealed class RowGoldenTests
         }));
         yield return ("tombstones", Write((ref RowWriter writer) =>
         {
-            writer.RowDeletion(new Deletion(new WriteTimestamp(Now - 10), Formed));
-            writer.SimpleColumn(new ColumnId(1), Tombstone(Now, Formed));
-            writer.SimpleColumn(new ColumnId(2), Tombstone(Now, new FormationTime(Formed.Milliseconds + 1)));
-            writer.BeginCollection(new ColumnId(3), new Deletion(new WriteTimestamp(Now), new FormationTime(Formed.Milliseconds + 1)));
+            writer.RowDeletion(new Deletion(new WriteTimestamp(Now - 10), Created));
+            writer.SimpleColumn(new ColumnId(1), Tombstone(Now, Created));
+            writer.SimpleColumn(new ColumnId(2), Tombstone(Now, new CreationTime(Created.Milliseconds + 1)));
+            writer.BeginCollection(new ColumnId(3), new Deletion(new WriteTimestamp(Now), new CreationTime(Created.Milliseconds + 1)));
         }));
         yield return ("collections", Write((ref RowWriter writer) =>
         {
             writer.Marker(Plain(Now));
-            writer.BeginCollection(new ColumnId(1), new Deletion(new WriteTimestamp(Now - 1), Formed));
+            writer.BeginCollection(new ColumnId(1), new Deletion(new WriteTimestamp(Now - 1), Created));
             writer.Element([], Plain(Now));
             writer.Element("a"u8, Plain(Now));
             writer.Element("b"u8, Expiring(Now, "value"u8));
-            writer.Element("c"u8, Tombstone(Now, Formed));
+            writer.Element("c"u8, Tombstone(Now, Created));
             writer.BeginCollection(new ColumnId(2), Deletion.None);
             writer.Element([0, 0, 0, 1], Plain(Now, "one"u8));
             writer.SimpleColumn(new ColumnId(3), Plain(Now, "after"u8));
@@ -114,6 +114,6 @@ public sealed class RowGoldenTests
     private static Cell Expiring(long timestamp, ReadOnlySpan<byte> value = default, int ttl = 3600) =>
         new() { Kind = CellKind.Expiring, Timestamp = new WriteTimestamp(timestamp), ExpiresAtSeconds = (Now / 1_000_000) + ttl, TtlSeconds = ttl, Value = value };
 
-    private static Cell Tombstone(long timestamp, FormationTime formed) =>
-        new() { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(timestamp), Formed = formed };
+    private static Cell Tombstone(long timestamp, CreationTime created) =>
+        new() { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(timestamp), Created = created };
 }

@@ -163,11 +163,11 @@ internal sealed class RowState
         return string.Join('\n', lines);
     }
 
-    private static string Render(Deletion deletion) => $"{deletion.Timestamp} formed {deletion.Formed.Milliseconds}";
+    private static string Render(Deletion deletion) => $"{deletion.Timestamp} formed {deletion.Created.Milliseconds}";
 
     private static Deletion Max(Deletion left, Deletion right)
     {
-        var (leftRank, rightRank) = ((left.Timestamp.Microseconds, left.Formed.Milliseconds), (right.Timestamp.Microseconds, right.Formed.Milliseconds));
+        var (leftRank, rightRank) = ((left.Timestamp.Microseconds, left.Created.Milliseconds), (right.Timestamp.Microseconds, right.Created.Milliseconds));
         return leftRank.CompareTo(rightRank) < 0 ? right : left;
     }
 }

@@ -58,7 +58,7 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
 
     private async Task<string?> DifferenceAsync(Exchange exchange)
     {
-        var patience = TimeSpan.FromSeconds(int.Parse(exchange.Options.GetValueOrDefault("until", "0"), CultureInfo.InvariantCulture));
+        var maxWait = TimeSpan.FromSeconds(int.Parse(exchange.Options.GetValueOrDefault("until", "0"), CultureInfo.InvariantCulture));
         var began = Stopwatch.GetTimestamp();
         while (true)
         {
@@ -68,7 +68,7 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
                 return null;
             }
 
-            if (Stopwatch.GetElapsedTime(began) >= patience)
+            if (Stopwatch.GetElapsedTime(began) >= maxWait)
             {
                 return $"expected {exchange.Error} {Shortened(exchange.Answer)}, got {error} {Shortened(answer.ToJsonString(Unescaped))}";
             }

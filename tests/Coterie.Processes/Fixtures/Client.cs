@@ -9,27 +9,27 @@ namespace Coterie.Processes.Fixtures;
 /// <summary>What tests ask of a CQL connection, with a deadline on everything.</summary>
 internal static class Client
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     public static async Task<CqlClientConnection> ConnectAsync(IPEndPoint node)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        return await CqlClientConnection.ConnectAsync(node, patience.Token);
+        using var maxWait = new CancellationTokenSource(MaxWait);
+        return await CqlClientConnection.ConnectAsync(node, maxWait.Token);
     }
 
     /// <remarks>A node that waits a second for its disk has no timestamps to give. It has then done nothing, and is asked again.</remarks>
     public static async Task<CqlResult> AskAsync(this CqlClientConnection client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         while (true)
         {
             try
             {
-                return await client.QueryAsync(statement, level, patience.Token);
+                return await client.QueryAsync(statement, level, maxWait.Token);
             }
             catch (CqlErrorException e) when (e.Message.StartsWith("The clock is waiting for its new ceiling", StringComparison.Ordinal))
             {
-                await Task.Delay(Until.Pause, patience.Token);
+                await Task.Delay(Until.Pause, maxWait.Token);
             }
         }
     }
@@ -38,12 +38,12 @@ internal static class Client
     public static async Task<List<ReadOnlyMemory<byte>?[]>> AllRowsAsync(
         this CqlClientConnection client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         var rows = new List<ReadOnlyMemory<byte>?[]>();
         ReadOnlyMemory<byte>? state = null;
         do
         {
-            var page = await client.QueryAsync(statement, level, 1_000, state, patience.Token);
+            var page = await client.QueryAsync(statement, level, 1_000, state, maxWait.Token);
             rows.AddRange(page.Rows);
             state = page.PagingState;
         }
@@ -84,7 +84,7 @@ internal static class Client
 /// <summary>Waits for a condition, with a deadline, instead of for a time.</summary>
 internal static class Until
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -92,12 +92,12 @@ internal static class Until
 
     public static async Task TrueAsync(string what, Func<Task<bool>> condition)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         while (!await condition())
         {
-            if (patience.IsCancellationRequested)
+            if (maxWait.IsCancellationRequested)
             {
-                throw new TimeoutException($"Not within {Patience.TotalSeconds} s: {what}");
+                throw new TimeoutException($"Not within {MaxWait.TotalSeconds} s: {what}");
             }
 
             await Task.Delay(Pause);

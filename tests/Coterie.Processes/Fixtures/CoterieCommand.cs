@@ -13,7 +13,7 @@ internal sealed record CommandResult(int ExitCode, string Output, string Error)
 /// <summary>The built <c>coterie</c> command: the one of the same build as these tests, or another that the environment names.</summary>
 internal static class CoterieCommand
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
     public static string Path { get; } = Environment.GetEnvironmentVariable("COTERIE_COMMAND") is { Length: > 0 } named ? named : OfThisBuild();
 
@@ -40,12 +40,12 @@ internal static class CoterieCommand
         process.StandardInput.Close();
         try
         {
-            await process.WaitForExitAsync().WaitAsync(Patience);
+            await process.WaitForExitAsync().WaitAsync(MaxWait);
         }
         catch (TimeoutException)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"coterie {string.Join(' ', arguments)} did not end within {Patience.TotalSeconds} s");
+            throw new TimeoutException($"coterie {string.Join(' ', arguments)} did not end within {MaxWait.TotalSeconds} s");
         }
 
         return new CommandResult(process.ExitCode, await output, await error);

@@ -9,7 +9,7 @@ namespace Coterie.Processes.Fixtures;
 /// </summary>
 internal sealed partial class CoterieProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
     private readonly Process _process;
     private readonly List<string> _lines = [];
@@ -43,7 +43,7 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
     /// <summary>Waits until it has said a line of which this is true, and returns the first such.</summary>
     public async Task<string> LineAsync(Func<string, bool> isIt)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         while (true)
         {
             var news = Volatile.Read(ref _news).Task;
@@ -59,11 +59,11 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
 
             try
             {
-                await Task.WhenAny(news, _reading).WaitAsync(patience.Token);
+                await Task.WhenAny(news, _reading).WaitAsync(maxWait.Token);
             }
             catch (OperationCanceledException)
             {
-                throw new TimeoutException($"Within {Patience.TotalSeconds} s the line that was waited for did not come; it said:\n{string.Join('\n', Lines)}");
+                throw new TimeoutException($"Within {MaxWait.TotalSeconds} s the line that was waited for did not come; it said:\n{string.Join('\n', Lines)}");
             }
         }
     }
@@ -75,11 +75,11 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
     {
         try
         {
-            await Task.WhenAll(_process.WaitForExitAsync(), _reading).WaitAsync(Patience);
+            await Task.WhenAll(_process.WaitForExitAsync(), _reading).WaitAsync(MaxWait);
         }
         catch (TimeoutException)
         {
-            throw new TimeoutException($"The process did not end within {Patience.TotalSeconds} s; it said:\n{string.Join('\n', Lines)}");
+            throw new TimeoutException($"The process did not end within {MaxWait.TotalSeconds} s; it said:\n{string.Join('\n', Lines)}");
         }
 
         return _process.ExitCode;
@@ -99,7 +99,7 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
             }
         }
 
-        await _reading.WaitAsync(Patience);
+        await _reading.WaitAsync(MaxWait);
         _process.Dispose();
     }
 

@@ -16,7 +16,7 @@ internal sealed class RawConnection : IDisposable
     private const byte Query = 0x07;
     private const int HeaderSize = 9;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     private RawConnection(Socket socket) => Socket = socket;
 
@@ -25,10 +25,10 @@ internal sealed class RawConnection : IDisposable
     public static async Task<RawConnection> OpenAsync(IPEndPoint node)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         try
         {
-            await socket.ConnectAsync(node, patience.Token);
+            await socket.ConnectAsync(node, maxWait.Token);
             return new RawConnection(socket);
         }
         catch
@@ -66,10 +66,10 @@ internal sealed class RawConnection : IDisposable
 
     public async Task SendAsync(ReadOnlyMemory<byte> bytes)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         while (!bytes.IsEmpty)
         {
-            bytes = bytes[await Socket.SendAsync(bytes, patience.Token)..];
+            bytes = bytes[await Socket.SendAsync(bytes, maxWait.Token)..];
         }
     }
 
@@ -101,8 +101,8 @@ internal sealed class RawConnection : IDisposable
         var ignored = new byte[4096];
         try
         {
-            using var patience = new CancellationTokenSource(Patience);
-            while (await Socket.ReceiveAsync(ignored, patience.Token) > 0)
+            using var maxWait = new CancellationTokenSource(MaxWait);
+            while (await Socket.ReceiveAsync(ignored, maxWait.Token) > 0)
             {
             }
 
@@ -144,12 +144,12 @@ internal sealed class RawConnection : IDisposable
 
     private async Task<bool> FillAsync(Memory<byte> bytes)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         try
         {
             while (!bytes.IsEmpty)
             {
-                var received = await Socket.ReceiveAsync(bytes, patience.Token);
+                var received = await Socket.ReceiveAsync(bytes, maxWait.Token);
                 if (received == 0)
                 {
                     return false;

@@ -8,7 +8,7 @@ internal sealed class Terminal : IAsyncDisposable
 {
     private const string Script = "/usr/bin/script";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     private readonly Process _process;
     private readonly StringBuilder _screen = new();
@@ -62,7 +62,7 @@ internal sealed class Terminal : IAsyncDisposable
 
     public async Task<int> ExitAsync()
     {
-        await _process.WaitForExitAsync().WaitAsync(Patience);
+        await _process.WaitForExitAsync().WaitAsync(MaxWait);
         return _process.ExitCode;
     }
 

@@ -60,7 +60,7 @@ public sealed class DroppedColumnTests
     private static (int State, int Tags, int Price) Live(IndexFixture store)
     {
         var live = new Dictionary<ColumnId, int> { [IndexFixture.State] = 0, [IndexFixture.Tags] = 0, [IndexFixture.Price] = 0 };
-        using var cursor = store.Engine.Scan(StorageArea.Data, [0, 0, 0, 7], TreeLeaves.EndOfTable(Table.Value), reverse: false);
+        using var cursor = store.Engine.Scan(StorageArea.Data, [0, 0, 0, 7], MerkleLeaves.EndOfTable(Table.Value), reverse: false);
         while (cursor.MoveNext())
         {
             var row = new RowReader(cursor.Value);

@@ -17,9 +17,9 @@ public sealed class GroupStateFormatTests
     [Fact]
     public void A_group_that_has_lost_writes_and_one_that_knows_nothing()
     {
-        var deletes = new GroupDeletes(PairCuts.From([0, 3], [900]), new FormationTime(800), new FormationTime(700), IsIncomplete: true);
+        var deletes = new GroupDeletes(PairCuts.From([0, 3], [900]), new CreationTime(800), new CreationTime(700), IsIncomplete: true);
         AssertIs(
-            new GroupState([.. Nodes], deletes, new FormationTime(600), [Nodes[1]]),
+            new GroupState([.. Nodes], deletes, new CreationTime(600), [Nodes[1]]),
             $"01 01 0000000000000258 00000000000002BC 02 {First} {Second} 01 {Second} 02 0000000000000000 0000000000000003 0000000000000384 0000000000000320");
         AssertIs(
             GroupState.Fresh([Nodes[0]]),

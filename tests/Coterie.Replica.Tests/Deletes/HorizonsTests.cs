@@ -17,11 +17,11 @@ public sealed class HorizonsTests
 {
     private static readonly TimeSpan Grace = TimeSpan.FromDays(10);
     private static readonly TimeSpan Skew = TimeSpan.FromMinutes(10);
-    private readonly ReplicaFixture _replica = new() { IsFormed = true };
+    private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };
 
     private ReplicaGroup Group => _replica.Group;
 
-    private static FormationTime Cut => new DeletionRules(Grace, Skew).CutOf(Now);
+    private static CreationTime Cut => new DeletionRules(Grace, Skew).CutOf(Now);
 
     [Fact]
     public async Task The_horizon_rises_with_the_last_pair()
@@ -59,7 +59,7 @@ public sealed class HorizonsTests
         Assert.Equal(Cut, again.Index.HorizonOf(Table, new Token(5)));
         Assert.Equal(_replica.Horizons.Index.StateOf(Table, Group)!.ToBytes(), again.Index.StateOf(Table, Group)!.ToBytes());
         Assert.True(again.Index.RefusesMutation(Table, Floored(-1)));
-        Assert.True(again.Index.RefusesReadRepair(Table, new Token(5), new FormationTime(Cut.Milliseconds - 1)));
+        Assert.True(again.Index.RefusesReadRepair(Table, new Token(5), new CreationTime(Cut.Milliseconds - 1)));
         Assert.False(again.Index.RefusesReadRepair(Table, new Token(5), Cut));
     }
 
@@ -78,7 +78,7 @@ public sealed class HorizonsTests
         // The driver's clock is a minute ahead.
         const int Minute = 60_000;
         Assert.Equal(ReplyStatus.Ok, _replica.Mutate(Mutation("a", Floored(Minute - 1), (RowKey(1), Value(1, "x")))));
-        await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, new FormationTime(Now.Milliseconds + Minute), null, default);
+        await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, new CreationTime(Now.Milliseconds + Minute), null, default);
         Assert.Equal(ReplyStatus.Stale, _replica.Mutate(Mutation("a", Floored(Minute - 1), (RowKey(1), Value(1, "x")))));
         Assert.Equal(ReplyStatus.Ok, _replica.Mutate(Mutation("a", Floored(Minute), (RowKey(1), Value(1, "x")))));
         Assert.Equal(1, _replica.Counters.MutationsTooOld.Value);
@@ -97,7 +97,7 @@ public sealed class HorizonsTests
     public async Task A_read_repair_from_before_a_sweep_is_refused()
     {
         await RaiseHorizonAsync();
-        var before = new FormationTime(Cut.Milliseconds - 1);
+        var before = new CreationTime(Cut.Milliseconds - 1);
         Assert.Equal(ReplyStatus.Ok, _replica.Repair(before, Mutation("a", (RowKey(1), Value(1, "x")))));
 
         await _replica.Horizons.BeginSweepAsync(Table, Group);
@@ -120,7 +120,7 @@ public sealed class HorizonsTests
     public async Task What_the_horizon_allows_to_be_swept_is_not_answered_but_still_shadows()
     {
         await RaiseHorizonAsync();
-        var old = new FormationTime(Cut.Milliseconds - 1);
+        var old = new CreationTime(Cut.Milliseconds - 1);
         _replica.Apply("a", (RowKey(1), Tombstone(5, old)), (RowKey(2), Tombstone(5, Cut)), (RowKey(3), Value(9, "x")));
         _replica.Apply("b", ([0x10], Deletion(5, old)), (RowKey(1), Value(4, "gone")));
         _replica.Apply("c", ([0x10], Deletion(0, default, hasRanges: true)), (RangeKey(1, 3), Deletion(5, old)), (RowKey(2), Value(4, "gone")), (RowKey(3), Value(4, "y")));
@@ -186,7 +186,7 @@ public sealed class HorizonsTests
         Assert.Equal(2_001, _replica.Horizons.Index.StateOf(Table, Group)!.Deletes.Cuts.Incarnations()[0]);
 
         // A peer that knows of a later one than it has itself makes it begin another.
-        await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, PairCuts.None(3).Reborn(0, 3_000), default);
+        await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, PairCuts.None(3).WithIncarnation(0, 3_000), default);
         var restarted = _replica.Restarted();
         await restarted.RecordDataLossAsync(1_000);
         Assert.Equal(3_002, restarted.Index.StateOf(Table, Group)!.Deletes.Cuts.Incarnations()[0]);
@@ -218,7 +218,7 @@ public sealed class HorizonsTests
     [Fact]
     public async Task A_peer_that_knew_a_later_store_of_this_node_makes_it_incomplete()
     {
-        var cuts = PairCuts.None(3).Reborn(0, 2_000);
+        var cuts = PairCuts.None(3).WithIncarnation(0, 2_000);
         var state = await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, cuts, default);
         Assert.Equal(2_001, state.Deletes.Cuts.Incarnations()[0]);
         Assert.Equal(ReplyStatus.Failed, _replica.Horizons.Index.AnswersReads(Table, new Token(5)));
@@ -228,7 +228,7 @@ public sealed class HorizonsTests
     public async Task An_exchange_of_an_earlier_incarnation_ends_with_nothing()
     {
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, null, default);
-        var reborn = PairCuts.None(3).Reborn(2, 9);
+        var reborn = PairCuts.None(3).WithIncarnation(2, 9);
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Third, Now, reborn, default);
         Assert.False(await _replica.Horizons.Exchanges.EndAsync(Table, Group, Second, Now));
         Assert.True(await _replica.Horizons.Exchanges.EndAsync(Table, Group, Third, Now));
@@ -257,7 +257,7 @@ public sealed class HorizonsTests
         }
     }
 
-    private static FormationTime Floored(long more) => new(new DeletionRules(Grace, Skew).FloorOf(Now).Milliseconds + more);
+    private static CreationTime Floored(long more) => new(new DeletionRules(Grace, Skew).FloorOf(Now).Milliseconds + more);
 
     private ReplyStatus ReadStatus() => _replica.ReadRaw(Request(Single("a", RowSlice.All), ReadRequestHead.Data)).Status;
 

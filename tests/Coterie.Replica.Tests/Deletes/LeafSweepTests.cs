@@ -14,10 +14,10 @@ namespace Coterie.Replica.Tests.Deletes;
 public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
 {
     private const int Rows = 30_000;
-    private static readonly FormationTime Horizon = new(1_000);
-    private static readonly FormationTime Old = new(999);
+    private static readonly CreationTime Horizon = new(1_000);
+    private static readonly CreationTime Old = new(999);
     private readonly TreeFixture _replica = new();
-    private readonly TreeCounters _counters = new();
+    private readonly MerkleCounters _counters = new();
     private Action? _beforeSweep;
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -162,9 +162,9 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
         await CleanAsync();
     }
 
-    private sealed class FixedRule(FormationTime horizon) : SweepRule
+    private sealed class FixedRule(CreationTime horizon) : SweepRule
     {
-        public FormationTime? Begun { get; init; }
+        public CreationTime? Begun { get; init; }
 
         public override PurgeLimit? Limit => horizon;
 

@@ -34,5 +34,5 @@ public sealed class OthersHaveAllTests
     }
 
     private static GroupState Exchanged(GroupState state, int left, int right) =>
-        state with { Deletes = state.Deletes.Exchanged(left, right, new FormationTime(5), state.Deletes.Cuts.Incarnations()) };
+        state with { Deletes = state.Deletes.Exchanged(left, right, new CreationTime(5), state.Deletes.Cuts.Incarnations()) };
 }

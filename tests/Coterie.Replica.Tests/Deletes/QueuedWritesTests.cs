@@ -17,10 +17,10 @@ namespace Coterie.Replica.Tests.Deletes;
 public sealed class QueuedWritesTests
 {
     private static readonly DeletionRules Rules = new(TimeSpan.FromDays(10), TimeSpan.FromMinutes(10));
-    private static readonly FormationTime Cut = Rules.CutOf(Now);
-    private static readonly FormationTime Before = new(Cut.Milliseconds - 1);
-    private readonly ReplicaFixture _replica = new() { IsFormed = true };
-    private readonly TreeCounters _counters = new();
+    private static readonly CreationTime Cut = Rules.CutOf(Now);
+    private static readonly CreationTime Before = new(Cut.Milliseconds - 1);
+    private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };
+    private readonly MerkleCounters _counters = new();
 
     private ReplicaGroup Group => _replica.Group;
 
@@ -31,7 +31,7 @@ public sealed class QueuedWritesTests
         _replica.Hold = true;
         Assert.Null(_replica.Mutate(Mutation("a", formed, (RowKey(1), Value(1, "x")))));
         _replica.Hold = false;
-        await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, new FormationTime(Now.Milliseconds + 1), null, default);
+        await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, new CreationTime(Now.Milliseconds + 1), null, default);
 
         _replica.Complete(_replica.Held.Dequeue());
 
@@ -75,7 +75,7 @@ public sealed class QueuedWritesTests
     public async Task Rows_of_an_exchange_are_refused_by_a_sweep_that_began_meanwhile(bool sweeps, ReplyStatus expected, int rows)
     {
         await RaiseHorizonAsync();
-        var handler = new TreeRepairHandler(_replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<TreeRepairHandler>.Instance);
+        var handler = new MerkleRepairHandler(_replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance);
         _replica.Hold = true;
         handler.Handle(new Request(Second, Verb.TreeRepair, Repair(Before), long.MaxValue, new ReplyTo(_replica, 99)));
         _replica.Hold = false;
@@ -94,7 +94,7 @@ public sealed class QueuedWritesTests
     private async Task RaiseHorizonAsync() =>
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, PairCuts.None(3).Raise(0, 1, Cut).Raise(0, 2, Cut).Raise(1, 2, Cut), default);
 
-    private static byte[] Repair(FormationTime horizon)
+    private static byte[] Repair(CreationTime horizon)
     {
         var key = new ArrayBufferWriter<byte>();
         DataKey.WritePartition(Table, Partitioner.TokenOf(Key("a")), Key("a"), key);

@@ -13,7 +13,7 @@ public sealed class SweepRuleTests
         var (first, second) = (rule.BeginAsync(), rule.BeginAsync());
         Assert.False(second.IsCompleted);
         Assert.False(rule.HasBegun);
-        rule.Durable.SetResult(PurgeLimit.FromFormationTime(new FormationTime(7)));
+        rule.Durable.SetResult(PurgeLimit.FromCreationTime(new CreationTime(7)));
         Assert.Equal(await first, await second);
         Assert.True(rule.HasBegun);
         Assert.Equal(1, rule.Times);

@@ -20,17 +20,17 @@ namespace Coterie.Replica.Tests.Deletes;
 /// <summary>The sweeper over the memory engine, the real writer and the real leaves.</summary>
 public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
 {
-    private static readonly FormationTime Cut = new DeletionRules(TimeSpan.FromDays(10), TimeSpan.FromMinutes(10)).CutOf(Now);
-    private static readonly FormationTime Old = new(Cut.Milliseconds - 1);
-    private readonly ReplicaFixture _replica = new() { IsFormed = true };
-    private readonly TreeLeaves _leaves;
+    private static readonly CreationTime Cut = new DeletionRules(TimeSpan.FromDays(10), TimeSpan.FromMinutes(10)).CutOf(Now);
+    private static readonly CreationTime Old = new(Cut.Milliseconds - 1);
+    private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };
+    private readonly MerkleLeaves _leaves;
     private readonly StorageWriter _writer;
     private readonly Sweeper _sweeper;
     private Action? _beforeSweep;
 
     public SweeperTests()
     {
-        _leaves = new TreeLeaves(_replica.Engine, _replica.Time, new TreeLeavesOptions(), NullLogger<TreeLeaves>.Instance);
+        _leaves = new MerkleLeaves(_replica.Engine, _replica.Time, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         _leaves.Load();
         _writer = new StorageWriter(_replica.Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, _leaves);
         _sweeper = new Sweeper(_replica.Engine, this, _leaves, _replica.Horizons);
@@ -64,7 +64,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     public async Task While_sweeps_are_held_none_begins()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)));
-        await using var sweeps = new Sweeps(new LeafSweep(_sweeper, _leaves, new TreeCounters()), _replica.Time, NullLogger<Sweeps>.Instance);
+        await using var sweeps = new Sweeps(new LeafSweep(_sweeper, _leaves, new MerkleCounters()), _replica.Time, NullLogger<Sweeps>.Instance);
         sweeps.Hold(TimeSpan.FromMinutes(1));
 
         Assert.False(await sweeps.IsSweptAsync(Table, Group, Cut));
@@ -311,7 +311,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     [Fact]
     public async Task Without_a_horizon_nothing_is_read()
     {
-        var fresh = new ReplicaFixture { IsFormed = true };
+        var fresh = new ReplicaFixture { IsBootstrapped = true };
         var sweeper = new Sweeper(fresh.Engine, fresh, _leaves, fresh.Horizons);
         Assert.Equal(new SweepResult(0, 0, IsDone: true, long.MinValue), await sweeper.SweepAsync(Table, fresh.Group, [0], [0xFF], CancellationToken.None));
     }
@@ -364,13 +364,13 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     private LeafReading Read(DigestForm form, in LeafView view) => LeafReading.Of(form, _replica.Engine, view.Start, view.End, Now, long.MaxValue);
 
     private Task<bool> SweepLeavesAsync() =>
-        new LeafSweep(_sweeper, _leaves, new TreeCounters()).SweepAsync(_sweeper.RuleOf(Table, Group), KeyRange.Of(Table), CancellationToken.None);
+        new LeafSweep(_sweeper, _leaves, new MerkleCounters()).SweepAsync(_sweeper.RuleOf(Table, Group), KeyRange.Of(Table), CancellationToken.None);
 
     /// <summary>Of the table's only leaf, in memory and on disk.</summary>
     /// <returns>The leaf on disk.</returns>
     private LeafView AssertHashIsTrue(DigestForm form, bool isClean)
     {
-        var loaded = new TreeLeaves(_replica.Engine, _replica.Time, new TreeLeavesOptions(), NullLogger<TreeLeaves>.Instance);
+        var loaded = new MerkleLeaves(_replica.Engine, _replica.Time, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         loaded.Load();
         LeafView view = default;
         foreach (var leaves in new[] { _leaves, loaded })
@@ -400,7 +400,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     {
         var lower = new ArrayBufferWriter<byte>();
         DataKey.WriteTokenStart(Table, Token.Minimum, lower);
-        return _sweeper.SweepAsync(Table, Group, lower.WrittenSpan.ToArray(), TreeLeaves.EndOfTable(Table.Value), CancellationToken.None);
+        return _sweeper.SweepAsync(Table, Group, lower.WrittenSpan.ToArray(), MerkleLeaves.EndOfTable(Table.Value), CancellationToken.None);
     }
 
     private async Task<(long Swept, bool IsDone)> SweptAsync()
@@ -438,7 +438,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
 
         public void AppendTo(StorageBatch batch)
         {
-            batch.NoteFormed(RowPurge.OldestPurgeable(row));
+            batch.NoteCreated(RowPurge.OldestPurgeable(row));
             batch.Merge(StorageArea.Data, key, row);
         }
 

@@ -172,7 +172,7 @@ public sealed class HintHandlerTests : IReplyChannel, IStorageWriter, IAsyncDisp
     {
         Assert.Equal(ReplyStatus.Ok, Ask(_hints, Verb.HintRead, HintReadRequest.Summary.ToBytes()));
         var one = Assert.Single(HintSummary.Read(_reply.Body).Targets);
-        Assert.Equal((Other, ReplicaFixture.Now.Milliseconds), (one.Target, one.OldestFormed));
+        Assert.Equal((Other, ReplicaFixture.Now.Milliseconds), (one.Target, one.OldestCreated));
         Assert.Equal(one.Count * (Hint(Other, 1).Length + 1), one.Bytes);
         return (one.Count, one.Last);
     }

@@ -53,10 +53,10 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
         Assert.True(raise.IsCompletedSuccessfully);
         Tables = new LiveTables(this);
         _writes = new IndexWrites(Engine, Tables);
-        var (rows, notes) = (new RowCache(Engine, RowMerge.Merge, 1 << 20), new PartitionNotes());
+        var (rows, notes) = (new RowCache(Engine, RowMerge.Merge, 1 << 20), new TombstoneCache());
         _listeners = [rows, notes];
-        Keeper = new IndexKeeper(
-            Engine, this, Tables, _writes, Time, new IndexOptions { RowsPerSecond = rowsPerSecond, SweptEntriesMin = 1 }, NullLogger<IndexKeeper>.Instance);
+        Keeper = new IndexMaintainer(
+            Engine, this, Tables, _writes, Time, new IndexOptions { RowsPerSecond = rowsPerSecond, SweptEntriesMin = 1 }, NullLogger<IndexMaintainer>.Instance);
         _byIndex = new ReplicaRead(Engine, rows, notes, Tables, Keeper);
         _byLooking = new ReplicaRead(Engine, rows, notes, Tables, indexes: null);
     }
@@ -75,7 +75,7 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
 
     public ClusterMetadata Current { get; private set; }
 
-    public IndexKeeper Keeper { get; }
+    public IndexMaintainer Keeper { get; }
 
     public LiveTables Tables { get; }
 
@@ -116,7 +116,7 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
         partition, clustering, timestamp, (ref RowWriter writer, WriteTimestamp at) => writer.SimpleColumn(State, new Cell { Kind = CellKind.Plain, Timestamp = at, Value = Encoding.UTF8.GetBytes(state) }));
 
     /// <summary>All rows that pass, page by page, by the indexes; and that they are those that a look at all rows finds.</summary>
-    public List<string> Find(int limit, params RowTest[] tests)
+    public List<string> Find(int limit, params RowFilter[] tests)
     {
         var found = Read(_byIndex, limit, tests);
         Assert.Equal(Read(_byLooking, limit, tests), found);
@@ -154,7 +154,7 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
         return true;
     }
 
-    private static List<string> Read(ReplicaRead read, int limit, RowTest[] tests)
+    private static List<string> Read(ReplicaRead read, int limit, RowFilter[] tests)
     {
         var found = new List<string>();
         ResumePoint? after = null;
@@ -169,7 +169,7 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
                 ResumeAfter = after,
                 Slices = [new RowSlice(new[] { (byte)EntryKind.Row }, new[] { (byte)(EntryKind.Row + 1) })],
                 Limit = limit,
-                Tests = tests,
+                Filters = tests,
             };
             var encoded = new ArrayBufferWriter<byte>();
             command.Encode(encoded);

@@ -49,10 +49,10 @@ public sealed class IndexTests
         before.CreateIndexes();
         var state = before.Indexes[5];
         Assert.True(await before.Keeper.StepAsync());
-        Assert.DoesNotContain(before.Indexes, before.Keeper.IsWhole);
+        Assert.DoesNotContain(before.Indexes, before.Keeper.IsBuilt);
         var after = new IndexFixture(before.Disk);
         await after.KeepAsync();
-        Assert.All(after.Indexes, index => Assert.True(after.Keeper.IsWhole(index)));
+        Assert.All(after.Indexes, index => Assert.True(after.Keeper.IsBuilt(index)));
         Assert.Equal(5_000, after.EntriesOf(state));
         Assert.Equal(1_667, after.Find(1_000, Of("new")).Count);
     }
@@ -133,7 +133,7 @@ public sealed class IndexTests
         store.DropIndexes();
         await store.KeepAsync();
         Assert.All(indexes, index => Assert.Equal(0, store.EntriesOf(index)));
-        Assert.DoesNotContain(indexes, store.Keeper.IsWhole);
+        Assert.DoesNotContain(indexes, store.Keeper.IsBuilt);
     }
 
     [Fact]
@@ -147,9 +147,9 @@ public sealed class IndexTests
         Assert.Equal(2, store.Find(10, Test(ColumnKind.Regular, IndexFixture.State.Value, TestedPart.Value, new ValueRange("ab"u8.ToArray(), true, new byte[] { (byte)'a', (byte)'b', 0xFF }, true))).Count);
     }
 
-    private static RowTest Of(string state) => Test(ColumnKind.Regular, IndexFixture.State.Value, TestedPart.Value, ValueRange.Of(Encoding.UTF8.GetBytes(state)));
+    private static RowFilter Of(string state) => Test(ColumnKind.Regular, IndexFixture.State.Value, TestedPart.Value, ValueRange.Of(Encoding.UTF8.GetBytes(state)));
 
-    private static RowTest Test(ColumnKind kind, ushort column, TestedPart part, params ValueRange[] ranges) => new(kind, column, part, default, ranges);
+    private static RowFilter Test(ColumnKind kind, ushort column, TestedPart part, params ValueRange[] ranges) => new(kind, column, part, default, ranges);
 
     private static void WriteAny(IndexFixture store, Random random, long time) => store.Write($"p{random.Next(20)}", random.Next(Rows), time, (ref RowWriter writer, WriteTimestamp at) =>
     {
@@ -171,7 +171,7 @@ public sealed class IndexTests
         writer.SimpleColumn(IndexFixture.Price, new Cell { Kind = CellKind.Plain, Timestamp = at, Value = Price(random) });
     });
 
-    private static RowTest AnyTest(Random random)
+    private static RowFilter AnyTest(Random random)
     {
         var word = Encoding.UTF8.GetBytes(Words[random.Next(Words.Length)]);
         var from = random.Next(Rows);
@@ -184,7 +184,7 @@ public sealed class IndexTests
             3 => Test(ColumnKind.Regular, IndexFixture.State.Value, TestedPart.Value, new ValueRange(null, false, word, random.Next(2) == 0)),
             4 => Test(ColumnKind.Regular, IndexFixture.Tags.Value, TestedPart.Element, ValueRange.Of(word)),
             5 => Test(ColumnKind.Regular, IndexFixture.Counts.Value, TestedPart.Key, ValueRange.Of(word)),
-            6 => new RowTest(ColumnKind.Regular, IndexFixture.Counts.Value, TestedPart.Entry, word, [ValueRange.Of(Int(random.Next(5)))]),
+            6 => new RowFilter(ColumnKind.Regular, IndexFixture.Counts.Value, TestedPart.Entry, word, [ValueRange.Of(Int(random.Next(5)))]),
             _ => Test(ColumnKind.Regular, IndexFixture.Price.Value, TestedPart.Value, ValueRange.Of(Price(random)), ValueRange.Of(Price(random))),
         };
     }

@@ -30,24 +30,24 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     public static readonly StorageId Table = new(7);
     private readonly StorageWriter _writer;
     private readonly LiveTables _tables;
-    private readonly TreeLeavesOptions _options = new();
+    private readonly MerkleLeavesOptions _options = new();
     private readonly Horizons _horizons;
-    private readonly TreeHandler _trees;
-    private readonly TreeRepairHandler _repairs;
+    private readonly MerkleHandler _trees;
+    private readonly MerkleRepairHandler _repairs;
 
     public TreeFixture(MemoryDisk? disk = null)
     {
         Disk = disk ?? new MemoryDisk();
         Current = WithTable(Table);
         Engine = new MemoryEngine(Disk, Time, static () => TimeSpan.Zero, RowMerge.Merge);
-        Leaves = new TreeLeaves(Engine, Time, _options, NullLogger<TreeLeaves>.Instance);
+        Leaves = new MerkleLeaves(Engine, Time, _options, NullLogger<MerkleLeaves>.Instance);
         Leaves.Load();
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(this);
-        _trees = new TreeHandler(Engine, Leaves, _tables, Time, new ClientsFirst(Time, () => Served()), Counters, NullLogger<TreeHandler>.Instance);
+        _trees = new MerkleHandler(Engine, Leaves, _tables, Time, new ClientsFirst(Time, () => Served()), Counters, NullLogger<MerkleHandler>.Instance);
         _horizons = new Horizons(default, Engine, _writer, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions());
-        _repairs = new TreeRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<TreeRepairHandler>.Instance);
+        _repairs = new MerkleRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<MerkleRepairHandler>.Instance);
     }
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
@@ -91,13 +91,13 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public MemoryEngine Engine { get; }
 
-    public TreeLeaves Leaves { get; }
+    public MerkleLeaves Leaves { get; }
 
     public IStorageWriter Writer => _writer;
 
     public Horizons Horizons => _horizons;
 
-    public TreeCounters Counters { get; } = new();
+    public MerkleCounters Counters { get; } = new();
 
     /// <summary>How many requests of clients the replica has served. Asked before and after each piece of work for a peer.</summary>
     public Func<long> Served { get; set; } = static () => 0;
@@ -206,7 +206,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     /// <summary>Lets the keeper work, in its own time, until it is so.</summary>
     public async Task KeepUntilAsync(Func<bool> isSo)
     {
-        await using var keeper = new TreeKeeper(Engine, _writer, Leaves, _tables, _horizons, Time, new TreeOptions(), Counters, NullLogger<TreeKeeper>.Instance);
+        await using var keeper = new MerkleTreeBuilder(Engine, _writer, Leaves, _tables, _horizons, Time, new MerkleOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(Time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; !isSo(); turn++)
         {
@@ -221,7 +221,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         var lower = new byte[4];
         BinaryPrimitives.WriteUInt32BigEndian(lower, table);
         var rows = 0;
-        using var cursor = Engine.Scan(StorageArea.Data, lower, TreeLeaves.EndOfTable(table), reverse: false);
+        using var cursor = Engine.Scan(StorageArea.Data, lower, MerkleLeaves.EndOfTable(table), reverse: false);
         while (cursor.MoveNext())
         {
             rows++;

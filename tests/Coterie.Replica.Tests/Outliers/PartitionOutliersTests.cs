@@ -107,7 +107,7 @@ public sealed class PartitionOutliersTests : IAsyncDisposable
         return key;
     }
 
-    private static void Look(PartitionOutliers outliers, int id) => outliers.Requests.Look(TreeFixture.Table, Partitioner.TokenOf(Key(id)), Key(id));
+    private static void Look(PartitionOutliers outliers, int id) => outliers.Requests.Observe(TreeFixture.Table, Partitioner.TokenOf(Key(id)), Key(id));
 
     private PartitionOutliers Outliers(OutlierOptions options) => new(options, new LiveTables(_replica), _replica.Time, _log);
 

@@ -72,7 +72,7 @@ public sealed class GroupFormatTests
     }
 
     [Fact]
-    public void A_seat_that_was_taken_is_its_number() => Expect(batch => _store.TakeSeat(batch, 4), Group + "07 = 04");
+    public void A_seat_that_was_taken_is_its_number() => Expect(batch => _store.SetMemberId(batch, 4), Group + "07 = 04");
 
     [Fact]
     public void A_fetch_that_was_begun_says_nothing_more() => Expect(_store.BeginFetch, Group + "04 =");

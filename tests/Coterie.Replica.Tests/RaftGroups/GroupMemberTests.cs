@@ -45,7 +45,7 @@ public sealed class GroupMemberTests
         var leader = group.Elect();
         group.Tick(5);
         var behind = Enumerable.Range(0, 3).Select(index => group[index]).First(member => !ReferenceEquals(member, leader));
-        Assert.NotNull(behind.Member.State.SweepPermits.Ask());
+        Assert.NotNull(behind.Member.State.SweepPermits.TryGetPermit());
         behind.RefusesLog = true;
         leader.Write(First);
         group.Settle();
@@ -53,11 +53,11 @@ public sealed class GroupMemberTests
         group.Settle();
         group.Tick(3);
         Assert.True(behind.Rows > 0, "nothing was applied before it was in the log");
-        Assert.Null(behind.Member.State.SweepPermits.Ask());
+        Assert.Null(behind.Member.State.SweepPermits.TryGetPermit());
 
         behind.RefusesLog = false;
         group.Tick(3);
-        Assert.NotNull(behind.Member.State.SweepPermits.Ask());
+        Assert.NotNull(behind.Member.State.SweepPermits.TryGetPermit());
     }
 
     [Fact]
@@ -65,10 +65,10 @@ public sealed class GroupMemberTests
     {
         var group = new TestGroup(3);
         group.Elect();
-        foreach (var seat in new[] { 2, 3 })
+        foreach (var memberId in new[] { 2, 3 })
         {
             var body = new System.Buffers.ArrayBufferWriter<byte>();
-            RaftMessageCodec.Write(new RaftMessage { Kind = RaftMessageKind.Vote, From = seat, To = 0, Term = 9 }, body);
+            RaftMessageCodec.Write(new RaftMessage { Kind = RaftMessageKind.Vote, From = memberId, To = 0, Term = 9 }, body);
             Assert.Throws<MalformedDataException>(() => group[0].Member.Receive(group[1].Self, body.WrittenSpan));
         }
 
@@ -95,7 +95,7 @@ public sealed class GroupMemberTests
         var group = new TestGroup(3);
         var leader = group.Elect();
         var write = leader.Write(First);
-        leader.Current = group.Formed with { NextStorageId = ReplicaFixture.Table.Value + 1 };
+        leader.Current = group.Bootstrapped with { NextStorageId = ReplicaFixture.Table.Value + 1 };
         group.Tick(5);
         Assert.Equal(LeaderVerdict.Done, leader.AnswerTo(write));
         Assert.Equal(0, leader.Rows);
@@ -125,7 +125,7 @@ public sealed class GroupMemberTests
         var leader = group.Elect();
         var behind = Enumerable.Range(0, 3).Select(i => group[i]).First(member => member != leader);
         var known = behind.Current;
-        behind.Current = group.Formed with { NextStorageId = ReplicaFixture.Table.Value };
+        behind.Current = group.Bootstrapped with { NextStorageId = ReplicaFixture.Table.Value };
         var write = leader.Write(First);
         group.Tick(5);
         Assert.Equal(LeaderVerdict.Done, leader.AnswerTo(write));
@@ -144,7 +144,7 @@ public sealed class GroupMemberTests
         var alone = group.Elect();
         alone.Write(First);
         group.Settle();
-        group[0] = new TestMember(group, alone.Self, alone.Disk, group.Formed with { NextStorageId = ReplicaFixture.Table.Value });
+        group[0] = new TestMember(group, alone.Self, alone.Disk, group.Bootstrapped with { NextStorageId = ReplicaFixture.Table.Value });
         alone = group.Elect();
         var read = alone.Barrier();
         group.Tick(5);

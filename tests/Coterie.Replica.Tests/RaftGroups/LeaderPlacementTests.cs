@@ -66,7 +66,7 @@ public sealed class LeaderPlacementTests
             Assert.Null(placement.Next(isUnable: false, [0, 1, 2], static _ => true));
         }
 
-        placement.Rest();
+        placement.Reset();
         Assert.Equal(First, TicksUntil(placement, 2, isUnable: false, static _ => true));
     }
 

@@ -29,7 +29,7 @@ public sealed class PassiveReturnTests
         Assert.Equal([Third], Asked());
         Assert.True(back.HasAskedAll);
         Assert.Equal(7, back.HighestTerm);
-        Assert.False(back.NothingEver);
+        Assert.False(back.HasNeverHadLeader);
         Assert.Null(back.Committed);
     }
 
@@ -38,9 +38,9 @@ public sealed class PassiveReturnTests
     {
         (_answers[Second], _answers[Third]) = (new TermReply(0, TermReply.NotLeading), new TermReply(0, TermReply.NotLeading));
         var back = Return();
-        Assert.False(back.NothingEver);
+        Assert.False(back.HasNeverHadLeader);
         await AskAsync(back);
-        Assert.True(back.NothingEver);
+        Assert.True(back.HasNeverHadLeader);
     }
 
     [Fact]

@@ -83,7 +83,7 @@ public sealed class RowsFetchTests
     [Fact]
     public async Task A_row_of_a_table_that_is_not_known_here_is_refused()
     {
-        _group[0].Current = _group.Formed;
+        _group[0].Current = _group.Bootstrapped;
         Assert.Null(await FetchAsync((_, _, _) => (ReplyStatus.Ok, Page(50, [], "a"))));
         Assert.Equal(0, _group[0].Rows);
     }

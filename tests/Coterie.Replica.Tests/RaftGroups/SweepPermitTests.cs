@@ -17,14 +17,14 @@ public sealed class SweepPermitTests
     public void Nothing_before_the_first_write_and_then_up_to_the_last_that_is_applied()
     {
         _group.Elect();
-        Assert.Equal(0, Alone.Member.State.SweepPermits.Ask()!.Value.Stamp);
+        Assert.Equal(0, Alone.Member.State.SweepPermits.TryGetPermit()!.Value.Stamp);
         Alone.Write(First);
         _group.Settle();
-        var first = Alone.Member.State.SweepPermits.Ask()!.Value;
+        var first = Alone.Member.State.SweepPermits.TryGetPermit()!.Value;
         Alone.Write(Second);
-        Assert.Equal(first, Alone.Member.State.SweepPermits.Ask());
+        Assert.Equal(first, Alone.Member.State.SweepPermits.TryGetPermit());
         _group.Settle();
-        var second = Alone.Member.State.SweepPermits.Ask()!.Value;
+        var second = Alone.Member.State.SweepPermits.TryGetPermit()!.Value;
         Assert.True(second.Stamp >= first.Stamp + GroupCommand.StampStep && second.Index == first.Index + 1);
         Assert.True(first.Stamp > 0);
     }
@@ -36,7 +36,7 @@ public sealed class SweepPermitTests
         _group.Elect();
         Alone.Write(First);
         _group.Settle();
-        var before = Alone.Member.State.SweepPermits.Ask();
+        var before = Alone.Member.State.SweepPermits.TryGetPermit();
         Alone.Write(Second);
         Alone.IsFull = true;
         while (Alone.Status.Committed == before!.Value.Index)
@@ -51,9 +51,9 @@ public sealed class SweepPermitTests
         Assert.Equal(1, Alone.Rows);
         Alone.Write(First);
         _group.Settle();
-        Assert.Equal(before, Alone.Member.State.SweepPermits.Ask());
+        Assert.Equal(before, Alone.Member.State.SweepPermits.TryGetPermit());
         _group.Tick(1);
-        Assert.Equal(before.Value.Index + 2, Alone.Member.State.SweepPermits.Ask()!.Value.Index);
+        Assert.Equal(before.Value.Index + 2, Alone.Member.State.SweepPermits.TryGetPermit()!.Value.Index);
     }
 
     [Fact]
@@ -67,13 +67,13 @@ public sealed class SweepPermitTests
         _group[0] = Alone.Restarted();
         _group.Elect();
         _group.Tick(2);
-        var permit = Alone.Member.State.SweepPermits.Ask()!.Value;
+        var permit = Alone.Member.State.SweepPermits.TryGetPermit()!.Value;
         var marking = Alone.Member.State.SweepPermits.MarkAsync(permit);
         _group.Settle();
         Assert.True(await marking);
         var restarted = Alone.Restarted();
         Assert.Equal(permit.Index, restarted.Status.Applied);
-        Assert.Equal(permit.Stamp, restarted.Member.State.SweepPermits.Ask()!.Value.Stamp);
+        Assert.Equal(permit.Stamp, restarted.Member.State.SweepPermits.TryGetPermit()!.Value.Stamp);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class SweepPermitTests
     {
         _group.Elect();
         Alone.IsFull = true;
-        var marking = Alone.Member.State.SweepPermits.MarkAsync(Alone.Member.State.SweepPermits.Ask()!.Value);
+        var marking = Alone.Member.State.SweepPermits.MarkAsync(Alone.Member.State.SweepPermits.TryGetPermit()!.Value);
         _group.Settle();
         Assert.False(await marking);
     }
@@ -92,14 +92,14 @@ public sealed class SweepPermitTests
         _group.Elect();
         Alone.Write(First);
         _group.Settle();
-        var permit = Alone.Member.State.SweepPermits.Ask()!.Value;
+        var permit = Alone.Member.State.SweepPermits.TryGetPermit()!.Value;
         Assert.True(Alone.Member.State.SweepPermits.Holds(permit));
         Assert.True(Alone.Member.State.TryRemove(Removal()));
 
         Assert.False(Alone.Member.State.SweepPermits.Holds(permit));
         _group.Settle();
         _group[0] = Alone.Restarted();
-        Assert.Null(Alone.Member.State.SweepPermits.Ask());
+        Assert.Null(Alone.Member.State.SweepPermits.TryGetPermit());
     }
 
     /// <summary>It was on its way when the rows were removed, and there was no room for it: what is fetched includes it, and perhaps what deleted it, which was swept there.</summary>

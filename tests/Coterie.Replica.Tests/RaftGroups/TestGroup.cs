@@ -19,7 +19,7 @@ internal sealed class TestGroup
     public TestGroup(int members)
     {
         var ids = Enumerable.Range(1, members).Select(static number => new NodeId(new Guid(number, 0, 0, new byte[8]))).ToList();
-        Formed = ClusterMetadata.Empty with
+        Bootstrapped = ClusterMetadata.Empty with
         {
             Nodes = ClusterMetadata.Empty.Nodes.AddRange(ids.Select(static (id, i) => KeyValuePair.Create(id, NodeOf(id, i)))),
             Keyspaces = ClusterMetadata.Empty.Keyspaces.Add("ks", new KeyspaceSchema("ks", new SimpleStrategy(members)) { Consistency = KeyspaceConsistency.Global }),
@@ -32,7 +32,7 @@ internal sealed class TestGroup
     public bool IsCut { get; set; }
 
     /// <summary>Without a table.</summary>
-    public ClusterMetadata Formed { get; }
+    public ClusterMetadata Bootstrapped { get; }
 
     public ReplicaGroup Group { get; }
 
@@ -49,11 +49,11 @@ internal sealed class TestGroup
     {
         ImmutableArray<ColumnSchema> columns = [new("k", ColumnKind.PartitionKey, NativeType.Text, 0, false, default)];
         var schema = new TableSchema("ks", "t", Guid.Empty, table, columns, TableOptions.Default);
-        var keyspace = Formed.Keyspaces["ks"];
-        return Formed with
+        var keyspace = Bootstrapped.Keyspaces["ks"];
+        return Bootstrapped with
         {
             NextStorageId = table.Value + 1,
-            Keyspaces = Formed.Keyspaces.SetItem("ks", keyspace with { Tables = keyspace.Tables.Add("t", schema) }),
+            Keyspaces = Bootstrapped.Keyspaces.SetItem("ks", keyspace with { Tables = keyspace.Tables.Add("t", schema) }),
         };
     }
 

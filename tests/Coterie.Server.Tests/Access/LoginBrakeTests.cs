@@ -9,9 +9,9 @@ public sealed class LoginBrakeTests
     private static readonly IPAddress One = IPAddress.Parse("10.0.0.1");
 
     private readonly FakeTimeProvider _time = new();
-    private readonly LoginBrake _brake;
+    private readonly LoginThrottle _brake;
 
-    public LoginBrakeTests() => _brake = new LoginBrake(_time);
+    public LoginBrakeTests() => _brake = new LoginThrottle(_time);
 
     [Fact]
     public void Each_wrong_password_makes_the_next_one_wait_longer()

@@ -215,10 +215,10 @@ public sealed class InFlightTests
         /// <summary>The bytes of a request are given back just after its answer is on its way.</summary>
         public async Task GivenBackAsync()
         {
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+            using var maxWait = new CancellationTokenSource(TimeSpan.FromSeconds(30));
             while (Budget.Bytes != 0)
             {
-                patience.Token.ThrowIfCancellationRequested();
+                maxWait.Token.ThrowIfCancellationRequested();
                 await Task.Yield();
             }
         }
@@ -257,7 +257,7 @@ public sealed class InFlightTests
 
         public async Task HasAsync(int count)
         {
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+            using var maxWait = new CancellationTokenSource(TimeSpan.FromSeconds(30));
             while (true)
             {
                 lock (_gate)
@@ -268,7 +268,7 @@ public sealed class InFlightTests
                     }
                 }
 
-                patience.Token.ThrowIfCancellationRequested();
+                maxWait.Token.ThrowIfCancellationRequested();
                 await Task.Yield();
             }
         }

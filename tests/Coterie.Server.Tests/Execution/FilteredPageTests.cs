@@ -56,7 +56,7 @@ public sealed class FilteredPageTests
                 _page.Take(Read(exhausted: false, Partition(looked, rows: 10_000)));
             }
         });
-        Assert.Equal(Limits.FilteredRowsInVainMax, looked);
+        Assert.Equal(Limits.FilteredRowsWithoutMatchMax, looked);
         Assert.Contains("token()", refused.Message, StringComparison.Ordinal);
     }
 
@@ -79,7 +79,7 @@ public sealed class FilteredPageTests
 
         public bool IsFiltering => true;
 
-        public int LookedAt { get; private set; }
+        public int RowsExamined { get; private set; }
 
         public GroupPosition? EndOfGroups => null;
 
@@ -90,7 +90,7 @@ public sealed class FilteredPageTests
         public int Project(PartitionRows partition, int limit, IBufferWriter<byte> destination)
         {
             var written = 0;
-            for (LookedAt = 0; LookedAt < partition.Rows.Count && written < limit; LookedAt++)
+            for (RowsExamined = 0; RowsExamined < partition.Rows.Count && written < limit; RowsExamined++)
             {
                 written += many != int.MaxValue && _seen++ % many == 0 ? 1 : 0;
             }

@@ -34,5 +34,5 @@ public sealed class JointOutcomeTests
     }
 
     private static RequestOutcome Joint(params RequestOutcome[] outcomes) =>
-        JointOutcome.Of([.. outcomes.Select(outcome => new WriteOutcome(outcome, null))]).Outcome;
+        CombinedOutcome.Of([.. outcomes.Select(outcome => new WriteOutcome(outcome, null))]).Outcome;
 }

@@ -120,7 +120,7 @@ public sealed class LeaderBatchTests
     /// <summary>As a batch leaves it whose node died after its record was removed.</summary>
     private static async Task HoldAsync(CoterieNode node, string table, int partition)
     {
-        var (schema, key, now) = (node.Metadata.Table("g", table)!, Int(partition), new FormationTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));
+        var (schema, key, now) = (node.Metadata.Table("g", table)!, Int(partition), new CreationTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));
         var bytes = new ArrayBufferWriter<byte>();
         var writer = new MutationWriter(bytes, schema.StorageId, Partitioner.TokenOf(key), now, key);
         var row = new ArrayBufferWriter<byte>();
@@ -129,8 +129,8 @@ public sealed class LeaderBatchTests
         deletion.Finish();
         writer.Entry(EntryKey.Header, row.WrittenSpan);
         writer.Finish();
-        var hold = new PartitionHold("g", new Guid(partition, 0, 0, new byte[8]), bytes.WrittenMemory).Take(now);
-        var request = new WriteRequest(node.Metadata.Keyspaces["g"], schema, Partitioner.TokenOf(key), hold, new ReplicaRequirement(RequirementScope.Anywhere, 1), TimeSpan.FromSeconds(30), WantVote: false);
+        var intent = new PartitionIntent("g", new Guid(partition, 0, 0, new byte[8]), bytes.WrittenMemory).Take(now);
+        var request = new WriteRequest(node.Metadata.Keyspaces["g"], schema, Partitioner.TokenOf(key), intent, new ReplicaRequirement(RequirementScope.Anywhere, 1), TimeSpan.FromSeconds(30), WantReport: false);
         Assert.True((await node.Writes!.WriteAsync(request)).Outcome.IsSuccess);
     }
 }

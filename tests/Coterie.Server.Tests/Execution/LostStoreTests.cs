@@ -48,7 +48,7 @@ public sealed class LostStoreTests
         await cluster.LoseStoreAsync(2);
         await using var third = await cluster.ConnectAsync(2);
         var deadline = DateTime.UtcNow.AddSeconds(30);
-        while (!cluster.Nodes[2].HasRecalled)
+        while (!cluster.Nodes[2].HasRecoveredVotes)
         {
             Assert.True(DateTime.UtcNow < deadline, "its loss has not been decided");
             await Task.Yield();

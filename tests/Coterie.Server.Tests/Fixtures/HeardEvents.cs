@@ -10,5 +10,5 @@ internal sealed class HeardEvents : IAuditLog
 
     public IEnumerable<(AuditKind Kind, string? Role, string Text)> All => _events.Select(static happened => (happened.Kind, happened.Role, happened.Text));
 
-    public void Note(in AuditEvent happened) => _events.Enqueue(happened);
+    public void Record(in AuditEvent happened) => _events.Enqueue(happened);
 }

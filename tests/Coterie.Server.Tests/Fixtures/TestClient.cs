@@ -13,7 +13,7 @@ namespace Coterie.Server.Tests.Fixtures;
 /// <summary>A client that sends exactly what a test tells it, right or wrong.</summary>
 internal sealed class TestClient(INetworkConnection connection, byte version = ProtocolVersions.V4) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     private PipeReader _input = connection.Input;
     private SegmentWriter? _segments;
@@ -99,7 +99,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
     /// <remarks>A node that gets no CPU for a second runs out of timestamps. It has then done nothing, and is asked again.</remarks>
     public async Task<Frame> AskAsync(Opcode opcode, byte[] body, FrameFlags flags = FrameFlags.None)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var maxWait = new CancellationTokenSource(MaxWait);
         while (true)
         {
             var stream = _stream;
@@ -107,7 +107,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
             await SendAsync(opcode, stream, body, flags);
             var answer = await ReceiveAsync();
             Assert.Equal(stream, answer.Header.Stream);
-            if (!answer.IsError || !answer.Error().Message.StartsWith("The clock is waiting for its new ceiling", StringComparison.Ordinal) || patience.IsCancellationRequested)
+            if (!answer.IsError || !answer.Error().Message.StartsWith("The clock is waiting for its new ceiling", StringComparison.Ordinal) || maxWait.IsCancellationRequested)
             {
                 return answer;
             }
@@ -277,7 +277,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
             ReadResult result;
             try
             {
-                result = await _input.ReadAsync().AsTask().WaitAsync(Patience);
+                result = await _input.ReadAsync().AsTask().WaitAsync(MaxWait);
             }
             catch (IOException)
             {

@@ -12,7 +12,7 @@ internal sealed class TestCluster : IAsyncDisposable
 {
     public const int PeerPort = 7000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(25);
 
     private readonly List<CoterieNode> _nodes = [];
     private readonly List<MemoryEngine> _engines = [];
@@ -103,8 +103,8 @@ internal sealed class TestCluster : IAsyncDisposable
                 InitialNodes = [.. Enumerable.Range(0, count).Select(PeerAddress)],
 
                 // A busy machine must not end a request or convict a node. Tests that are about time set their own.
-                Timeouts = new() { Write = Patience, Read = Patience, Range = Patience },
-                FirstRoundTimeout = Patience,
+                Timeouts = new() { Write = MaxWait, Read = MaxWait, Range = MaxWait },
+                FirstRoundTimeout = MaxWait,
                 FailureDetection = new() { DeviationMin = TimeSpan.FromSeconds(2) },
             }),
         });

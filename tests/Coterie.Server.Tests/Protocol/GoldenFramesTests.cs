@@ -91,7 +91,7 @@ public sealed class GoldenFramesTests
     [InlineData(RequestResult.Overloaded, "00001001", "")]
     public void A_failed_write_has_the_fields_of_its_code(RequestResult result, string code, string fields)
     {
-        var body = Written(f => CqlErrors.WriteOfWrite(f, new RequestOutcome(result, 2, 1, 3, false), ConsistencyLevel.Quorum, isCounted: false, WriteType.UnloggedBatch));
+        var body = Written(f => CqlErrors.WriteFailedWrite(f, new RequestOutcome(result, 2, 1, 3, false), ConsistencyLevel.Quorum, isCounted: false, WriteType.UnloggedBatch));
         var expected = fields.EndsWith("000E", StringComparison.Ordinal) ? fields + Ascii("UNLOGGED_BATCH") : fields;
         Assert.Equal(Hex(code), body[..4]);
         Assert.Equal(Hex(expected), AfterMessage(body));
@@ -104,7 +104,7 @@ public sealed class GoldenFramesTests
     [InlineData(RequestResult.Overloaded, "00001001", "")]
     public void A_failed_read_has_the_fields_of_its_code(RequestResult result, string code, string fields)
     {
-        var body = Written(f => CqlErrors.WriteOfRead(f, new RequestOutcome(result, 2, 1, 3, true), ConsistencyLevel.Quorum, isCounted: false));
+        var body = Written(f => CqlErrors.WriteFailedRead(f, new RequestOutcome(result, 2, 1, 3, true), ConsistencyLevel.Quorum, isCounted: false));
         Assert.Equal(Hex(code), body[..4]);
         Assert.Equal(Hex(fields), AfterMessage(body));
     }
@@ -116,7 +116,7 @@ public sealed class GoldenFramesTests
         Assert.Contains("Cannot reach as many replicas as coterie.required asks for: 3 are required, 2 are alive", TextOf(isCounted: true), StringComparison.Ordinal);
         Assert.Contains("Cannot achieve consistency level QUORUM: 3 replicas are required, 2 are alive", TextOf(isCounted: false), StringComparison.Ordinal);
 
-        string TextOf(bool isCounted) => System.Text.Encoding.UTF8.GetString(Written(f => CqlErrors.WriteOfWrite(f, outcome, ConsistencyLevel.Quorum, isCounted, WriteType.Simple)));
+        string TextOf(bool isCounted) => System.Text.Encoding.UTF8.GetString(Written(f => CqlErrors.WriteFailedWrite(f, outcome, ConsistencyLevel.Quorum, isCounted, WriteType.Simple)));
     }
 
     /// <summary>Protocol v5 names them, and says how often a conditional write has met others.</summary>
@@ -129,7 +129,7 @@ public sealed class GoldenFramesTests
         var address = new IPEndPoint(IPAddress.Parse("127.0.0.2"), 9042);
         var metadata = ClusterMetadata.Empty with { Nodes = ClusterMetadata.Empty.Nodes.Add(failed, new NodeInfo(failed, address, address, address, "dc1", "rack1", [])) };
         var outcome = new RequestOutcome(result, 2, 1, 1, false) { FailedReplicas = [failed] };
-        var body = Written(f => CqlErrors.WriteOfWrite(f, outcome, ConsistencyLevel.Quorum, isCounted: false, type, ProtocolVersions.V5, metadata));
+        var body = Written(f => CqlErrors.WriteFailedWrite(f, outcome, ConsistencyLevel.Quorum, isCounted: false, type, ProtocolVersions.V5, metadata));
         Assert.Equal(Hex($"{fields} {name.Length:X4}{Ascii(name)} {rest}"), AfterMessage(body));
     }
 

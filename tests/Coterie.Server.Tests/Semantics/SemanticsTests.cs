@@ -27,7 +27,7 @@ public sealed class SemanticsTests
         var count = int.Parse(Environment.GetEnvironmentVariable("COTERIE_SEMANTICS_TABLES") ?? "0", System.Globalization.CultureInfo.InvariantCulture);
         var time = new SteppedTime();
         await using var cluster = await TestCluster.StartAsync(
-            nodes, static options => options with { Ring = options.Ring with { LookInterval = Moment, GatherFor = Moment, Patience = Moment } }, expiry: time);
+            nodes, static options => options with { Ring = options.Ring with { CheckInterval = Moment, GatherFor = Moment, MaxWait = Moment } }, expiry: time);
         var clients = new List<TestClient>();
         for (var i = 0; i < nodes; i++)
         {
@@ -94,7 +94,7 @@ public sealed class SemanticsTests
                 cluster.Network.LetGo();
                 _slow = -1;
             }
-            else if (statement % 50 == 10 && order != WriteOrder.Leader && keyspace is { Replication: SimpleStrategy { ReplicationFactor: 3 }, ToCome: null })
+            else if (statement % 50 == 10 && order != WriteOrder.Leader && keyspace is { Replication: SimpleStrategy { ReplicationFactor: 3 }, PendingReplication: null })
             {
                 _slow = _random.Next(clients.Count);
                 _history.Add($"-- node {_slow} is slow");

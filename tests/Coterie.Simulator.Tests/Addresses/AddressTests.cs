@@ -26,7 +26,7 @@ public sealed class AddressTests
                 run.Stop(node);
                 run.Start(node, New(node), [.. run.Cluster.Nodes.Select(static other => other.Machine.Address)]);
                 run.Cluster.AwaitServing(Limit);
-                run.GoOn();
+                run.AwaitProgress();
             }
 
             return run.End();
@@ -236,7 +236,7 @@ public sealed class AddressTests
             node.Start();
         }
 
-        public void GoOn()
+        public void AwaitProgress()
         {
             var before = _workload.Succeeded;
             Assert.True(Cluster.Simulation.RunUntil(() => _workload.Succeeded > before + 100, Limit), $"{_workload.Succeeded - before} requests in {Limit}");
@@ -244,12 +244,12 @@ public sealed class AddressTests
 
         public Simulation End()
         {
-            GoOn();
+            AwaitProgress();
             _workload.Stop(Limit);
             _workload.WriteAll(Limit);
             _workload.ReadBack(RegisterWorkloadOptions.Quorum, Limit);
             Assert.Null(_workload.Check(RegisterRule.Full));
-            Assert.True(Cluster.AwaitAgreement(Limit), Cluster.DescribeMetadata());
+            Assert.True(Cluster.AwaitPaxos(Limit), Cluster.DescribeMetadata());
             foreach (var node in Cluster.Nodes)
             {
                 Assert.Equal(node.Peer, Cluster.Nodes[0].Node!.Metadata.Nodes[node.Node!.Id].PeerAddress);

@@ -48,7 +48,7 @@ internal sealed record LeftBehindRun : ClusterRun
         away.Program = FormatLevel.Newest;
         away.Start();
         cluster.AwaitServing(HealLimit);
-        report.Wrong = cluster.AwaitAgreement(HealLimit) && away.Engine!.Format == FormatLevel.Newest
+        report.Wrong = cluster.AwaitPaxos(HealLimit) && away.Engine!.Format == FormatLevel.Newest
             ? null
             : $"the later program does not catch up: {cluster.DescribeMetadata()}";
         report.Succeeded++;

@@ -19,5 +19,5 @@ public sealed class HotItemTests
     /// <summary>Without the queue, a loser backs off while the winner continues, until replicas forget its write's outcome.</summary>
     [Fact]
     public void Rivals_that_race_instead_of_waiting_in_line_are_found() =>
-        (Agreed with { Cluster = new() { Configure = AgreementRun.WithoutLines } }).MustBeFound(Agreed, 5, "requests failed");
+        (Agreed with { Cluster = new() { Configure = PaxosRun.WithoutWaitQueues } }).MustBeFound(Agreed, 5, "requests failed");
 }

@@ -61,7 +61,7 @@ public sealed class ItemMistakeTests
         ExpiryRun Searching(Func<SimulatedNode, Coordinators, Coordinators> coordinators) =>
             new() { Mode = mode, Faults = FaultOptions.None, Cluster = new() { ItemCoordinators = coordinators } };
 
-        static Coordinators Late(SimulatedNode node, Coordinators own) => new LateAnswers(node, own).All;
+        static Coordinators Late(SimulatedNode node, Coordinators own) => new DelayedExpiryScans(node, own).All;
     }
 
     private static ItemRun With(ItemRun run, Func<SimulatedNode, Coordinators, Coordinators> mistake) => run with { Cluster = run.Cluster with { ItemCoordinators = mistake } };

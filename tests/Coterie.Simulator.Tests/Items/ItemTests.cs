@@ -29,11 +29,11 @@ public sealed class ItemTests
 
     /// <summary>A node with a fast clock sees pending transactions as overdue, but they finish before it tries to end them.</summary>
     [Fact]
-    public void A_transaction_that_is_ended_twice_keeps_its_token() => WithDelays(static (node, own) => new LateAnswers(node, own).All)
+    public void A_transaction_that_is_ended_twice_keeps_its_token() => WithDelays(static (node, own) => new DelayedExpiryScans(node, own).All)
         .MustHold(2);
 
     [Fact]
-    public void A_hold_that_comes_after_its_transaction_has_ended_is_removed() => WithDelays(static (node, own) => new LateHolds(node, own).All)
+    public void A_hold_that_comes_after_its_transaction_has_ended_is_removed() => WithDelays(static (node, own) => new DelayedWriteIntents(node, own).All)
         .MustHold(1, "hold outlived its record");
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class WatchdogRunTests
             case "pause":
                 process.Pause();
                 script.Wait(200);
-                node.Node!.Watchdog.Look();
+                node.Node!.Watchdog.CheckProgress();
                 process.Resume();
                 break;
             case "clock jump":
@@ -49,7 +49,7 @@ public sealed class WatchdogRunTests
             }
 
             script.Wait(fault == "overload" ? 0.05 : Watchdog.Interval.TotalSeconds);
-            node.Node!.Watchdog.Look();
+            node.Node!.Watchdog.CheckProgress();
             Assert.Null(node.Node.Watchdog.Problem);
         }
     });
@@ -62,7 +62,7 @@ public sealed class WatchdogRunTests
         for (var look = 0; look < 15; look++)
         {
             script.Wait(Watchdog.Interval.TotalSeconds);
-            node.Node!.Watchdog.Look();
+            node.Node!.Watchdog.CheckProgress();
         }
 
         Assert.Contains("the storage writer", node.Node!.Watchdog.Problem, StringComparison.Ordinal);

@@ -21,7 +21,7 @@ public sealed class ForeignDataTests
         {
             var own = run.First.ChangeDisk(run.Cluster.Nodes[1].Disk.Copy());
             run.First.Start();
-            run.GoOn();
+            run.AssertProgress();
             Assert.Contains("answers at 10.0.0.2:7000, and the node at 10.0.0.1:7000 would be the same one", run.First.Refused, StringComparison.Ordinal);
             run.First.ChangeDisk(own);
             run.First.Start();
@@ -33,7 +33,7 @@ public sealed class ForeignDataTests
         {
             var own = run.First.ChangeDisk(DiskOfAnotherCluster(run.Cluster.Simulation.Seed + 1_000));
             run.First.Start();
-            run.GoOn();
+            run.AssertProgress();
             Assert.Contains(nameof(Coterie.Cluster.Transport.HandshakeRefusal.WrongCluster), run.Cluster.Log.Tail(100_000), StringComparison.Ordinal);
             run.First.ChangeDisk(own);
             run.First.Start();
@@ -48,7 +48,7 @@ public sealed class ForeignDataTests
             run.First.Crash(silent: true);
             run.First.Machine.Clock.Offset += off;
             run.First.Start();
-            run.GoOn();
+            run.AssertProgress();
             Assert.Contains(nameof(Coterie.Cluster.Transport.HandshakeRefusal.ClockSkew), run.Cluster.Log.Tail(100_000), StringComparison.Ordinal);
             Assert.DoesNotContain(run.First.Node?.Groups ?? [], static member => member.Role == Raft.RaftRole.Leader);
             run.First.Crash(silent: false);
@@ -68,7 +68,7 @@ public sealed class ForeignDataTests
     private static MemoryDisk DiskOfAnotherCluster(ulong seed)
     {
         var other = new Running(seed);
-        other.GoOn();
+        other.AssertProgress();
         other.Cluster.Nodes[0].Crash(silent: true);
         return other.Cluster.Nodes[0].Disk.Copy();
     }
@@ -93,7 +93,7 @@ public sealed class ForeignDataTests
         public SimulatedNode First => Cluster.Nodes[0];
 
         /// <summary>Runs long enough for connections, elections and failure detection, and asserts that clients make progress.</summary>
-        public void GoOn()
+        public void AssertProgress()
         {
             var before = _workload.Succeeded;
             Cluster.Simulation.RunFor(TimeSpan.FromSeconds(15));

@@ -31,6 +31,6 @@ public sealed class LeaderAppendTests
     public void A_write_that_the_next_leader_does_once_more_is_found()
     {
         var asItShouldBe = new LeaderAppendRun();
-        (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => FrameMistakes.AskedAgainIsAskedAnew() } }).MustBeFound(asItShouldBe, 40, "twice");
+        (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => FrameMistakes.RetriesLookLikeNewWrites() } }).MustBeFound(asItShouldBe, 40, "twice");
     }
 }

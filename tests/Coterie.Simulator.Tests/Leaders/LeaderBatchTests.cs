@@ -25,7 +25,7 @@ public sealed class LeaderBatchTests
     public void A_leader_that_gives_a_held_partition_to_another_batch_is_found()
     {
         var asItShouldBe = LeaderBatchRun.FiveNodes with { Faults = FaultOptions.None };
-        (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => HoldMistakes.NothingIsCompared() } })
+        (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => IntentMistakes.NothingIsCompared() } })
             .MustBeFound(asItShouldBe, 10, "is gone", "missed", "is torn", "twice", "no one order");
     }
 

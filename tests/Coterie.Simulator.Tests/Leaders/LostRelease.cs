@@ -21,7 +21,7 @@ internal sealed class LostRelease(SimulatedNode node, Coordinators own) : Wrappe
             Decide = rows =>
             {
                 var decided = request.Decide(rows);
-                isLost = request.Table.Options.Items is null && decided is { IsEmpty: false } && PartitionHold.In(rows) is not null && ++_releases == Lost;
+                isLost = request.Table.Options.Items is null && decided is { IsEmpty: false } && PartitionIntent.In(rows) is not null && ++_releases == Lost;
                 return isLost ? null : decided;
             },
         });

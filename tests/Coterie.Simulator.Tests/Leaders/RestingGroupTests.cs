@@ -29,7 +29,7 @@ public sealed class RestingGroupTests
             running.ExpectRest();
 
             running.Ask("INSERT INTO a.t (k, v) VALUES (3, 3)");
-            Assert.True(running.Said > 0);
+            Assert.True(running.RaftMessages > 0);
             running.ExpectRest();
             running.Ask("DROP KEYSPACE a");
             running.ExpectRest();
@@ -57,9 +57,9 @@ public sealed class RestingGroupTests
         {
             var running = new Running(seed, FormatLevel.Zero);
             running.Simulation.RunFor(TimeSpan.FromSeconds(60));
-            var before = running.Said;
+            var before = running.RaftMessages;
             running.Simulation.RunFor(TimeSpan.FromSeconds(1));
-            Assert.True(running.Said - before >= 10, "the leader is not heard of");
+            Assert.True(running.RaftMessages - before >= 10, "the leader is not heard of");
             return running.Simulation;
         });
 
@@ -74,7 +74,7 @@ public sealed class RestingGroupTests
                 Program = program ?? FormatLevel.Newest,
                 Tampering = _ => new FrameTampering((verb, header, body) =>
                 {
-                    Said += verb == Verb.Raft ? 1 : 0;
+                    RaftMessages += verb == Verb.Raft ? 1 : 0;
                     return (header, body);
                 }),
             });
@@ -89,7 +89,7 @@ public sealed class RestingGroupTests
         public Simulation Simulation => Cluster.Simulation;
 
         /// <summary>The number of Raft messages sent between members.</summary>
-        public int Said { get; private set; }
+        public int RaftMessages { get; private set; }
 
         public void Ask(string statement)
         {
@@ -100,9 +100,9 @@ public sealed class RestingGroupTests
         public void ExpectRest()
         {
             Simulation.RunFor(TimeSpan.FromSeconds(60));
-            Said = 0;
+            RaftMessages = 0;
             Simulation.RunFor(TimeSpan.FromSeconds(30));
-            Assert.Equal(0, Said);
+            Assert.Equal(0, RaftMessages);
         }
     }
 }

@@ -12,7 +12,7 @@ public sealed class LeavingHolderTests
 {
     private const int Keys = 30;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(3);
 
     /// <summary>The only replica of some partitions is down and hints are off, so the batch log has the only copy of the writes.</summary>
     [Fact]
@@ -21,30 +21,30 @@ public sealed class LeavingHolderTests
         var cluster = new SimulatedCluster(seed, new() { Nodes = 5, Configure = static options => options with { Hints = options.Hints with { Window = TimeSpan.Zero } } });
         var simulation = cluster.Simulation;
         var client = new SimulatedMachine(simulation, "client", 100, new IPAddress([10, 0, 1, 1]), new SimulatedClock()).Start();
-        cluster.Start(Patience);
+        cluster.Start(MaxWait);
         Ask($"CREATE KEYSPACE s WITH replication = {new Replication(1)}");
         Ask("CREATE TABLE s.kv (k int PRIMARY KEY, v text)");
-        Assert.True(cluster.AwaitAgreement(Patience));
+        Assert.True(cluster.AwaitPaxos(MaxWait));
 
         var down = cluster.Nodes[1];
         down.Crash(silent: true);
         var connection = new CqlClient(client, cluster.Nodes[^1].Cql);
         var batch = $"BEGIN BATCH {string.Concat(Enumerable.Range(0, Keys).Select(static key => $"UPDATE s.kv SET v = 'v' WHERE k = {key}; "))}APPLY BATCH";
-        simulation.Run(client, () => connection.QueryAsync(new CqlRequest(batch, RegisterWorkloadOptions.One), Patience), Patience);
+        simulation.Run(client, () => connection.QueryAsync(new CqlRequest(batch, RegisterWorkloadOptions.One), MaxWait), MaxWait);
         var holders = cluster.Nodes.Where(static node => node.Node?.BatchesHeld > 0).ToList();
         Assert.Equal(2, holders.Count);
 
         Assert.True(holders.TrueForAll(cluster.Leave));
-        Assert.True(simulation.RunUntil(() => !cluster.Nodes.Intersect(holders).Any(), Patience), cluster.DescribeRing());
+        Assert.True(simulation.RunUntil(() => !cluster.Nodes.Intersect(holders).Any(), MaxWait), cluster.DescribeRing());
         down.Start();
-        cluster.AwaitServing(Patience);
-        Assert.True(cluster.AwaitHandedOff(Patience));
+        cluster.AwaitServing(MaxWait);
+        Assert.True(cluster.AwaitHandedOff(MaxWait));
         Assert.Equal(Keys, Ask("SELECT k FROM s.kv").Rows!.Count);
         return simulation;
 
         CqlAnswer Ask(string statement)
         {
-            var answer = simulation.Insist(client, cluster.CqlAddresses, new CqlRequest(statement, RegisterWorkloadOptions.One), Patience);
+            var answer = simulation.Insist(client, cluster.CqlAddresses, new CqlRequest(statement, RegisterWorkloadOptions.One), MaxWait);
             Assert.True(answer.Outcome == CqlOutcome.Ok, answer.Text);
             return answer;
         }

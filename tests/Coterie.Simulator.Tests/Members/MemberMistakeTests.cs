@@ -11,11 +11,11 @@ public sealed class MemberMistakeTests
     private const string Older = "had taken effect before";
 
     // These runs never cancel a departure: a cancelled move would hide the planted mistake.
-    private static readonly RegisterRun Registers = Resolute(MemberRuns.Registers);
-    private static readonly RegisterRun Steady = Resolute(MemberRuns.Steady);
-    private static readonly RegisterRun SingleCopies = Resolute(MemberRuns.SingleCopies);
-    private static readonly RegisterRun Hints = Resolute(MemberRuns.Hints);
-    private static readonly RowRun DeletedRows = Resolute(MemberRuns.DeletedRows);
+    private static readonly RegisterRun Registers = WithoutCancelledLeaves(MemberRuns.Registers);
+    private static readonly RegisterRun Steady = WithoutCancelledLeaves(MemberRuns.Steady);
+    private static readonly RegisterRun SingleCopies = WithoutCancelledLeaves(MemberRuns.SingleCopies);
+    private static readonly RegisterRun Hints = WithoutCancelledLeaves(MemberRuns.Hints);
+    private static readonly RowRun DeletedRows = WithoutCancelledLeaves(MemberRuns.DeletedRows);
 
     // Replication factor 1. Network stalls make nodes learn of each step at different times; there are no other faults.
     private static readonly RegisterRun Stalled = Steady with { Replication = new(1), Faults = Steady.Faults with { Alter = 0, StallChance = 0.05 } };
@@ -56,7 +56,7 @@ public sealed class MemberMistakeTests
     public void A_last_comparison_that_is_left_out_is_found() => MustBeFound(MemberMistakes.OnceReadyIsReady, 10);
 
     [Fact]
-    public void A_new_replica_that_says_that_it_lacks_nothing_is_found() => MustBeFound(MemberMistakes.NobodyLacksAnything, 5);
+    public void A_new_replica_that_says_that_it_lacks_nothing_is_found() => MustBeFound(MemberMistakes.MissingRowsAreNotReported, 5);
 
     [Fact]
     public void An_increment_that_nobody_counted_is_found()
@@ -83,12 +83,12 @@ public sealed class MemberMistakeTests
     {
         // With three nodes and a replication factor of two or three, each node gives ranges away and gets them back.
         var restless = DeletedRows with { Faults = DeletedRows.Faults with { Join = 0, Leave = 0, Alter = 1, CopiesMax = 3 } };
-        (restless with { Cluster = restless.Cluster with { Engine = static engine => new RowsOfEarlier(engine) } }).MustBeFound(restless, 40, "brings back", "misses insert");
+        (restless with { Cluster = restless.Cluster with { Engine = static engine => new LeftoverRows(engine) } }).MustBeFound(restless, 40, "brings back", "misses insert");
     }
 
     private static void MustBeFound(Func<FrameTampering> mistake, int seedsMax) => Mistaken(SingleCopies, mistake).MustBeFound(SingleCopies, seedsMax, Gone, Older);
 
-    private static T Resolute<T>(T run)
+    private static T WithoutCancelledLeaves<T>(T run)
         where T : ClusterRun => (T)(run with { Faults = run.Faults with { Keep = 0 } });
 
     private static T Mistaken<T>(T run, Func<FrameTampering> mistake)

@@ -60,7 +60,7 @@ public sealed class MemberTests
 
     [Fact]
     public void Conditional_writes_are_in_one_order_while_ranges_move() =>
-        MemberRuns.Agreements.MustHold(2, "fault: joined", "fault: asked");
+        MemberRuns.Paxos.MustHold(2, "fault: joined", "fault: asked");
 
     [Fact]
     public void Groups_with_a_leader_go_on_while_their_members_change() =>

@@ -10,7 +10,7 @@ public sealed class NewTableTests
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
 
     private static readonly SimulatedClusterOptions Options =
-        new() { Nodes = 4, Configure = static options => options with { Ring = options.Ring with { LookInterval = Moment, GatherFor = Moment } } };
+        new() { Nodes = 4, Configure = static options => options with { Ring = options.Ring with { CheckInterval = Moment, GatherFor = Moment } } };
 
     /// <summary>A new table has no stored deletion state yet. Replicas must not mistake that for a state too old to be found.</summary>
     [Fact]
@@ -29,7 +29,7 @@ public sealed class NewTableTests
                 Assert.Equal([1], script.Longs($"SELECT v FROM k.t{round}"));
             }
 
-            Assert.Null(script.Cluster.Nodes[0].Node!.Metadata.Keyspaces["k"].ToCome);
+            Assert.Null(script.Cluster.Nodes[0].Node!.Metadata.Keyspaces["k"].PendingReplication);
         }
 
         Assert.Equal(0, script.Cluster.Nodes.Sum(static node => node.Node!.Counters.Replica.ReadsIncomplete.Value));

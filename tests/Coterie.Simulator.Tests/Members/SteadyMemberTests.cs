@@ -26,7 +26,7 @@ public sealed class SteadyMemberTests
     public void No_change_of_a_collection_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Collections);
 
     [Fact]
-    public void No_conditional_write_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Agreements);
+    public void No_conditional_write_fails_because_ranges_move() => MustSucceed(SteadyMemberRuns.Paxos);
 
     /// <summary>Runs for a shorter time than a campaign does.</summary>
     private static void MustSucceed(ClusterRun run, int seeds = 1) => (run with { Span = TimeSpan.FromSeconds(25) }).MustSucceed(seeds, 200);

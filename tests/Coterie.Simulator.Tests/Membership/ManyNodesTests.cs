@@ -25,7 +25,7 @@ public sealed class ManyNodesTests
     [Fact]
     public void Whoever_is_cut_off_from_one_node_alone_finds_out_by_itself_and_tells_nobody_wrong()
     {
-        var cluster = Formed(ManyNodesRun.Of(Nodes));
+        var cluster = Bootstrapped(ManyNodesRun.Of(Nodes));
         foreach (var reversed in new[] { false, true })
         {
             var (asker, other) = cluster.Nodes.SelectMany(node => cluster.Nodes.Select(other => (node, other))).First(static pair => HasNeverAsked(pair.node, pair.other));
@@ -49,7 +49,7 @@ public sealed class ManyNodesTests
     [Quick]
     public void A_node_that_was_stopped_for_twenty_seconds_comes_back_and_blames_nobody()
     {
-        var cluster = Formed(ManyNodesRun.Of(Nodes));
+        var cluster = Bootstrapped(ManyNodesRun.Of(Nodes));
         var stopped = cluster.Nodes[7];
         var blamed = 0;
         stopped.Node!.Liveness!.Changed += (_, isAlive) => blamed += isAlive ? 0 : 1;
@@ -65,7 +65,7 @@ public sealed class ManyNodesTests
     [Fact]
     public void Two_data_centres_that_are_cut_from_one_another_each_know_who_is_left()
     {
-        var cluster = Formed(ManyNodesRun.Of(Nodes) with { Datacenters = 2 });
+        var cluster = Bootstrapped(ManyNodesRun.Of(Nodes) with { Datacenters = 2 });
         foreach (var one in cluster.Nodes.Where(static node => node.Datacenter == "dc1"))
         {
             foreach (var other in cluster.Nodes.Where(static node => node.Datacenter == "dc2"))
@@ -86,7 +86,7 @@ public sealed class ManyNodesTests
     [Fact]
     public void Every_node_soon_knows_that_all_have_a_new_schema()
     {
-        var cluster = Formed(ManyNodesRun.Of(Nodes));
+        var cluster = Bootstrapped(ManyNodesRun.Of(Nodes));
         var process = new SimulatedMachine(cluster.Simulation, "c1", 101, IPAddress.Parse("10.0.1.1"), new SimulatedClock()).Start();
         var client = new CqlClient(process, cluster.CqlAddresses[3]);
         var answer = cluster.Simulation.Run(
@@ -103,12 +103,12 @@ public sealed class ManyNodesTests
     [Fact]
     public void Below_format_level_7_everybody_watches_everybody()
     {
-        var cluster = Formed(ManyNodesRun.Of(Nodes) with { Program = new FormatLevel(6) });
+        var cluster = Bootstrapped(ManyNodesRun.Of(Nodes) with { Program = new FormatLevel(6) });
         Assert.All(cluster.Nodes, static node => Assert.DoesNotContain(node.Node!.Liveness!.Snapshot(), static peer => peer.RoundTrip is null));
         Assert.All(cluster.Nodes, static node => Assert.Null(node.Node!.Liveness!.EpochOf(node.Node.Id)));
     }
 
-    private static SimulatedCluster Formed(SimulatedClusterOptions options)
+    private static SimulatedCluster Bootstrapped(SimulatedClusterOptions options)
     {
         var cluster = new SimulatedCluster(1, options);
         cluster.Start(TimeSpan.FromSeconds(30));

@@ -71,7 +71,7 @@ public sealed class RegisterMistakeTests
 
     [Fact]
     public void Replicas_that_do_not_say_what_they_had_are_found() =>
-        (RegisterRuns.ServerTimestamps with { Cluster = new() { Tampering = static _ => FrameMistakes.NewerStampsAreNotSaid() } })
+        (RegisterRuns.ServerTimestamps with { Cluster = new() { Tampering = static _ => FrameMistakes.NewerTimestampsAreNotReported() } })
             .MustBeFound(RegisterRuns.ServerTimestamps, 20, "stamped");
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class RowTests
             Faults = new() { Cut = 12, CutOneWay = 6 },
             HasHints = false,
         };
-        (run with { Cluster = new() { Tampering = static _ => FrameMistakes.StopsAreNotTold() } }).MustBeFound(run, 30, Misses, Differ);
+        (run with { Cluster = new() { Tampering = static _ => FrameMistakes.ShortReadsAreHidden() } }).MustBeFound(run, 30, Misses, Differ);
     }
 
     [Fact]

@@ -38,7 +38,7 @@ internal sealed record CutOffRun(bool IsDown) : ClusterRun
         }
 
         cluster.AwaitServing(HealLimit);
-        if (!cluster.AwaitAgreement(HealLimit))
+        if (!cluster.AwaitPaxos(HealLimit))
         {
             report.Wrong = $"it does not catch up: {cluster.DescribeMetadata()}";
             return;

@@ -57,6 +57,6 @@ public sealed class SchemaTests
 
     [Fact]
     public void Messages_that_do_not_tell_their_epoch_are_found() =>
-        (Faulty with { Cluster = new() { Tampering = static _ => FrameMistakes.EpochsAreNotTold() } })
+        (Faulty with { Cluster = new() { Tampering = static _ => FrameMistakes.EpochsAreOmitted() } })
             .MustBeFound(Faulty, 20, "metadata differ", "a write to");
 }

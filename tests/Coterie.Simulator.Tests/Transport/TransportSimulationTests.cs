@@ -25,7 +25,7 @@ public sealed class TransportSimulationTests
             var cluster = new Machines(seed);
             cluster.Simulation.Network.StallChance = 0.05;
             cluster.Simulation.Network.ResetChance = 0.002;
-            var asker = new Asker(cluster);
+            var asker = new Requester(cluster);
             for (var round = 0; round < 20; round++)
             {
                 cluster.BreakSomething();
@@ -54,7 +54,7 @@ public sealed class TransportSimulationTests
         {
             var cluster = new Machines(seed);
             cluster.BreakSomething();
-            var asker = new Asker(cluster);
+            var asker = new Requester(cluster);
             asker.Ask(50);
             cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
             return cluster.Simulation.TraceHash;
@@ -214,7 +214,7 @@ public sealed class TransportSimulationTests
         }
     }
 
-    private sealed class Asker(Machines cluster) : IReplySink
+    private sealed class Requester(Machines cluster) : IReplySink
     {
         private readonly List<int> _answers = [];
 

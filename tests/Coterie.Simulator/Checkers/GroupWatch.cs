@@ -8,7 +8,7 @@ namespace Coterie.Simulator.Checkers;
 public readonly record struct GroupView(GroupId Group, RaftRole Role, long Term, long Committed, long Applied)
 {
     /// <summary>The member id. A node that leaves a group and rejoins it gets a new id and starts with empty state.</summary>
-    public int Seat { get; init; }
+    public int MemberId { get; init; }
 }
 
 /// <summary>
@@ -32,7 +32,7 @@ public sealed class GroupWatch
         {
             foreach (var status in running.Groups)
             {
-                Observe(node.Machine.Name, process, new GroupView(status.Group.Id, status.Role, status.Term, status.Committed, status.Applied) { Seat = status.Group.Seats.SeatOf(running.Id) });
+                Observe(node.Machine.Name, process, new GroupView(status.Group.Id, status.Role, status.Term, status.Committed, status.Applied) { MemberId = status.Group.Roster.MemberIdOf(running.Id) });
             }
         }
     }
@@ -61,7 +61,7 @@ public sealed class GroupWatch
 
     private void Compare(string node, GroupView before, GroupView now)
     {
-        if (now.Seat == before.Seat && (now.Committed < before.Committed || now.Applied < before.Applied || now.Term < before.Term))
+        if (now.MemberId == before.MemberId && (now.Committed < before.Committed || now.Applied < before.Applied || now.Term < before.Term))
         {
             Wrong ??= $"{node} went back in group {now.Group}: from {before} to {now}";
         }

@@ -11,7 +11,7 @@ namespace Coterie.Simulator.Checkers;
 /// </summary>
 public sealed class HorizonWatch(Simulation simulation, Probes probes)
 {
-    private static readonly FormationTime Start = new(SimulatedTimeProvider.Origin.ToUnixTimeMilliseconds());
+    private static readonly CreationTime Start = new(SimulatedTimeProvider.Origin.ToUnixTimeMilliseconds());
 
     /// <summary>Longer than the slowest disk takes to persist a horizon.</summary>
     private static readonly TimeSpan DurableAfter = TimeSpan.FromSeconds(5);
@@ -38,7 +38,7 @@ public sealed class HorizonWatch(Simulation simulation, Probes probes)
         }
     }
 
-    private void Observe((int Node, int Store, string Group) of, SimulatedProcess? process, FormationTime horizon)
+    private void Observe((int Node, int Store, string Group) of, SimulatedProcess? process, CreationTime horizon)
     {
         if (!_seen.TryGetValue(of, out var seen))
         {
@@ -72,5 +72,5 @@ public sealed class HorizonWatch(Simulation simulation, Probes probes)
     /// <param name="Latest">A horizon observed since then.</param>
     /// <param name="At">When the latest horizon was observed.</param>
     /// <param name="Process">The process in which it was observed.</param>
-    private sealed record Seen(FormationTime Durable, FormationTime Latest, TimeSpan At, SimulatedProcess? Process);
+    private sealed record Seen(CreationTime Durable, CreationTime Latest, TimeSpan At, SimulatedProcess? Process);
 }

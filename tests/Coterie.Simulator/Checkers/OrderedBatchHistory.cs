@@ -25,11 +25,11 @@ public sealed class OrderedBatchHistory
             }
         }
 
-        return Circle([.. last.Select(list => new Queue<string>(list.Where(_batches.ContainsKey)))]);
+        return FindCycle([.. last.Select(list => new Queue<string>(list.Where(_batches.ContainsKey)))]);
     }
 
     /// <summary>Detects a cycle in the order of batches by repeatedly removing a batch that is first in all its lists.</summary>
-    private string? Circle(Queue<string>[] lists)
+    private string? FindCycle(Queue<string>[] lists)
     {
         while (Firsts().FirstOrDefault(value => _batches[value].Lists.All(list => lists[list].TryPeek(out var first) && first == value)) is { } next)
         {

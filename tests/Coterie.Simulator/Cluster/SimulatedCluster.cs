@@ -149,7 +149,7 @@ public sealed class SimulatedCluster
 
     /// <summary>Asks a node to force the cluster to continue without the lost nodes. Returns false if it is not running.</summary>
     public bool TakeOver(SimulatedNode by, IEnumerable<SimulatedNode> gone) =>
-        by.Node?.Metadata is { IsFormed: true } known && TryChange(by, new TakeOver([.. gone.Select(node => known.MemberAt(node.Peer)).OfType<NodeId>()], []));
+        by.Node?.Metadata is { IsBootstrapped: true } known && TryChange(by, new TakeOver([.. gone.Select(node => known.MemberAt(node.Peer)).OfType<NodeId>()], []));
 
     /// <summary>Sets the replication factor, capped at the nodes that will stay. Returns false if no node can take the request.</summary>
     public bool Alter(int copies) =>
@@ -199,7 +199,7 @@ public sealed class SimulatedCluster
 
     private static bool IsAtRest(SimulatedNode node) =>
         node is { IsServing: true, Node.Metadata: { Ring: { IsMoving: false, Leaving.IsEmpty: true, Racks.IsEmpty: true } ring, Stored: { } keyspaces } }
-        && keyspaces.Values.All(static keyspace => keyspace.ToCome is null) && ring.Leaders?.Groups.Values.Any(static seats => seats.IsMoving) != true;
+        && keyspaces.Values.All(static keyspace => keyspace.PendingReplication is null) && ring.Leaders?.Groups.Values.Any(static roster => roster.IsMoving) != true;
 
     private void ComeBack(SimulatedNode gone)
     {
@@ -214,14 +214,14 @@ public sealed class SimulatedCluster
         {
             // A node that missed its own admission would ask again to replace a node that is already gone.
             (gone.Replaces, gone.MayBeRefused) = (null, false);
-            if (!gone.LastMetadata.IsFormed && gone.Machine.Process is not null)
+            if (!gone.LastMetadata.IsBootstrapped && gone.Machine.Process is not null)
             {
                 gone.Crash(silent: false);
             }
         }
 
         _nodes.Add(gone);
-        gone.MendMachine();
+        gone.HealMachine();
         if (gone.Machine.Process is { } hung)
         {
             hung.Resume();
@@ -237,7 +237,7 @@ public sealed class SimulatedCluster
         () => _nodes.TrueForAll(static node => node.Node is { HintsStoring: 0, BatchesHeld: 0, HintsWaiting.Count: 0 }), limit);
 
     /// <summary>Waits until all nodes have the same metadata. All nodes must be running.</summary>
-    public bool AwaitAgreement(TimeSpan limit) => Simulation.RunUntil(
+    public bool AwaitPaxos(TimeSpan limit) => Simulation.RunUntil(
         () => _nodes.TrueForAll(node => Of(node) is { Epoch.Value: > 0 } mine && mine == Of(_nodes[0])), limit);
 
     /// <summary>Summarizes each node's metadata epoch and schema version.</summary>
@@ -248,8 +248,8 @@ public sealed class SimulatedCluster
         : $"{node.Machine.Name} ring {running.Metadata.Ring.Epoch} {running.Metadata.Ring.Change?.Step.ToString() ?? "at rest"}, "
             + $"{deletes.Index.Receiving().Unready} of {deletes.Index.Receiving().All} not ready, "
             + string.Join("; ", running.Repair?.Pairs().Where(static pair => pair.Failure is not null).Select(static pair => $"{pair.Peer}: {pair.Failure}") ?? [])
-            + string.Concat(running.Groups.Where(static member => !member.Group.Seats.IsAtRest).Select(static member =>
-                $"\n  group {member.Group.Id}: {member.Group.Seats} {string.Join(' ', member.Group.Seats.Roster)}, "
+            + string.Concat(running.Groups.Where(static member => !member.Group.Roster.IsAtRest).Select(static member =>
+                $"\n  group {member.Group.Id}: {member.Group.Roster} {string.Join(' ', member.Group.Roster.Nodes)}, "
                 + $"{member.Role} in term {member.Term}, committed {member.Committed}, applied {member.Applied}"
                 + $"{(member.IsPassive ? ", passive" : "")}{(member.IsClosed ? ", closed" : "")}"))));
 

@@ -81,7 +81,7 @@ public sealed class SimulatedNode
     public bool WasGivenUp { get; set; }
 
     /// <summary>The node's cluster metadata, or the last that it had if it is down.</summary>
-    public ClusterMetadata LastMetadata => Node?.Metadata is { IsFormed: true } current ? current : _lastMetadata;
+    public ClusterMetadata LastMetadata => Node?.Metadata is { IsBootstrapped: true } current ? current : _lastMetadata;
 
     /// <summary>The maximum duration of a sync while the disk is slow. Null uses the cluster's options.</summary>
     public TimeSpan? SyncLatencyMax { get; set; }
@@ -109,7 +109,7 @@ public sealed class SimulatedNode
 
     /// <summary>True if the node is serving and has recovered all data that it lost.</summary>
     public bool IsWhole =>
-        Node is { IsServing: true, HasRecalled: true, Deletes.Index.Incomplete: 0 } node && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false });
+        Node is { IsServing: true, HasRecoveredVotes: true, Deletes.Index.Incomplete: 0 } node && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false });
 
     public static IPEndPoint PeerOf(int number) => new(AddressOf(number), PeerPort);
 
@@ -121,7 +121,7 @@ public sealed class SimulatedNode
     }
 
     /// <summary>Clears the machine's disk faults and unfreezes its clock.</summary>
-    public void MendMachine()
+    public void HealMachine()
     {
         SyncLatencyMax = null;
         Disk.IsDamaged = null;
@@ -206,7 +206,7 @@ public sealed class SimulatedNode
             {
                 Refused = failure.Message;
             }
-            else if (MayBeRefused && failure is FormationException)
+            else if (MayBeRefused && failure is BootstrapException)
             {
                 Refused = failure.Message;
             }
@@ -229,7 +229,7 @@ public sealed class SimulatedNode
             // If the node finds out during startup that it has left, it stops itself, and startup throws a cancellation.
             Leave();
         }
-        catch (FormationException exception) when (WasToldToLeave && StoresLost > 0 && exception.Message.Contains("formed without this node", StringComparison.Ordinal))
+        catch (BootstrapException exception) when (WasToldToLeave && StoresLost > 0 && exception.Message.Contains("formed without this node", StringComparison.Ordinal))
         {
             // The node was removed while its disk was empty, so it does not know that it was a member.
             Leave();
@@ -239,11 +239,11 @@ public sealed class SimulatedNode
             // The disk refused writes, or the node stopped itself during startup. It stays down until it is restarted.
             _log.Add($"{_simulation.Now} n{Number} did not start: {exception.Message}");
         }
-        catch (Exception exception) when ((_hasForeignDisk || MayBeRefused) && exception is FormationException)
+        catch (Exception exception) when ((_hasForeignDisk || MayBeRefused) && exception is BootstrapException)
         {
             Refused = exception.Message;
         }
-        catch (Exception exception) when (exception is BrokenInvariantException or MalformedDataException or FormationException or NullReferenceException)
+        catch (Exception exception) when (exception is BrokenInvariantException or MalformedDataException or BootstrapException or NullReferenceException)
         {
             _simulation.Fail($"n{Number} did not start: {exception}");
         }

@@ -83,7 +83,7 @@ public sealed class FaultPlan
         _awayUntil.Clear();
         foreach (var node in _cluster.Nodes.ToList())
         {
-            Mend(node);
+            Heal(node);
         }
 
         Note("healed all");
@@ -366,12 +366,12 @@ public sealed class FaultPlan
             _cluster.Simulation.Network.Heal(other.Machine.Address, node.Machine.Address);
         }
 
-        Mend(node);
+        Heal(node);
     }
 
-    private void Mend(SimulatedNode node)
+    private void Heal(SimulatedNode node)
     {
-        node.MendMachine();
+        node.HealMachine();
         if (node.Machine.Process is { } process)
         {
             process.Resume();

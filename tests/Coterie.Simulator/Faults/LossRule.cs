@@ -106,7 +106,7 @@ internal sealed class LossRule(SimulatedCluster cluster)
             (ranges.Exists(static range => range.IsHeldBack), "while ranges are held back"),
             (metadata.Nodes.Values.Any(one => one.Id != id && one.Tokens.IsEmpty && !ring.Leaving.Contains(one.Id)), "while another joins"),
             (ring.Leaving.Except(others).Any(one => one != id), "while another leaves"),
-            (metadata.Keyspaces.Values.Any(static keyspace => keyspace.ToCome is not null), "while the number of copies changes"),
+            (metadata.Keyspaces.Values.Any(static keyspace => keyspace.PendingReplication is not null), "while the number of copies changes"),
             (metadata.Nodes[id].Tokens.IsEmpty && !ring.Leaving.Contains(id), "while it joins"),
             (ring.Leaving.Contains(id), "while it leaves"),
             (cluster.Nodes.Any(other => other != node && !other.IsServing), "while another is down"),

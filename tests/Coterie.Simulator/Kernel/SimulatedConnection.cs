@@ -58,7 +58,7 @@ internal sealed class SimulatedConnection
         if (!silent)
         {
             var (gone, survivor) = ReferenceEquals(_client.Process, process) ? (_client, _server) : (_server, _client);
-            _network.Tell(gone.LocalEndPoint.Address, survivor.LocalEndPoint.Address, () => survivor.Break("The peer is gone."));
+            _network.Signal(gone.LocalEndPoint.Address, survivor.LocalEndPoint.Address, () => survivor.Break("The peer is gone."));
         }
 
         _network.Forget(this);
@@ -74,7 +74,7 @@ internal sealed class SimulatedConnection
     {
         var other = ReferenceEquals(by, _client) ? _server : _client;
         by.Break("The connection was aborted.");
-        _network.Tell(by.LocalEndPoint.Address, other.LocalEndPoint.Address, () => other.Break("The connection was reset by the peer."));
+        _network.Signal(by.LocalEndPoint.Address, other.LocalEndPoint.Address, () => other.Break("The connection was reset by the peer."));
         _network.Forget(this);
     }
 

@@ -170,7 +170,7 @@ public sealed class SimulatedNetwork
     }
 
     /// <summary>Delivers a signal without payload, such as a reset. It waits while the link is cut, as retransmission would.</summary>
-    internal void Tell(IPAddress from, IPAddress to, Action arrive)
+    internal void Signal(IPAddress from, IPAddress to, Action arrive)
     {
         if (IsCut(from, to))
         {
@@ -206,7 +206,7 @@ public sealed class SimulatedNetwork
         _heldBack.Clear();
         foreach (var (from, to, arrive) in held)
         {
-            Tell(from, to, arrive);
+            Signal(from, to, arrive);
         }
 
         foreach (var connection in _connections.ToArray())

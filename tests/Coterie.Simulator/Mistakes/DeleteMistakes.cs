@@ -23,7 +23,7 @@ public static class HorizonMistakes
     /// <summary>Two replicas apply one range's horizon to all ranges that they share, however recently they began to share them.</summary>
     public static FrameTampering HorizonsAreOfNodes()
     {
-        var furthest = new Dictionary<StorageId, FormationTime>();
+        var furthest = new Dictionary<StorageId, CreationTime>();
         var asked = new Dictionary<ulong, StorageId>();
         return new((verb, header, body) =>
         {
@@ -44,7 +44,7 @@ public static class HorizonMistakes
                 : (header, body);
         });
 
-        FormationTime Furthest(StorageId table, FormationTime horizon)
+        CreationTime Furthest(StorageId table, CreationTime horizon)
         {
             var known = furthest.GetValueOrDefault(table);
             return furthest[table] = known.CompareTo(horizon) > 0 ? known : horizon;
@@ -59,7 +59,7 @@ public static class HorizonMistakes
     // The body starts with flags, then the replica count in one byte.
     private static ExchangeReply ReplyOf(byte[] body) => ExchangeReply.Read(body, body[1]);
 
-    private static FormationTime Furthest(PairCuts cuts, FormationTime horizon) => new(Math.Max(horizon.Milliseconds, cuts.ToArray().Max()));
+    private static CreationTime Furthest(PairCuts cuts, CreationTime horizon) => new(Math.Max(horizon.Milliseconds, cuts.ToArray().Max()));
 }
 
 /// <summary>Planted mistake: a replica that lost writes is persisted as complete after an exchange with just one peer.</summary>

@@ -58,10 +58,10 @@ public static class EntryMistakes
         private async Task SweepAsync(ReadRequest request, DynamoTable table, IndexEntry entry)
         {
             var item = await base.ReadAsync(request with { Table = table.Schema, Command = ItemRow.ReadOf([entry.Key], request.Command.NowSeconds), AnyReplica = false });
-            if (item.Outcome.IsSuccess && !entry.IsInForce(ItemRow.In(item.Partitions, entry.Key).Stored))
+            if (item.Outcome.IsSuccess && !entry.IsValidFor(ItemRow.In(item.Partitions, entry.Key).Stored))
             {
                 var removal = ItemMutation.OfEntry(entry.Row, isRemoved: true, new WriteTimestamp(Time.Microseconds()), Now);
-                await WriteAsync(new WriteRequest(request.Keyspace, request.Table, entry.Row.Token, removal, request.Requirement, request.Timeout, WantVote: false));
+                await WriteAsync(new WriteRequest(request.Keyspace, request.Table, entry.Row.Token, removal, request.Requirement, request.Timeout, WantReport: false));
             }
         }
     }

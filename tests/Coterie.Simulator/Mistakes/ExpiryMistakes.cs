@@ -24,7 +24,7 @@ public static class ExpiryMistakes
         public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
         {
             var read = await base.ReadAsync(request);
-            _due = request.Command.Tests.Count > 0 ? read.Partitions : _due;
+            _due = request.Command.Filters.Count > 0 ? read.Partitions : _due;
             return read;
         }
 

@@ -18,21 +18,21 @@ public static class FrameMistakes
         verb is Verb.Mutate or Verb.MutateStamped && header.Kind == PeerFrameKind.Reply ? (header with { Code = (byte)ReplyStatus.Ok }, body) : (header, body));
 
     /// <summary>A replica does not report that it already has a server timestamp greater than the write's.</summary>
-    public static FrameTampering NewerStampsAreNotSaid() => new(static (verb, header, body) =>
+    public static FrameTampering NewerTimestampsAreNotReported() => new(static (verb, header, body) =>
         verb == Verb.MutateStamped && header.Kind == PeerFrameKind.Reply ? (header, []) : (header, body));
 
     /// <summary>A retry of a write that an earlier leader may have applied is sent as a new write.</summary>
-    public static FrameTampering AskedAgainIsAskedAnew() => new(static (verb, header, body) =>
+    public static FrameTampering RetriesLookLikeNewWrites() => new(static (verb, header, body) =>
     {
         if (verb is not (Verb.LeaderWriteOnce or Verb.LeaderCompareAndSetOnce) || header.Kind != PeerFrameKind.Request)
         {
             return (header, body);
         }
 
-        var head = body.AsSpan(sizeof(ulong), AskedWrite.Bytes);
+        var head = body.AsSpan(sizeof(ulong), RetryableWrite.Bytes);
         var reader = new ByteReader(head);
-        var asked = AskedWrite.Read(ref reader);
-        if (asked.IsAskedAgain)
+        var asked = RetryableWrite.Read(ref reader);
+        if (asked.IsRetry)
         {
             head[0] ^= 0xFF;
             head[^1] = 0;
@@ -48,10 +48,10 @@ public static class FrameMistakes
             : (header, body));
 
     /// <summary>Messages omit their sender's epoch, so a receiver never learns that its metadata is stale.</summary>
-    public static FrameTampering EpochsAreNotTold() => new(static (_, header, body) => (header with { Epoch = new Epoch(0) }, body));
+    public static FrameTampering EpochsAreOmitted() => new(static (_, header, body) => (header with { Epoch = new Epoch(0) }, body));
 
     /// <summary>A replica that stopped at its row limit claims to have no more rows, so the remaining rows appear absent.</summary>
-    public static FrameTampering StopsAreNotTold() => new(static (verb, header, body) =>
+    public static FrameTampering ShortReadsAreHidden() => new(static (verb, header, body) =>
         verb == Verb.Read && header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Ok && body.Length != ReadDigestBytes
             ? (header, Rewritten(body, stoppedAfter: null))
             : (header, body));

@@ -89,7 +89,7 @@ public static class ReplayMistakes
     {
         var mutation = new MutationReader(body);
         var changed = new ArrayBufferWriter<byte>();
-        var writer = new MutationWriter(changed, mutation.Table, mutation.Token, new FormationTime(mutation.Formed.Milliseconds + later), mutation.PartitionKey);
+        var writer = new MutationWriter(changed, mutation.Table, mutation.Token, new CreationTime(mutation.Created.Milliseconds + later), mutation.PartitionKey);
         while (mutation.MoveNext())
         {
             writer.Entry(mutation.EntryKey, change(mutation.Row, later));
@@ -130,7 +130,7 @@ public static class ReplayMistakes
         Timestamp = new WriteTimestamp(cell.Timestamp.Microseconds + more),
         ExpiresAtSeconds = cell.ExpiresAtSeconds,
         TtlSeconds = cell.TtlSeconds,
-        Formed = cell.Formed,
+        Created = cell.Created,
         Value = cell.Value,
     };
 }

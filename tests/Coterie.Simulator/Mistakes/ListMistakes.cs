@@ -10,7 +10,7 @@ namespace Coterie.Simulator.Mistakes;
 public static class ListMistakes
 {
     /// <summary>The size of the request prefix: the Raft group id and the write's deduplication header.</summary>
-    private const int HeadBytes = sizeof(ulong) + AskedWrite.Bytes;
+    private const int HeadBytes = sizeof(ulong) + RetryableWrite.Bytes;
 
     /// <summary>The first byte of an element key whose position a leader has assigned.</summary>
     private const byte AppendedByLeader = 0x81;
@@ -23,7 +23,7 @@ public static class ListMistakes
     {
         var reader = new MutationReader(mutation);
         var changed = new ArrayBufferWriter<byte>();
-        var writer = new MutationWriter(changed, reader.Table, reader.Token, reader.Formed, reader.PartitionKey);
+        var writer = new MutationWriter(changed, reader.Table, reader.Token, reader.Created, reader.PartitionKey);
         while (reader.MoveNext())
         {
             writer.Entry(reader.EntryKey, PlacedRow(reader.Row));

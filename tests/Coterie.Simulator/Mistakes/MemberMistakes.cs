@@ -80,7 +80,7 @@ public static class MemberMistakes
             : (header, body));
 
     /// <summary>A replica that is being filled reports that it is missing no rows.</summary>
-    public static FrameTampering NobodyLacksAnything() => Replies(Verb.RowDifference, static _ => new RowDifference([], new RowSummaries(null, [], 0)).ToBytes());
+    public static FrameTampering MissingRowsAreNotReported() => Replies(Verb.RowDifference, static _ => new RowDifference([], new RowSummaries(null, [], 0)).ToBytes());
 
     /// <summary>A hint is dropped although the replica refused it, because the range moved or the replica has no room.</summary>
     public static FrameTampering RefusedHintsAreForgotten() => new(static (verb, header, body) =>
@@ -109,14 +109,14 @@ public static class MemberMistakes
     private static byte[] Nothing()
     {
         var answer = new ArrayBufferWriter<byte>();
-        ReadReply.Begin(default(FormationTime), answer);
+        ReadReply.Begin(default(CreationTime), answer);
         new ReadResponseWriter(answer).Finish();
         return answer.WrittenSpan.ToArray();
     }
 }
 
 /// <summary>Planted mistake: a node keeps the rows of ranges that it handed over, and serves them if the ranges return.</summary>
-public sealed class RowsOfEarlier(IStorageEngine inner) : WrappedEngine(inner)
+public sealed class LeftoverRows(IStorageEngine inner) : WrappedEngine(inner)
 {
     public override ValueTask CommitAsync(StorageBatch batch)
     {

@@ -12,10 +12,10 @@ namespace Coterie.Simulator.Mistakes;
 public static class TransactionMistakes
 {
     /// <summary>A transaction assumes that its write intents are still in place, without rereading the items.</summary>
-    public static Coordinators NoSecondLook(SimulatedNode node, Coordinators own) => new RememberedHolds(node, own).All;
+    public static Coordinators NoSecondLook(SimulatedNode node, Coordinators own) => new RememberedIntents(node, own).All;
 
     /// <summary>A consistent read ignores a write intent and returns the old item at once.</summary>
-    public static Coordinators IgnoredHolds(SimulatedNode node, Coordinators own) => new HiddenHolds(node, own).All;
+    public static Coordinators IgnoredHolds(SimulatedNode node, Coordinators own) => new HiddenIntents(node, own).All;
 
     /// <summary>A transaction record without a token is removed at commit, before its items are written.</summary>
     public static Coordinators RecordRemovedEarly(SimulatedNode node, Coordinators own) =>
@@ -25,7 +25,7 @@ public static class TransactionMistakes
     public static Coordinators ForgottenTokens(SimulatedNode node, Coordinators own) => new RemovedRecords(node, own, static record => record.State == TransactionState.Finished).All;
 
     /// <summary>Serves the next request for rows with a fresh write intent from a local copy, if that request writes nothing.</summary>
-    private sealed class RememberedHolds(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
+    private sealed class RememberedIntents(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private readonly Dictionary<string, PartitionRows> _held = [];
 
@@ -39,7 +39,7 @@ public static class TransactionMistakes
 
             ReadOnlyMemory<byte>? decided = null;
             var outcome = await base.WriteAsync(request with { Decide = rows => decided = request.Decide(rows) });
-            if (outcome.IsApplied && RowsOf(decided!.Value) is var written && ItemsOf(Catalog.Find(request.Table.StorageId)!, written).Exists(static row => row.Stored.Hold is not null))
+            if (outcome.IsApplied && RowsOf(decided!.Value) is var written && ItemsOf(Catalog.Find(request.Table.StorageId)!, written).Exists(static row => row.Stored.Intent is not null))
             {
                 _held[name] = written;
             }
@@ -48,12 +48,12 @@ public static class TransactionMistakes
         }
     }
 
-    private sealed class HiddenHolds(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
+    private sealed class HiddenIntents(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         public override async ValueTask<ReadOutcome> ReadAsync(ReadRequest request)
         {
             var read = await base.ReadAsync(request);
-            return Catalog.Find(request.Table.StorageId) is { } table && read.Partitions is [var rows] && ItemsOf(table, rows) is [{ Stored.Hold: not null } row]
+            return Catalog.Find(request.Table.StorageId) is { } table && read.Partitions is [var rows] && ItemsOf(table, rows) is [{ Stored.Intent: not null } row]
                 ? read with { Partitions = [RowsOf(MutationOf(table, row, new StoredItem(row.Stored.Item)))] }
                 : read;
         }

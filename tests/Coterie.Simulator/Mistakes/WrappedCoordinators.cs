@@ -21,7 +21,7 @@ public abstract class WrappedCoordinators(SimulatedNode node, Coordinators inner
 
     protected TimeProvider Time => node.Machine.Process!.Time;
 
-    protected FormationTime Now => new(Time.GetUtcNow().ToUnixTimeMilliseconds());
+    protected CreationTime Now => new(Time.GetUtcNow().ToUnixTimeMilliseconds());
 
     public virtual ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => inner.Reads.ReadAsync(request);
 

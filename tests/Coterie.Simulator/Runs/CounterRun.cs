@@ -39,7 +39,7 @@ public sealed record CounterRun : ClusterRun
     {
         Cluster = new() { Nodes = 5, Configure = static options => Kept(options, TimeSpan.FromSeconds(15)) },
         Faults = new() { ClockStep = 0, FreezeClock = 0 },
-        Workload = new() { Insistence = TimeSpan.FromSeconds(4), RequestTimeout = TimeSpan.FromSeconds(3) },
+        Workload = new() { RetryFor = TimeSpan.FromSeconds(4), RequestTimeout = TimeSpan.FromSeconds(3) },
         Span = TimeSpan.FromSeconds(60),
     };
 

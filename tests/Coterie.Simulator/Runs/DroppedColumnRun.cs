@@ -42,7 +42,7 @@ public sealed record DroppedColumnRun : ClusterRun
             }
 
             cluster.AwaitServing(Limit);
-            if (!cluster.AwaitAgreement(Limit))
+            if (!cluster.AwaitPaxos(Limit))
             {
                 report.Wrong = $"no agreement on the schema: {cluster.DescribeMetadata()}";
                 return;

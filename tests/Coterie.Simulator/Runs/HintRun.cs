@@ -38,7 +38,7 @@ public sealed record HintRun : ClusterRun
         var others = cluster.Nodes.Where(node => node != victim).ToList();
         var workload = new BatchWorkload(cluster.Simulation, [.. others.Select(static node => node.Cql)], Workload);
         workload.CreateTable(Replication, TimeSpan.FromSeconds(30));
-        if (!cluster.AwaitAgreement(TimeSpan.FromSeconds(30)))
+        if (!cluster.AwaitPaxos(TimeSpan.FromSeconds(30)))
         {
             report.Wrong = $"no agreement on the schema: {cluster.DescribeMetadata()}";
             return;

@@ -28,7 +28,7 @@ public sealed record ItemRun : ClusterRun
         faults.HealAll();
         workload.Clients.Stop(TimeSpan.FromSeconds(30));
         cluster.AwaitServing(HealLimit);
-        var remains = new ItemRemains(cluster, workload.Clients, HealLimit);
+        var remains = new ItemLeftovers(cluster, workload.Clients, HealLimit);
         var open = remains.Await(remains.OpenRecord, SettleLimit);
         cluster.Probes.Hit("hold outlived its record", remains.Hold() is null ? 0 : 1);
         workload.RepeatTransactions(HealLimit);
@@ -38,7 +38,7 @@ public sealed record ItemRun : ClusterRun
             ?? (Workload.HasIndexes ? CheckIndexes(cluster, remains) : null);
     }
 
-    private static string? CheckIndexes(SimulatedCluster cluster, ItemRemains remains)
+    private static string? CheckIndexes(SimulatedCluster cluster, ItemLeftovers remains)
     {
         if ((remains.Await(remains.UnsettledIndex, SettleLimit) ?? remains.Await(remains.UnequalIndex, SettleLimit)) is { } wrong)
         {

@@ -36,11 +36,11 @@ public sealed record LeaderBatchRun : ClusterRun
 
     private static string? AwaitEnded(SimulatedCluster cluster)
     {
-        for (var waited = TimeSpan.Zero; waited < EndLimit && BatchRemains.In(cluster) is not null; waited += LookedEvery)
+        for (var waited = TimeSpan.Zero; waited < EndLimit && BatchLeftovers.In(cluster) is not null; waited += LookedEvery)
         {
             cluster.Simulation.RunFor(LookedEvery);
         }
 
-        return BatchRemains.In(cluster);
+        return BatchLeftovers.In(cluster);
     }
 }

@@ -32,7 +32,7 @@ public sealed record LeaderDeleteRun : ClusterRun
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
-        var workload = new PassingRowWorkload(cluster.Simulation, cluster.CqlAddresses);
+        var workload = new TransientRowWorkload(cluster.Simulation, cluster.CqlAddresses);
         workload.CreateTable(Replication, GraceSeconds, TimeSpan.FromSeconds(30));
         workload.Start(TimeSpan.FromMilliseconds(50));
         faults.RunFor(Span);
@@ -91,7 +91,7 @@ public sealed record LeaderDeleteRun : ClusterRun
                     return $"{node.Machine.Name} has not swept {row}";
                 }
 
-                if (!SaysOfRangesOnly(cursor.Value))
+                if (!HasOnlyRangesFlag(cursor.Value))
                 {
                     holders.TryAdd(row, []);
                     holders[row].Add(node.Machine.Name);
@@ -104,7 +104,7 @@ public sealed record LeaderDeleteRun : ClusterRun
     }
 
     /// <summary>True for a header with only the range-tombstone flag, which can outlive a sweep that raced with writes.</summary>
-    private static bool SaysOfRangesOnly(ReadOnlySpan<byte> row)
+    private static bool HasOnlyRangesFlag(ReadOnlySpan<byte> row)
     {
         var reader = new RowReader(row);
         return reader.HasRanges && reader.RowDeletion.IsNone && !reader.HasMarker && !reader.MoveNext();

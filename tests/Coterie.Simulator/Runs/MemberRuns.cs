@@ -45,7 +45,7 @@ public static class MemberRuns
         Faults = Faults with { Join = 0, Leave = 0, Keep = 0, Alter = 0, ChangeRack = 4 },
     };
 
-    public static AgreementRun Agreements { get; } = Of(new AgreementRun());
+    public static PaxosRun Paxos { get; } = Of(new PaxosRun());
 
     /// <summary>Registers replicated by Raft, where other nodes replace the members that leave.</summary>
     public static LeaderRun Leaders { get; } = WithLostDisks(Of(LeaderRun.FiveNodes));
@@ -101,12 +101,12 @@ public static class MemberRuns
     /// <summary>Four or five replicas on seven nodes, so that two replicas of a range can be removed at once.</summary>
     public static RegisterRun DoubleRemovals { get; } = OfSeven(Removals) with { Replication = new(5) };
 
-    public static AgreementRun AgreementRemovals { get; } = Removing(Agreements);
+    public static PaxosRun PaxosRemovals { get; } = Removing(Paxos);
 
-    public static AgreementRun DoubleAgreementRemovals { get; } = OfSeven(AgreementRemovals) with { Replication = new(5) };
+    public static PaxosRun DoublePaxosRemovals { get; } = OfSeven(PaxosRemovals) with { Replication = new(5) };
 
     /// <summary>A replica that lost its disk recovers its Paxos promises from the others, one of which may be removed first.</summary>
-    public static AgreementRun LostDiskRemovals { get; } = AgreementRemovals with { Faults = AgreementRemovals.Faults with { LoseStore = 8, CopiesMin = 3 } };
+    public static PaxosRun LostDiskRemovals { get; } = PaxosRemovals with { Faults = PaxosRemovals.Faults with { LoseStore = 8, CopiesMin = 3 } };
 
     public static LeaderRun LeaderRemovals { get; } = Removing(Leaders);
 

@@ -31,7 +31,7 @@ public static class RegisterRuns
     /// <summary>Server timestamps at format level 1, where replicas do not report newer timestamps.</summary>
     public static RegisterRun ServerTimestampsAlone { get; } = ServerTimestamps with
     {
-        Cluster = new() { Tampering = static _ => FrameMistakes.NewerStampsAreNotSaid() },
+        Cluster = new() { Tampering = static _ => FrameMistakes.NewerTimestampsAreNotReported() },
         Workload = ServerTimestamps.Workload with { Timestamps = TimestampSource.ServerAlone },
     };
 

@@ -44,7 +44,7 @@ public sealed record SchemaRun : ClusterRun
 
     private string? Check(SimulatedCluster cluster, SchemaWorkload workload)
     {
-        if (!cluster.AwaitAgreement(HealLimit))
+        if (!cluster.AwaitPaxos(HealLimit))
         {
             return $"the nodes' metadata differ {HealLimit} after everything was healed: {cluster.DescribeMetadata()}";
         }

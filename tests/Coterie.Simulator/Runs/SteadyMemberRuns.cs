@@ -15,7 +15,7 @@ public static class SteadyMemberRuns
 
     public static CollectionRun Collections { get; } = Of(MemberRuns.Collections);
 
-    public static AgreementRun Agreements { get; } = Of(MemberRuns.Agreements);
+    public static PaxosRun Paxos { get; } = Of(MemberRuns.Paxos);
 
     private static T Of<T>(T run)
         where T : ClusterRun => (T)(run with { Faults = MemberRuns.Steady.Faults, HasLeadersBeside = true });

@@ -13,7 +13,7 @@ namespace Coterie.Simulator.Runs;
 public sealed record TakeOverRun : ClusterRun
 {
     private const int Vanish = 3;
-    private static readonly TimeSpan OperatorsPatience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan OperatorsTimeout = TimeSpan.FromMinutes(3);
 
     /// <summary>If true, the vanished voters return during the takeover and vanish again. Exactly one cluster must result.</summary>
     public bool TheyReturn { get; init; }
@@ -56,12 +56,12 @@ public sealed record TakeOverRun : ClusterRun
     private static string? TakeOver(SimulatedCluster cluster, SeededRandom random, SimulatedNode[] gone)
     {
         var remaining = cluster.Nodes.Except(gone).ToArray();
-        var limit = cluster.Simulation.Now + OperatorsPatience;
-        while (!remaining.Any(node => node.Node is { Metadata: { IsFormed: true } known } && Array.TrueForAll(gone, one => known.MemberAt(one.Peer) is not { } id || known.Ring.Gone.Contains(id))))
+        var limit = cluster.Simulation.Now + OperatorsTimeout;
+        while (!remaining.Any(node => node.Node is { Metadata: { IsBootstrapped: true } known } && Array.TrueForAll(gone, one => known.MemberAt(one.Peer) is not { } id || known.Ring.Gone.Contains(id))))
         {
             if (cluster.Simulation.Now > limit)
             {
-                return $"the remaining members have not taken over within {OperatorsPatience}: {cluster.DescribeMetadata()}";
+                return $"the remaining members have not taken over within {OperatorsTimeout}: {cluster.DescribeMetadata()}";
             }
 
             cluster.TakeOver(remaining[random.Next(remaining.Length)], gone);
@@ -121,7 +121,7 @@ public sealed record TakeOverRun : ClusterRun
     private string? Check(SimulatedCluster cluster, SchemaWorkload workload)
     {
         cluster.AwaitServing(HealLimit);
-        return cluster.AwaitAgreement(HealLimit)
+        return cluster.AwaitPaxos(HealLimit)
             ? workload.Check(cluster.Nodes[0].Node!.Metadata)
             : $"the nodes' metadata differ {HealLimit} after the remaining members have taken over: {cluster.DescribeMetadata()}";
     }

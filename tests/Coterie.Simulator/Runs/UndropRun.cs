@@ -84,7 +84,7 @@ public sealed record UndropRun : ClusterRun
             return answer.Outcome == CqlOutcome.Ok || isRepeated ? answer : throw new SimulationViolationException($"{statement}: {answer.Text}");
         }
 
-        ClusterMetadata Agreed() => cluster.AwaitAgreement(HealLimit)
+        ClusterMetadata Agreed() => cluster.AwaitPaxos(HealLimit)
             ? cluster.Nodes[0].Node!.Metadata
             : throw new SimulationViolationException($"no agreement on the schema: {cluster.DescribeMetadata()}");
 

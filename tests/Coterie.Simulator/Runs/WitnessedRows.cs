@@ -75,7 +75,7 @@ internal sealed class WitnessedRows
     public string? WrongInTheEnd(TimeSpan limit)
     {
         _cluster.AwaitServing(limit);
-        if (!_cluster.AwaitAgreement(limit))
+        if (!_cluster.AwaitPaxos(limit))
         {
             return $"the nodes' metadata differ {limit} after everything was healed: {_cluster.DescribeMetadata()}";
         }

@@ -15,7 +15,7 @@ namespace Coterie.Simulator.Scenarios;
 /// <remarks>To add a command, add a case to <see cref="Run"/>. To add a view of a node, see <see cref="ScenarioViews"/>.</remarks>
 internal sealed class ScenarioRunner(ulong seed)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan SlowLinkMax = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SlowSyncMax = TimeSpan.FromMilliseconds(300);
@@ -82,7 +82,7 @@ internal sealed class ScenarioRunner(ulong seed)
             Configure = options => hasHints ? options : options with { Hints = options.Hints with { Window = TimeSpan.Zero } },
         });
         _client = new SimulatedMachine(_cluster.Simulation, "client", 100, new IPAddress([10, 0, 1, 1]), new SimulatedClock()).Start();
-        _cluster.Start(Patience);
+        _cluster.Start(MaxWait);
         return [];
     }
 
@@ -98,14 +98,14 @@ internal sealed class ScenarioRunner(ulong seed)
         ];
         foreach (var statement in statements)
         {
-            var answer = Cluster.Simulation.Insist(_client!, Cluster.CqlAddresses, new CqlRequest(statement, Level("ONE")), Patience);
+            var answer = Cluster.Simulation.Insist(_client!, Cluster.CqlAddresses, new CqlRequest(statement, Level("ONE")), MaxWait);
             if (answer.Outcome != CqlOutcome.Ok)
             {
                 throw new ScenarioException($"{statement}: {answer.Text}");
             }
         }
 
-        return Cluster.AwaitAgreement(Patience) ? [] : throw new ScenarioException($"the nodes do not agree: {Cluster.DescribeMetadata()}");
+        return Cluster.AwaitPaxos(MaxWait) ? [] : throw new ScenarioException($"the nodes do not agree: {Cluster.DescribeMetadata()}");
     }
 
     private List<string> Ask(string node, string level, string statement)
@@ -136,7 +136,7 @@ internal sealed class ScenarioRunner(ulong seed)
     {
         try
         {
-            var result = Cluster.Simulation.Run(by.Machine.Process!, () => by.Node!.MetadataChanger!.ChangeAsync(order(by.Node!.Metadata), CancellationToken.None), Patience);
+            var result = Cluster.Simulation.Run(by.Machine.Process!, () => by.Node!.MetadataChanger!.ChangeAsync(order(by.Node!.Metadata), CancellationToken.None), MaxWait);
             return [result.Outcome.Refusal == ChangeRefusal.None ? "ok" : result.Outcome.Message];
         }
         catch (MetadataUnavailableException unavailable)
@@ -164,9 +164,9 @@ internal sealed class ScenarioRunner(ulong seed)
             node.Start();
         }
 
-        return Cluster.Simulation.RunUntil(() => nodes.TrueForAll(static node => node.IsServing), Patience)
+        return Cluster.Simulation.RunUntil(() => nodes.TrueForAll(static node => node.IsServing), MaxWait)
             ? []
-            : throw new ScenarioException($"not serving after {Patience}\n{Cluster.Log.Tail(20)}");
+            : throw new ScenarioException($"not serving after {MaxWait}\n{Cluster.Log.Tail(20)}");
     }
 
     private static void SetDisk(SimulatedNode node, string state)

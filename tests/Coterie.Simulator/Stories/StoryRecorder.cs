@@ -22,7 +22,7 @@ public sealed class StoryRecorder
     private const int AttemptsMax = 300;
     private const ushort One = 1;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
 
     private readonly int _n;
     private readonly int _w;
@@ -57,10 +57,10 @@ public sealed class StoryRecorder
         });
         _random = Simulation.RandomStream("story");
         _client = new SimulatedMachine(Simulation, "client", 100, new IPAddress([10, 0, 1, 1]), new SimulatedClock()).Start();
-        _cluster.Start(Patience);
+        _cluster.Start(MaxWait);
         Insist(new CqlRequest($"CREATE KEYSPACE s WITH replication = {new Replication(n)}", One));
         Insist(new CqlRequest("CREATE TABLE s.kv (k int PRIMARY KEY, v text) WITH speculative_retry = 'NONE'", One));
-        Require(_cluster.AwaitAgreement(Patience), "the nodes do not agree on the schema");
+        Require(_cluster.AwaitPaxos(MaxWait), "the nodes do not agree on the schema");
         Insist(Write("tea", n));
         _copies = [.. _cluster.Nodes.Where(static node => Holds(node, "tea"))];
         var others = _cluster.Nodes.Except(_copies).ToList();
@@ -178,17 +178,17 @@ public sealed class StoryRecorder
         Watch(static () => false, TimeSpan.FromSeconds(1));
         victim.Start();
         Note(Happening.Back, victim);
-        Require(!isSaved || Watch(() => _events[^1].What == Happening.Hinted, Patience), "no hint arrived");
+        Require(!isSaved || Watch(() => _events[^1].What == Happening.Hinted, MaxWait), "no hint arrived");
         AwaitAlive(_n + 2);
-        _cluster.AwaitServing(Patience);
-        Require(_cluster.AwaitHandedOff(Patience), "hints still wait");
+        _cluster.AwaitServing(MaxWait);
+        Require(_cluster.AwaitHandedOff(MaxWait), "hints still wait");
     }
 
     private void AwaitAlive(int count)
     {
         bool Knows(SimulatedNode node) => node.Node is not { } running
             || (running.Liveness is { } liveness && running.Metadata.Nodes.Keys.Count(liveness.IsAlive) == count);
-        Require(Simulation.RunUntil(() => _cluster.Nodes.All(Knows), Patience), $"not all nodes see {count} alive");
+        Require(Simulation.RunUntil(() => _cluster.Nodes.All(Knows), MaxWait), $"not all nodes see {count} alive");
     }
 
     /// <summary>Called when a request arrives at <paramref name="node"/>, or its reply arrives at the sender.</summary>
@@ -234,14 +234,14 @@ public sealed class StoryRecorder
     private CqlAnswer Ask(CqlClient client, CqlRequest request)
     {
         CqlAnswer? answer = null;
-        async Task AskAsync() => answer = await client.QueryAsync(request, Patience);
+        async Task AskAsync() => answer = await client.QueryAsync(request, MaxWait);
         _client.Post(() => _ = AskAsync());
-        Require(Watch(() => answer is not null, Patience * 2), $"no answer to {request.Statement}");
+        Require(Watch(() => answer is not null, MaxWait * 2), $"no answer to {request.Statement}");
         return answer!;
     }
 
     private void Insist(CqlRequest request) =>
-        Require(Simulation.Insist(_client, _cluster.CqlAddresses, request, Patience).Outcome == CqlOutcome.Ok, $"{request.Statement} failed");
+        Require(Simulation.Insist(_client, _cluster.CqlAddresses, request, MaxWait).Outcome == CqlOutcome.Ok, $"{request.Statement} failed");
 
     private CqlRequest Write(string value, int required) => new($"UPDATE s.kv SET v = '{value}' WHERE k = 1", One, ++_timestamp) { Required = required };
 

@@ -86,14 +86,14 @@ public sealed class CounterWorkload
     private async Task<CqlAnswer> InsistAsync(CqlClient connection, int number, string text)
     {
         var request = new CqlRequest(text, RegisterWorkloadOptions.Quorum);
-        if (_options.Insistence == TimeSpan.Zero)
+        if (_options.RetryFor == TimeSpan.Zero)
         {
             return await Clients.QueryAsync(connection, request, _options.RequestTimeout);
         }
 
         var id = new byte[16];
         _random.NextBytes(id);
-        var until = _simulation.NowTicks + _options.Insistence.Ticks;
+        var until = _simulation.NowTicks + _options.RetryFor.Ticks;
         var isUnknown = false;
         while (true)
         {

@@ -11,7 +11,7 @@ public sealed record CounterWorkloadOptions
     public int Rows { get; init; } = 2;
 
     /// <summary>How long a client retries an unanswered increment with the same id. Zero means no ids and no retries.</summary>
-    public TimeSpan Insistence { get; init; }
+    public TimeSpan RetryFor { get; init; }
 
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 

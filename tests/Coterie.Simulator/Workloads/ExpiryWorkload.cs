@@ -34,7 +34,7 @@ internal sealed class ExpiryWorkload
     {
         Clients.Insist("CreateTable", ItemRequests.CreateTable(_mode, hasIndexes: false), limit, allowed: "ResourceInUseException");
         Clients.Insist("UpdateTimeToLive", $"{{{ItemRequests.Named},'TimeToLiveSpecification':{{'AttributeName':'e','Enabled':true}}}}", limit, allowed: DynamoException.ValidationType);
-        _cluster.AwaitAgreement(limit);
+        _cluster.AwaitPaxos(limit);
         Clients.Start(client => _movable.Count > 0 && _random.Chance(0.4) ? MoveAsync(client) : PutAsync(client), TimeSpan.FromMilliseconds(200));
     }
 

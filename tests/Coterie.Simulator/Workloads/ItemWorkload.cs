@@ -51,7 +51,7 @@ internal sealed class ItemWorkload
     public void Start(TimeSpan span, TimeSpan limit)
     {
         Clients.Insist("CreateTable", ItemRequests.CreateTable(_options.Mode, _options.HasIndexes), limit, allowed: "ResourceInUseException");
-        _cluster.AwaitAgreement(limit);
+        _cluster.AwaitPaxos(limit);
         _addIndexAt = HasGlobalIndexes ? Now + _random.Between(span / 8, span * 0.75) : TimeSpan.MaxValue;
         Clients.Start(ActAsync, _options.ThinkTime);
     }

@@ -4,7 +4,7 @@ namespace Coterie.Storage.Tests.Merkle;
 
 public sealed class LeafRestTests
 {
-    private static readonly TimeSpan Period = new Storage.Merkle.TreeLeavesOptions().RecentWindow;
+    private static readonly TimeSpan Period = new Storage.Merkle.MerkleLeavesOptions().RecentWindow;
     private readonly TreeStore _store = new(new MemoryDisk());
 
     [Fact]

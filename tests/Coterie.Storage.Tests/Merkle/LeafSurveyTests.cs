@@ -9,7 +9,7 @@ namespace Coterie.Storage.Tests.Merkle;
 public sealed class LeafSurveyTests
 {
     private static readonly byte[] First = Start()[..sizeof(uint)];
-    private static readonly byte[] End = TreeLeaves.EndOfTable(TreeStore.Table);
+    private static readonly byte[] End = MerkleLeaves.EndOfTable(TreeStore.Table);
     private readonly SortedDictionary<uint, LeafIndex> _tables = [];
     private readonly LeafSurvey _survey;
     private Action<LeafIndex>? _betweenSteps;

@@ -8,7 +8,7 @@ namespace Coterie.Storage.Tests.Merkle;
 /// <summary>A leaf that was read and a write that was worked out from it, as a sweep is, in one and the same batch.</summary>
 public sealed class OneBatchTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
     private readonly MemoryDisk _disk = new();
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class OneBatchTests
 
         await TogetherAsync(store, readFirst ? [read, removal] : [removal, read]);
 
-        Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(Patience));
+        Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(MaxWait));
         Assert.Equal(readFirst, read.WasUnchanged);
 
         // The other way round nothing is put in its place: it stays one leaf.
@@ -64,7 +64,7 @@ public sealed class OneBatchTests
 
         await TogetherAsync(store, gone, removal);
 
-        Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(Patience));
+        Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(MaxWait));
         Assert.Equal((2, 2), (store.Described.Leaves, store.Described.Dirty));
         await AssertTrueAsync(store);
     }
@@ -79,7 +79,7 @@ public sealed class OneBatchTests
 
         await TogetherAsync(store, read, removal);
 
-        Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(Patience));
+        Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(MaxWait));
         Assert.Equal((2, 2), (store.Described.Leaves, store.Described.Dirty));
         await AssertTrueAsync(store);
     }
@@ -94,7 +94,7 @@ public sealed class OneBatchTests
 
         await TogetherAsync(store, store.Read(store.View(0), 10), removal);
 
-        Assert.Equal(WriteResult.Full, await removal.Done.WaitAsync(Patience));
+        Assert.Equal(WriteResult.Full, await removal.Done.WaitAsync(MaxWait));
         Assert.Equal((1, 1), (store.Described.Leaves, store.Described.Dirty));
         _disk.NoSpace = false;
         await AssertTrueAsync(store);
@@ -169,7 +169,7 @@ public sealed class OneBatchTests
         _disk.NoSpace = true;
         var removal = new Removal(store, TreeStore.Key(5)) { KnowsHash = true };
         await TogetherAsync(store, removal);
-        Assert.Equal(WriteResult.Full, await removal.Done.WaitAsync(Patience));
+        Assert.Equal(WriteResult.Full, await removal.Done.WaitAsync(MaxWait));
         Assert.Equal(new TableLeaves(2, 0, 20), store.Described);
         _disk.NoSpace = false;
         Assert.Equal(2, TreeStore.AssertRecordsAreTrue(store.Engine));
@@ -180,7 +180,7 @@ public sealed class OneBatchTests
     }
 
     /// <summary>The first leaf, which is clean.</summary>
-    private static LeafView First(TreeStore store) => store.Leaves.Survey.CleanFrom(TreeLeaves.EndOfTable(TreeStore.Table - 1), 1)[0];
+    private static LeafView First(TreeStore store) => store.Leaves.Survey.CleanFrom(MerkleLeaves.EndOfTable(TreeStore.Table - 1), 1)[0];
 
     private async Task<TreeStore> CleanAsync()
     {
@@ -202,7 +202,7 @@ public sealed class OneBatchTests
     {
         var gate = new Gate(() => Assert.All(writes, write => Assert.True(store.Writer.TryEnqueue(write))));
         Assert.True(store.Writer.TryEnqueue(gate));
-        await gate.Done.WaitAsync(Patience);
+        await gate.Done.WaitAsync(MaxWait);
     }
 
     /// <summary>Now, and when everything has been read: on disk, and in memory as after a restart.</summary>

@@ -20,7 +20,7 @@ internal sealed class TreeStore
     {
         Time = time ?? new FakeTimeProvider();
         Engine = new MemoryEngine(disk, Time, latency ?? (static () => TimeSpan.Zero), ByteSetJoin.Merge);
-        Leaves = new TreeLeaves(Engine, Time, new TreeLeavesOptions(), NullLogger<TreeLeaves>.Instance);
+        Leaves = new MerkleLeaves(Engine, Time, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         Leaves.Load();
         Writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         Writer.Start();
@@ -30,7 +30,7 @@ internal sealed class TreeStore
 
     public MemoryEngine Engine { get; }
 
-    public TreeLeaves Leaves { get; }
+    public MerkleLeaves Leaves { get; }
 
     public StorageWriter Writer { get; }
 
@@ -60,7 +60,7 @@ internal sealed class TreeStore
     public List<LeafView> Views()
     {
         var views = new List<LeafView>();
-        Leaves.Survey.TrySummarize(DigestForm.Encoding, Lower(Table), TreeLeaves.EndOfTable(Table), long.MaxValue, out _, out _, views);
+        Leaves.Survey.TrySummarize(DigestForm.Encoding, Lower(Table), MerkleLeaves.EndOfTable(Table), long.MaxValue, out _, out _, views);
         return views;
     }
 
@@ -107,7 +107,7 @@ internal sealed class TreeStore
             if (leaf.IsClean)
             {
                 clean++;
-                Assert.Equal((leaf.Hash, leaf.Count), HashOf(engine, leaf.Start, i + 1 < records.Count ? records[i + 1].Start : TreeLeaves.EndOfTable(Table)));
+                Assert.Equal((leaf.Hash, leaf.Count), HashOf(engine, leaf.Start, i + 1 < records.Count ? records[i + 1].Start : MerkleLeaves.EndOfTable(Table)));
             }
         }
 
@@ -161,10 +161,10 @@ internal sealed class TreeStore
 }
 
 /// <summary>Puts leaves that were read in the place of one, if nobody has written to it since.</summary>
-internal sealed class CleanWrite(TreeLeaves leaves, LeafView view, IReadOnlyList<Leaf> read)
+internal sealed class CleanWrite(MerkleLeaves leaves, LeafView view, IReadOnlyList<Leaf> read)
     : OptimisticWrite(leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
 {
-    private readonly TreeLeaves _leaves = leaves;
+    private readonly MerkleLeaves _leaves = leaves;
 
     public override int Bytes => 64;
 

@@ -5,7 +5,7 @@ namespace Coterie.Tools.Tests.Workloads;
 
 public sealed class CartBookTests
 {
-    private readonly CartBook _book = new();
+    private readonly CartModel _book = new();
     private long _number;
 
     [Fact]

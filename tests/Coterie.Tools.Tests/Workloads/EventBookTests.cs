@@ -7,7 +7,7 @@ public sealed class EventBookTests
 {
     private static readonly DateTimeOffset Noon = new(2026, 3, 4, 12, 0, 0, TimeSpan.Zero);
 
-    private readonly EventBook _book = new();
+    private readonly EventModel _book = new();
 
     [Fact]
     public void A_range_that_holds_all_events_the_latest_first_is_right()
@@ -22,7 +22,7 @@ public sealed class EventBookTests
     {
         var events = WriteOfOneDevice(3);
 
-        Assert.Equal([EventBook.Describe(events[1])], Check(events, [Read(events[2]), Read(events[0])]).Lost);
+        Assert.Equal([EventModel.Describe(events[1])], Check(events, [Read(events[2]), Read(events[0])]).Lost);
     }
 
     [Fact]
@@ -57,8 +57,8 @@ public sealed class EventBookTests
     {
         var unknown = _book.Next(1, Noon);
         _book.Ended(1, LabOutcome.Unknown);
-        var failed = _book.Next(1 + EventBook.Devices, Noon);
-        _book.Ended(1 + EventBook.Devices, LabOutcome.Failed);
+        var failed = _book.Next(1 + EventModel.Devices, Noon);
+        _book.Ended(1 + EventModel.Devices, LabOutcome.Failed);
 
         Assert.True(Check([unknown, failed], []).IsRight);
         Assert.True(Check([unknown, failed], [Read(unknown)]).IsRight);
@@ -70,7 +70,7 @@ public sealed class EventBookTests
     {
         var midnight = new DateTimeOffset(2026, 3, 5, 0, 0, 0, TimeSpan.Zero);
         _book.Next(1, midnight.AddMilliseconds(-1));
-        _book.Next(1 + EventBook.Devices, midnight);
+        _book.Next(1 + EventModel.Devices, midnight);
 
         var days = _book.Partitions().OrderBy(one => one.Day).ToList();
         Assert.Equal([1, 1], days.Select(one => one.Device));
@@ -82,7 +82,7 @@ public sealed class EventBookTests
     [Fact]
     public void Some_devices_have_events_that_expire()
     {
-        Assert.InRange(Enumerable.Range(0, EventBook.Devices).Count(EventBook.Expires), 1, EventBook.Devices / 2);
+        Assert.InRange(Enumerable.Range(0, EventModel.Devices).Count(EventModel.Expires), 1, EventModel.Devices / 2);
     }
 
     private static ReadEvent Read(DeviceEvent one) => new(one.At, one.Sequence, one.Reading);
@@ -92,7 +92,7 @@ public sealed class EventBookTests
         var events = new List<DeviceEvent>();
         for (var i = 0; i < count; i++)
         {
-            events.Add(_book.Next(1 + (i * EventBook.Devices), Noon.AddMilliseconds(i / 2)));
+            events.Add(_book.Next(1 + (i * EventModel.Devices), Noon.AddMilliseconds(i / 2)));
             _book.Ended(events[i].Sequence, LabOutcome.Acknowledged);
         }
 

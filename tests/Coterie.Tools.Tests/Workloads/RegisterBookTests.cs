@@ -6,7 +6,7 @@ namespace Coterie.Tools.Tests.Workloads;
 
 public sealed class RegisterBookTests
 {
-    private readonly RegisterBook _book = new();
+    private readonly RegisterModel _book = new();
     private long _number;
 
     [Fact]

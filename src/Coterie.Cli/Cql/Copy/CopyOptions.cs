@@ -23,13 +23,13 @@ internal sealed class CopyOptions
         var import = new ImportOptions
         {
             Columns = statement.Columns,
-            Delimiter = options.Sign("DELIMITER"),
-            Quote = options.Sign("QUOTE") ?? CsvDialect.Standard.Quote,
-            Escape = options.Sign("ESCAPE") ?? options.Sign("QUOTE") ?? CsvDialect.Standard.Escape,
+            Delimiter = options.Character("DELIMITER"),
+            Quote = options.Character("QUOTE") ?? CsvDialect.Standard.Quote,
+            Escape = options.Character("ESCAPE") ?? options.Character("QUOTE") ?? CsvDialect.Standard.Escape,
             Encoding = options.Take("ENCODING", CsvEncoding.Named),
             HasHeader = options.Take<bool?>("HEADER", Boolean),
-            DecimalSeparator = options.Sign("DECIMALSEP") is { } point ? (char)point : null,
-            Values = options.Format() with { ThousandsSeparator = options.Sign("THOUSANDSSEP") is { } thousands ? (char)thousands : null },
+            DecimalSeparator = options.Character("DECIMALSEP") is { } point ? (char)point : null,
+            Values = options.Format() with { ThousandsSeparator = options.Character("THOUSANDSSEP") is { } thousands ? (char)thousands : null },
             Null = options.Take("NULL", static text => text) ?? "",
             Empty = options.Take("EMPTY", Empty),
             SkippedColumns = options.Take("SKIPCOLS", static text => text.Split(',').Select(static name => name.Trim()).ToHashSet()) ?? [],
@@ -48,14 +48,14 @@ internal sealed class CopyOptions
     public static ExportOptions ForExport(CopyStatement statement)
     {
         var options = new CopyOptions(statement);
-        var quote = options.Sign("QUOTE") ?? CsvDialect.Standard.Quote;
+        var quote = options.Character("QUOTE") ?? CsvDialect.Standard.Quote;
         var export = new ExportOptions
         {
             Columns = statement.Columns,
-            Dialect = new CsvDialect(options.Sign("DELIMITER") ?? CsvDialect.Standard.Delimiter, quote, options.Sign("ESCAPE") ?? quote),
+            Dialect = new CsvDialect(options.Character("DELIMITER") ?? CsvDialect.Standard.Delimiter, quote, options.Character("ESCAPE") ?? quote),
             Encoding = options.Take("ENCODING", CsvEncoding.Named),
             HasHeader = options.Take<bool?>("HEADER", Boolean) ?? false,
-            Values = options.Format() with { DecimalSeparator = (char)(options.Sign("DECIMALSEP") ?? (byte)'.') },
+            Values = options.Format() with { DecimalSeparator = (char)(options.Character("DECIMALSEP") ?? (byte)'.') },
             Null = options.Take("NULL", static text => text) ?? "",
             PageRows = (int)Math.Clamp(options.Take<long?>("PAGESIZE", Number) ?? 1_000, 1, Limits.PageRowsMax),
             RowsMax = options.Take<long?>("MAXROWS", NumberOrNone) ?? long.MaxValue,
@@ -95,7 +95,7 @@ internal sealed class CopyOptions
     }
 
     /// <summary>Reads an option that is one ASCII character. Also accepts the cqlsh escapes <c>\t</c> and <c>\\</c>.</summary>
-    private byte? Sign(string name) => Take<byte?>(name, static text => text switch
+    private byte? Character(string name) => Take<byte?>(name, static text => text switch
     {
         @"\t" => (byte)'\t',
         @"\\" => (byte)'\\',

@@ -14,7 +14,7 @@ internal sealed partial record CopyStatement(
     /// <exception cref="FormatException">The text is not a valid COPY statement; the message says where.</exception>
     public static CopyStatement Parse(string text)
     {
-        var words = new Words(text);
+        var words = new Tokenizer(text);
         words.Expect("COPY");
         var first = words.Name();
         var (keyspace, table) = words.TryTake(".") ? (first, words.Name()) : (null, first);
@@ -42,7 +42,7 @@ internal sealed partial record CopyStatement(
     }
 
     /// <summary>Tokenizes the statement into words, quoted names, quoted strings and punctuation.</summary>
-    private sealed partial class Words(string text)
+    private sealed partial class Tokenizer(string text)
     {
         private int _at;
 

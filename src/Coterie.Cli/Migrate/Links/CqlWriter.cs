@@ -6,9 +6,9 @@ namespace Coterie.Cli.Migrate.Links;
 /// <summary>Writes over one connection shared by all token ranges, with bounded statements in flight. Reconnects if it breaks.</summary>
 internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDisposable
 {
-    private const int UnderWayMax = 512;
+    private const int InFlightMax = 512;
 
-    private readonly SemaphoreSlim _places = new(UnderWayMax);
+    private readonly SemaphoreSlim _places = new(InFlightMax);
     private readonly SemaphoreSlim _connecting = new(1);
     private PipelinedConnection? _connection;
 

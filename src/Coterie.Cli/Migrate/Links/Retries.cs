@@ -5,7 +5,7 @@ namespace Coterie.Cli.Migrate.Links;
 /// <summary>Retries requests while a server is busy, slow or briefly down. Every request of a migration is idempotent.</summary>
 internal sealed class Retries(TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
@@ -28,9 +28,9 @@ internal sealed class Retries(TimeProvider time)
             {
                 return await attempt(failures, end.Token);
             }
-            catch (Exception e) when (IsPassing(e) || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+            catch (Exception e) when (IsTransient(e) || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
-                if (time.GetElapsedTime(started) > Patience)
+                if (time.GetElapsedTime(started) > MaxWait)
                 {
                     // ReadFailure and higher codes concern this request, not the server: too many tombstones, for example.
                     if (e is CqlErrorException { Code: >= 0x1300 })
@@ -38,7 +38,7 @@ internal sealed class Retries(TimeProvider time)
                         throw;
                     }
 
-                    throw new IOException($"Still refused after {Patience.TotalMinutes:0} minutes of trying: {e.Message}", e);
+                    throw new IOException($"Still refused after {MaxWait.TotalMinutes:0} minutes of trying: {e.Message}", e);
                 }
             }
 
@@ -50,6 +50,6 @@ internal sealed class Retries(TimeProvider time)
     public static TimeSpan PauseAfter(int failures) => failures > 10 ? LongestPause : new TimeSpan(Math.Min(LongestPause.Ticks, FirstPause.Ticks << failures));
 
     /// <summary>Whether an error is transient: the server is overloaded, starting, unavailable or slow. Other errors would recur.</summary>
-    public static bool IsPassing(Exception exception) =>
+    public static bool IsTransient(Exception exception) =>
         exception is IOException and not CredentialsNeededException or CqlErrorException { Code: 0x0000 or >= 0x1000 and < 0x2000 };
 }

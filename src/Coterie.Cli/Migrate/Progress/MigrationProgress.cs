@@ -25,7 +25,7 @@ internal sealed class MigrationProgress(string path, MigrationState state, TimeP
     }
 
     /// <summary>Returns the path of the file that records the copied rows of a token range.</summary>
-    public string NotesOf(TableProgress table, int range) => Path.Combine(Directory.CreateDirectory(path + ".rows").FullName, $"{table.TargetId:N}-{range}");
+    public string CopiedRowsPath(TableProgress table, int range) => Path.Combine(Directory.CreateDirectory(path + ".rows").FullName, $"{table.TargetId:N}-{range}");
 
     public void Finish(TableProgress table, int range)
     {

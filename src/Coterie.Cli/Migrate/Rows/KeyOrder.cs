@@ -18,7 +18,7 @@ internal sealed class KeyOrder(IReadOnlyList<CqlType> types, IReadOnlyList<bool>
 
     /// <param name="partitionKey">The values of the partition key columns.</param>
     /// <param name="clustering">The values of the clustering columns; empty for a static row.</param>
-    public RowPlace Place(long token, ReadOnlySpan<ReadOnlyMemory<byte>> partitionKey, ReadOnlySpan<ReadOnlyMemory<byte>> clustering) =>
+    public RowPosition Place(long token, ReadOnlySpan<ReadOnlyMemory<byte>> partitionKey, ReadOnlySpan<ReadOnlyMemory<byte>> clustering) =>
         new(token, partitionKey.Length == 1 ? partitionKey[0] : Composite(partitionKey), Ordered(clustering));
 
     private static byte[] Composite(ReadOnlySpan<ReadOnlyMemory<byte>> values)

@@ -6,7 +6,7 @@ namespace Coterie.Cli.Migrate.Rows;
 /// <param name="Key">The values of the primary key columns; for a static row, only those of the partition key.</param>
 /// <param name="Place">The row's position in table order.</param>
 /// <param name="Cells">One per <see cref="TableShape.Values"/>. Null for null values, and for the static columns of a regular row.</param>
-internal sealed record StoredRow(IReadOnlyList<ReadOnlyMemory<byte>> Key, RowPlace Place, bool IsStatic, IReadOnlyList<StoredCell?> Cells)
+internal sealed record StoredRow(IReadOnlyList<ReadOnlyMemory<byte>> Key, RowPosition Place, bool IsStatic, IReadOnlyList<StoredCell?> Cells)
 {
     public long? NewestTime => Cells.Max(static cell => cell?.Stamp.Time);
 }
@@ -26,9 +26,9 @@ internal readonly record struct StoredElement(ReadOnlyMemory<byte> Key, ReadOnly
 
 /// <param name="Partition">The serialized partition key. It orders keys that have the same token.</param>
 /// <param name="Clustering">A byte-comparable encoding of the clustering key; empty for a static row.</param>
-internal readonly record struct RowPlace(long Token, ReadOnlyMemory<byte> Partition, ReadOnlyMemory<byte> Clustering) : IComparable<RowPlace>
+internal readonly record struct RowPosition(long Token, ReadOnlyMemory<byte> Partition, ReadOnlyMemory<byte> Clustering) : IComparable<RowPosition>
 {
-    public int CompareTo(RowPlace other)
+    public int CompareTo(RowPosition other)
     {
         var order = Token.CompareTo(other.Token);
         order = order != 0 ? order : Partition.Span.SequenceCompareTo(other.Partition.Span);

@@ -26,14 +26,14 @@ internal sealed record ValueColumn(string Name, bool IsStatic, CellKind Kind, bo
 internal sealed class TableShape
 {
     private readonly string _name;
-    private readonly bool _sourceTellsMany;
+    private readonly bool _sourceReportsMultiCell;
     private readonly string _tokenOfKey;
 
-    /// <param name="sourceTellsMany">Whether the source gives multi-cell write times and TTLs (Cassandra 5.0+, Coterie).</param>
-    public TableShape(TableDefinition table, bool sourceTellsMany)
+    /// <param name="sourceReportsMultiCell">Whether the source gives multi-cell write times and TTLs (Cassandra 5.0+, Coterie).</param>
+    public TableShape(TableDefinition table, bool sourceReportsMultiCell)
     {
         _name = SchemaStatements.Name(table.Keyspace, table.Name);
-        _sourceTellsMany = sourceTellsMany;
+        _sourceReportsMultiCell = sourceReportsMultiCell;
         FullName = table.FullName;
         PartitionKey = [.. table.PartitionKey.Select(static column => column.Name)];
         Clustering = [.. table.Clustering.Select(static column => column.Name)];
@@ -47,7 +47,7 @@ internal sealed class TableShape
     }
 
     /// <summary>Whether the source gives write time and TTL of frozen collections. Cassandra 3 did not until CASSANDRA-17628.</summary>
-    public bool SourceTellsFrozen { get; init; } = true;
+    public bool SourceReportsFrozen { get; init; } = true;
 
     public string FullName { get; }
 
@@ -61,7 +61,7 @@ internal sealed class TableShape
     public IReadOnlyList<ValueColumn> Values { get; }
 
     /// <summary>Whether the SELECT returns the column's write time and TTL after its value.</summary>
-    public bool IsStamped(ValueColumn column, bool ofSource) => !ofSource || (column.Kind == CellKind.Single ? SourceTellsFrozen || !column.IsFrozenCollection : _sourceTellsMany);
+    public bool IsStamped(ValueColumn column, bool ofSource) => !ofSource || (column.Kind == CellKind.Single ? SourceReportsFrozen || !column.IsFrozenCollection : _sourceReportsMultiCell);
 
     /// <summary>Builds the SELECT for the rows of a token range (start exclusive, end inclusive).</summary>
     public string Select(TokenRange range, bool ofSource)
@@ -103,7 +103,7 @@ internal sealed class TableShape
     private ValueColumn Value(ColumnDefinition column)
     {
         var isMap = column.Type.StartsWith("map<", StringComparison.Ordinal);
-        var kind = isMap || column.Type.StartsWith("set<", StringComparison.Ordinal) ? _sourceTellsMany ? CellKind.Elements : CellKind.Whole
+        var kind = isMap || column.Type.StartsWith("set<", StringComparison.Ordinal) ? _sourceReportsMultiCell ? CellKind.Elements : CellKind.Whole
             : IsOneCell(column.Type) ? CellKind.Single
             : CellKind.Whole;
         return new ValueColumn(column.Name, column.Role == ColumnRole.Static, kind, isMap) { IsFrozenCollection = column.Type.Split('<') is ["frozen", "list" or "set" or "map", ..] };

@@ -107,7 +107,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
                     return $"the target lacks the column {column.Name}: {refusal}";
                 }
             }
-            else if (other is null || other.Role != column.Role || other.Position != column.Position || other.Descending != column.Descending || Plain(other.Type) != Plain(column.Type))
+            else if (other is null || other.Role != column.Role || other.Position != column.Position || other.Descending != column.Descending || NormalizeType(other.Type) != NormalizeType(column.Type))
             {
                 return $"the target table has a different column {column.Name}";
             }
@@ -119,7 +119,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
     }
 
     /// <summary>Normalizes a type name for comparison: servers differ in inner <c>frozen</c> and in quoting names.</summary>
-    private static string Plain(string type) =>
+    private static string NormalizeType(string type) =>
         (type.StartsWith("frozen<", StringComparison.Ordinal) ? "frozen " : "") +
         type.Replace("frozen<", "", StringComparison.Ordinal).Replace(">", "", StringComparison.Ordinal).Replace("\"", "", StringComparison.Ordinal).Replace(" ", "", StringComparison.Ordinal);
 

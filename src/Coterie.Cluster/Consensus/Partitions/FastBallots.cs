@@ -16,10 +16,10 @@ public static class FastBallots
     /// majority had the rows it was based on. Any other value was not decided, and its condition may never have been true.
     /// </summary>
     /// <param name="asked">The subset that was sent fast ballots, if not all were: a moving range's old replicas.</param>
-    public static PartitionState? InDoubt(IReadOnlyList<PartitionState> majority, IReadOnlyList<PartitionState>? asked = null)
+    public static PartitionState? Pending(IReadOnlyList<PartitionState> majority, IReadOnlyList<PartitionState>? asked = null)
     {
         asked ??= majority;
-        return majority.Where(static state => state.HasDoubt && !IsFast(state.Next.Accepted)).MaxBy(static state => state.Next.Accepted)
-            ?? (asked.Count > 0 && asked.All(state => state.HasDoubt && state.Next.Accepted == asked[0].Next.Accepted) ? asked[0] : null);
+        return majority.Where(static state => state.HasPending && !IsFast(state.Next.Accepted)).MaxBy(static state => state.Next.Accepted)
+            ?? (asked.Count > 0 && asked.All(state => state.HasPending && state.Next.Accepted == asked[0].Next.Accepted) ? asked[0] : null);
     }
 }

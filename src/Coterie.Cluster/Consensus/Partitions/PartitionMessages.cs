@@ -35,13 +35,13 @@ public readonly record struct PartitionPrepare(Ballot Ballot, ReadRequestHead? R
 
 /// <summary>Paxos accept request (phase 2a). Format: docs/formats.md.</summary>
 /// <param name="Expected">The rows that a fast ballot expects; null if a majority has promised this ballot.</param>
-public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expected, Decree Decree) : IWritable
+public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expected, Proposal Proposal) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
     {
         Ballot.Write(destination);
         destination.WriteBlock(Expected?.ToBytes() ?? []);
-        Decree.Write(destination);
+        Proposal.Write(destination);
     }
 
     /// <exception cref="MalformedDataException">The message is malformed.</exception>
@@ -50,7 +50,7 @@ public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expec
         var reader = new ByteReader(body);
         var ballot = Ballot.Read(ref reader);
         var expected = reader.ReadBlock(body.Length, "expected rows");
-        return new PartitionAccept(ballot, expected.IsEmpty ? null : ExpectedRows.Read(expected), Decree.Read(reader.ReadBytes(reader.Remaining).ToArray()));
+        return new PartitionAccept(ballot, expected.IsEmpty ? null : ExpectedRows.Read(expected), Proposal.Read(reader.ReadBytes(reader.Remaining).ToArray()));
     }
 }
 
@@ -76,7 +76,7 @@ public readonly record struct ExpectedRows(UInt128 Hash, ReadOnlyMemory<byte> Co
 /// <summary>Commits the proposal that a replica has accepted, without sending it again. Format: docs/formats.md.</summary>
 /// <param name="Id">The proposal's id.</param>
 /// <param name="Partition">The prefix of the partition's storage keys (<see cref="DataKey"/>).</param>
-public readonly record struct AcceptedDecree(Guid Id, ReadOnlyMemory<byte> Partition) : IWritable
+public readonly record struct AcceptedProposal(Guid Id, ReadOnlyMemory<byte> Partition) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)
     {
@@ -85,11 +85,11 @@ public readonly record struct AcceptedDecree(Guid Id, ReadOnlyMemory<byte> Parti
     }
 
     /// <exception cref="MalformedDataException">Too short.</exception>
-    public static AcceptedDecree Decode(ReadOnlySpan<byte> body)
+    public static AcceptedProposal Decode(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
-        var decree = new AcceptedDecree(reader.ReadGuid(), reader.ReadBytes(reader.Remaining).ToArray());
-        return decree.Partition.Length > DataKey.TokenStartBytes ? decree : throw new MalformedDataException($"key of a partition of {decree.Partition.Length} bytes");
+        var proposal = new AcceptedProposal(reader.ReadGuid(), reader.ReadBytes(reader.Remaining).ToArray());
+        return proposal.Partition.Length > DataKey.TokenStartBytes ? proposal : throw new MalformedDataException($"key of a partition of {proposal.Partition.Length} bytes");
     }
 }
 
@@ -98,7 +98,7 @@ public readonly record struct AcceptedDecree(Guid Id, ReadOnlyMemory<byte> Parti
 public readonly record struct PartitionReply(bool IsGranted, PartitionState State, ReadOnlyMemory<byte> Rows) : IWritable
 {
     /// <summary>The highest ballot round or proposal sequence number that the replica knows. The next ballot must exceed it.</summary>
-    public long HighestRound => Math.Max(State.Next.Promised.Round, Math.Max(State.SettledStamp, State.InDoubt?.Stamp ?? 0));
+    public long HighestRound => Math.Max(State.Next.Promised.Round, Math.Max(State.CommittedStamp, State.Pending?.Stamp ?? 0));
 
     public void Write(IBufferWriter<byte> destination)
     {

@@ -18,13 +18,13 @@ namespace Coterie.Cluster.Consensus.Partitions;
 /// Invariant: a replica accepts a proposal only after applying the previous one. So a majority stores each decided write before the next is
 /// decided, and a majority read finds all of them except perhaps the last. Promises carry over between instances and only rise.
 /// </remarks>
-/// <param name="Next">The acceptor state for the next proposal. Its value is an encoded <see cref="Decree"/>.</param>
-/// <param name="Settled">
+/// <param name="Next">The acceptor state for the next proposal. Its value is an encoded <see cref="Proposal"/>.</param>
+/// <param name="Committed">
 /// The last proposal known to be decided, already applied here; null if none. Its mutation is emptied if all replicas accepted it, since
 /// none will need it.
 /// </param>
-/// <param name="Earlier">The ids of <paramref name="Settled"/> and its predecessors, newest first.</param>
-public sealed record PartitionState(AcceptorState Next, Decree? Settled, ImmutableArray<DecreeName> Earlier) : IWritable
+/// <param name="Earlier">The ids of <paramref name="Committed"/> and its predecessors, newest first.</param>
+public sealed record PartitionState(AcceptorState Next, Proposal? Committed, ImmutableArray<ProposalName> Earlier) : IWritable
 {
     private const byte Version = 2;
 
@@ -43,18 +43,18 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
     public long Written { get; private init; }
 
     /// <summary>The sequence number of the last proposal known to be decided; 0 if there is none.</summary>
-    public long SettledStamp => Settled?.Stamp ?? 0;
+    public long CommittedStamp => Committed?.Stamp ?? 0;
 
     /// <summary>The pending proposal, which was accepted and may have been decided; null if there is none.</summary>
-    public Decree? InDoubt => HasDoubt ? Decree.Read(Next.Value) : null;
+    public Proposal? Pending => HasPending ? Proposal.Read(Next.Value) : null;
 
-    public bool HasDoubt => Next.Accepted != Ballot.None;
+    public bool HasPending => Next.Accepted != Ballot.None;
 
     /// <summary>A copy that retains the promise but has no accepted proposal.</summary>
-    public PartitionState WithoutDoubt => HasDoubt ? this with { Next = new AcceptorState(Next.Promised, Ballot.None, default) } : this;
+    public PartitionState WithoutPending => HasPending ? this with { Next = new AcceptorState(Next.Promised, Ballot.None, default) } : this;
 
     /// <summary>The combined size of the accepted and the committed value.</summary>
-    public int ValueBytes => Next.Value.Length + (Settled?.Mutation.Length ?? 0);
+    public int ValueBytes => Next.Value.Length + (Committed?.Mutation.Length ?? 0);
 
     /// <summary>Phase 1b: promises to reject lower ballots.</summary>
     public (PartitionState State, bool IsGranted) Prepare(Ballot ballot)
@@ -67,41 +67,41 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
     /// Phase 2b: accepts the proposal, unless a higher ballot was promised, the proposal does not follow the last commit known here, or it
     /// has a fast ballot while another proposal is pending.
     /// </summary>
-    public (PartitionState State, bool IsGranted) Accept(Ballot ballot, Decree decree)
+    public (PartitionState State, bool IsGranted) Accept(Ballot ballot, Proposal proposal)
     {
-        if (decree.After != SettledStamp || (FastBallots.IsFast(ballot) && HasDoubt))
+        if (proposal.After != CommittedStamp || (FastBallots.IsFast(ballot) && HasPending))
         {
             return (this, false);
         }
 
-        var (next, reply) = Acceptor.Accept(Next, ballot, decree.ToBytes());
+        var (next, reply) = Acceptor.Accept(Next, ballot, proposal.ToBytes());
         return (reply.Granted ? this with { Next = next } : this, reply.Granted);
     }
 
     /// <summary>Commits a decided proposal. If it is older than the last known commit, only its id is recorded.</summary>
     /// <param name="isAcceptedByAll">Whether every replica accepted the proposal, and so has its mutation.</param>
-    public PartitionState Settle(Decree decree, bool isAcceptedByAll = false)
+    public PartitionState Commit(Proposal proposal, bool isAcceptedByAll = false)
     {
-        var isLate = decree.Stamp <= SettledStamp;
-        if (isLate && HasSettled(decree.Id))
+        var isLate = proposal.Stamp <= CommittedStamp;
+        if (isLate && HasCommitted(proposal.Id))
         {
             return this;
         }
 
         if (isLate)
         {
-            return this with { Earlier = WithName(decree) };
+            return this with { Earlier = WithName(proposal) };
         }
 
-        return new PartitionState(new AcceptorState(Next.Promised, Ballot.None, default), isAcceptedByAll ? decree.WithoutEntries() : decree, WithName(decree))
+        return new PartitionState(new AcceptorState(Next.Promised, Ballot.None, default), isAcceptedByAll ? proposal.WithoutEntries() : proposal, WithName(proposal))
         {
-            Written = Math.Max(Written, NewestTimestamp.OfMutation(decree.Mutation.Span).Microseconds),
+            Written = Math.Max(Written, NewestTimestamp.OfMutation(proposal.Mutation.Span).Microseconds),
         };
     }
 
     /// <summary>Returns a copy with the given proposal as the accepted value.</summary>
-    public PartitionState WithDoubt(Ballot accepted, ReadOnlyMemory<byte> decree) =>
-        this with { Next = new AcceptorState(accepted > Next.Promised ? accepted : Next.Promised, accepted, decree) };
+    public PartitionState WithPending(Ballot accepted, ReadOnlyMemory<byte> proposal) =>
+        this with { Next = new AcceptorState(accepted > Next.Promised ? accepted : Next.Promised, accepted, proposal) };
 
     /// <summary>
     /// Rebuilds lost Paxos state from the other replicas: the latest commit, the highest promise, and any proposal that this replica may
@@ -109,27 +109,27 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
     /// </summary>
     /// <param name="others">The states of the other replicas; empty if none is left.</param>
     /// <param name="present">How many, from the first, are current replicas. Future ones never get a fast ballot.</param>
-    public static PartitionState Recalled(IReadOnlyList<PartitionState> others, int present = int.MaxValue)
+    public static PartitionState Recovered(IReadOnlyList<PartitionState> others, int present = int.MaxValue)
     {
-        if (others.MaxBy(static state => state.SettledStamp) is not { } newest)
+        if (others.MaxBy(static state => state.CommittedStamp) is not { } newest)
         {
             return Initial;
         }
 
-        var recalled = new PartitionState(new AcceptorState(others.Max(static state => state.Next.Promised), Ballot.None, default), newest.Settled, newest.Earlier)
+        var recalled = new PartitionState(new AcceptorState(others.Max(static state => state.Next.Promised), Ballot.None, default), newest.Committed, newest.Earlier)
         {
             Written = others.Max(static state => state.Written),
         };
 
         // A proposal accepted by a lagging replica is already resolved.
-        List<PartitionState> current = [.. others.Select(state => state.SettledStamp == newest.SettledStamp ? state : state.WithoutDoubt)];
-        return FastBallots.InDoubt(current, [.. current.Take(present)]) is { } doubt
-            ? recalled.WithDoubt(doubt.Next.Accepted, doubt.Next.Value)
+        List<PartitionState> current = [.. others.Select(state => state.CommittedStamp == newest.CommittedStamp ? state : state.WithoutPending)];
+        return FastBallots.Pending(current, [.. current.Take(present)]) is { } pending
+            ? recalled.WithPending(pending.Next.Accepted, pending.Next.Value)
             : recalled;
     }
 
     /// <summary>Whether the proposal is among the recent commits known here.</summary>
-    public bool HasSettled(Guid id)
+    public bool HasCommitted(Guid id)
     {
         foreach (var name in Earlier)
         {
@@ -145,7 +145,7 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
     /// <summary>Whether the request's proposal was decided after <paramref name="after"/>; null if no longer known.</summary>
     public bool? HasDecided(Guid request, long after)
     {
-        if (HasSettled(request))
+        if (HasCommitted(request))
         {
             return true;
         }
@@ -159,8 +159,8 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
         Next.Promised.Write(destination);
         Next.Accepted.Write(destination);
         destination.WriteBlock(Next.Value.Span);
-        destination.WriteVariable((uint)(Settled?.Bytes ?? 0));
-        Settled?.Write(destination);
+        destination.WriteVariable((uint)(Committed?.Bytes ?? 0));
+        Committed?.Write(destination);
         destination.WriteVariable((uint)Earlier.Length);
         foreach (var name in Earlier)
         {
@@ -182,32 +182,32 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
 
         var promised = Ballot.Read(ref reader);
         var accepted = Ballot.Read(ref reader);
-        var value = reader.ReadBlock(Decree.BytesMax, "accepted decree").ToArray();
-        var settled = reader.ReadBlock(Decree.BytesMax, "settled decree").ToArray();
-        var earlier = new DecreeName[reader.ReadCount(EarlierMax, "names of decrees")];
+        var value = reader.ReadBlock(Proposal.BytesMax, "accepted decree").ToArray();
+        var settled = reader.ReadBlock(Proposal.BytesMax, "settled decree").ToArray();
+        var earlier = new ProposalName[reader.ReadCount(EarlierMax, "names of decrees")];
         for (var i = 0; i < earlier.Length; i++)
         {
-            earlier[i] = new DecreeName(reader.ReadInt64(), reader.ReadGuid());
+            earlier[i] = new ProposalName(reader.ReadInt64(), reader.ReadGuid());
         }
 
-        var last = settled.Length == 0 ? null : Decree.Read(settled);
+        var last = settled.Length == 0 ? null : Proposal.Read(settled);
         var written = version == Version ? reader.ReadInt64() : last is null ? 0 : NewestTimestamp.OfMutation(last.Mutation.Span).Microseconds;
         reader.ExpectEnd("the state of a partition's agreement");
         return new PartitionState(new AcceptorState(promised, accepted, value), last, [.. earlier]) { Written = written };
     }
 
-    private ImmutableArray<DecreeName> WithName(Decree decree)
+    private ImmutableArray<ProposalName> WithName(Proposal proposal)
     {
         var place = 0;
-        while (place < Earlier.Length && Earlier[place].After > decree.After)
+        while (place < Earlier.Length && Earlier[place].After > proposal.After)
         {
             place++;
         }
 
         // Always retain the second-to-last id: its proposer may still ask, however much later the last commit came.
-        var names = Earlier.Insert(place, new DecreeName(decree.After, decree.Id));
+        var names = Earlier.Insert(place, new ProposalName(proposal.After, proposal.Id));
         var kept = Math.Min(2, names.Length);
-        var newest = Math.Max(decree.Stamp, SettledStamp);
+        var newest = Math.Max(proposal.Stamp, CommittedStamp);
         while (kept < names.Length && kept < EarlierMax && newest - names[kept - 1].After <= RememberedFor)
         {
             kept++;
@@ -220,4 +220,4 @@ public sealed record PartitionState(AcceptorState Next, Decree? Settled, Immutab
 /// <summary>Identifies a proposal.</summary>
 /// <param name="After">The sequence number of the previous proposal.</param>
 /// <param name="Id">The id of the originating request.</param>
-public readonly record struct DecreeName(long After, Guid Id);
+public readonly record struct ProposalName(long After, Guid Id);

@@ -14,7 +14,7 @@ public enum PromiseOutcome : byte
     /// <summary>Some of the majority are missing the latest commit, <see cref="PromiseTally.Newest"/>, and must receive it first.</summary>
     Behind,
 
-    /// <summary>A pending proposal, <see cref="PromiseTally.InDoubt"/>, may have been decided and must be completed first.</summary>
+    /// <summary>A pending proposal, <see cref="PromiseTally.Pending"/>, may have been decided and must be completed first.</summary>
     InDoubt,
 
     /// <summary>No proposal is pending, so a new one may follow <see cref="PromiseTally.Newest"/>.</summary>
@@ -42,16 +42,16 @@ public sealed class PromiseTally(int voters, int majority)
     public int SlotOfRows { get; init; }
 
     /// <summary>The latest proposal that any replica of the majority knows to be decided; null if there is none.</summary>
-    public Decree? Newest { get; private set; }
+    public Proposal? Newest { get; private set; }
 
     /// <summary>The newest committed write timestamp known to any replica of the majority, in microseconds.</summary>
     public long Written => Granted.Max(static one => one.Reply.State.Written);
 
     /// <summary>The proposal accepted after the latest commit that may have been decided; null if there is none.</summary>
-    public Decree? InDoubt { get; private set; }
+    public Proposal? Pending { get; private set; }
 
     /// <summary>An accepted proposal that cannot have been decided; null if there is none, or another may have been.</summary>
-    public Decree? Leftover { get; private set; }
+    public Proposal? Leftover { get; private set; }
 
     /// <summary>The replicas that promised, with their replies.</summary>
     public IEnumerable<(int Slot, PartitionReply Reply)> Granted =>
@@ -85,16 +85,16 @@ public sealed class PromiseTally(int voters, int majority)
             return PromiseOutcome.Pending;
         }
 
-        Newest = Granted.Select(static one => one.Reply.State.Settled).MaxBy(static decree => decree?.Stamp ?? 0);
+        Newest = Granted.Select(static one => one.Reply.State.Committed).MaxBy(static proposal => proposal?.Stamp ?? 0);
         var stamp = Newest?.Stamp ?? 0;
-        if (Granted.Any(one => one.Reply.State.SettledStamp != stamp))
+        if (Granted.Any(one => one.Reply.State.CommittedStamp != stamp))
         {
             return PromiseOutcome.Behind;
         }
 
         var states = Granted.Select(static one => one.Reply.State).ToList();
-        InDoubt = FastBallots.InDoubt(states, [.. Granted.Where(one => one.Slot < Present).Select(static one => one.Reply.State)])?.InDoubt;
-        Leftover = InDoubt is null ? states.Find(static state => state.HasDoubt)?.InDoubt : null;
-        return InDoubt is null ? PromiseOutcome.Clear : PromiseOutcome.InDoubt;
+        Pending = FastBallots.Pending(states, [.. Granted.Where(one => one.Slot < Present).Select(static one => one.Reply.State)])?.Pending;
+        Leftover = Pending is null ? states.Find(static state => state.HasPending)?.Pending : null;
+        return Pending is null ? PromiseOutcome.Clear : PromiseOutcome.InDoubt;
     }
 }

@@ -8,7 +8,7 @@ public static class RememberedPartitions
 {
     private const int AtOnce = 64;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
     /// <param name="of">The replica to query.</param>
     /// <param name="isWanted">Filters partitions by their storage key prefix.</param>
@@ -21,7 +21,7 @@ public static class RememberedPartitions
         ReadOnlyMemory<byte> after = default;
         do
         {
-            var reply = await messenger.AskAsync(of, Verb.PartitionNames, after.Span, Patience, cancellationToken);
+            var reply = await messenger.AskAsync(of, Verb.PartitionNames, after.Span, MaxWait, cancellationToken);
             if (reply.Status != ReplyStatus.Ok)
             {
                 return false;

@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>Partitions in which a replica accepted a proposal long ago and has not learned the outcome. Format: docs/formats.md.</summary>
-public readonly record struct PartitionReview(IReadOnlyList<PartitionDoubt> Partitions) : IWritable
+public readonly record struct PartitionReview(IReadOnlyList<PendingPartition> Partitions) : IWritable
 {
     public const int PartitionsMax = 1_000;
 
@@ -24,10 +24,10 @@ public readonly record struct PartitionReview(IReadOnlyList<PartitionDoubt> Part
     public static PartitionReview Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
-        var partitions = new PartitionDoubt[reader.ReadCount(PartitionsMax, "partitions")];
+        var partitions = new PendingPartition[reader.ReadCount(PartitionsMax, "partitions")];
         for (var i = 0; i < partitions.Length; i++)
         {
-            partitions[i] = new PartitionDoubt(reader.ReadBlock(ushort.MaxValue * 3, "key of a partition").ToArray(), reader.ReadByte() != 0, TimeSpan.FromMilliseconds(reader.ReadUInt32()));
+            partitions[i] = new PendingPartition(reader.ReadBlock(ushort.MaxValue * 3, "key of a partition").ToArray(), reader.ReadByte() != 0, TimeSpan.FromMilliseconds(reader.ReadUInt32()));
         }
 
         reader.ExpectEnd("a review of partitions");
@@ -39,4 +39,4 @@ public readonly record struct PartitionReview(IReadOnlyList<PartitionDoubt> Part
 /// <param name="Key">The prefix of the partition's storage keys (<see cref="Model.Keys.DataKey"/>).</param>
 /// <param name="IsLocal">Whether Paxos runs among the replicas of one data centre only.</param>
 /// <param name="Age">The time since it was accepted; <see cref="TimeSpan.MaxValue"/> if a request awaits the outcome.</param>
-public readonly record struct PartitionDoubt(ReadOnlyMemory<byte> Key, bool IsLocal, TimeSpan Age);
+public readonly record struct PendingPartition(ReadOnlyMemory<byte> Key, bool IsLocal, TimeSpan Age);

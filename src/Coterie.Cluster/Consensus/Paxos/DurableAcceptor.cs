@@ -10,12 +10,12 @@ namespace Coterie.Cluster.Consensus.Paxos;
 /// </summary>
 public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
 {
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _mutex = new(1, 1);
 
     /// <exception cref="IOException">The promise could not be made durable; the caller must not reply.</exception>
     public async Task<PrepareReply> PrepareAsync(InstanceKey instance, Ballot ballot)
     {
-        await _turn.WaitAsync();
+        await _mutex.WaitAsync();
         try
         {
             var before = Load(store, instance);
@@ -25,14 +25,14 @@ public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
         }
         finally
         {
-            _turn.Release();
+            _mutex.Release();
         }
     }
 
     /// <exception cref="IOException">The value could not be made durable; the caller must not reply.</exception>
     public async Task<AcceptReply> AcceptAsync(InstanceKey instance, Ballot ballot, ReadOnlyMemory<byte> value)
     {
-        await _turn.WaitAsync();
+        await _mutex.WaitAsync();
         try
         {
             var before = Load(store, instance);
@@ -42,11 +42,11 @@ public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
         }
         finally
         {
-            _turn.Release();
+            _mutex.Release();
         }
     }
 
-    public void Dispose() => _turn.Dispose();
+    public void Dispose() => _mutex.Dispose();
 
     /// <summary>Loads an instance's durable promise and accepted value.</summary>
     internal static AcceptorState Load(IMetadataStore store, InstanceKey instance) => store.Get(StoreKey(instance)) is { } bytes ? AcceptorState.Read(bytes) : AcceptorState.Initial;

@@ -52,13 +52,13 @@ internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Actio
 
     private async Task<Reply> AskAsync(TrialNode node, string statement, TrialSide side, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), patience, TrialLimits.AnswerPatience, Timeout.InfiniteTimeSpan);
+        using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), maxWait, TrialLimits.AnswerTimeout, Timeout.InfiniteTimeSpan);
         try
         {
-            var connection = await ConnectionAsync(node, patience.Token);
+            var connection = await ConnectionAsync(node, maxWait.Token);
             var asked = time.GetTimestamp();
-            var result = await connection.QueryWithVoteAsync(statement, side.Level, side.Required, patience.Token);
+            var result = await connection.QueryWithReportAsync(statement, side.Level, side.Required, maxWait.Token);
             return new Reply(asked, time.GetTimestamp(), result, null);
         }
         catch (CqlErrorException e)
@@ -69,7 +69,7 @@ internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Actio
         {
             await DropAsync(node);
             cancellationToken.ThrowIfCancellationRequested();
-            var why = e is IOException ? e.Message : $"no answer within {TrialLimits.AnswerPatience.TotalSeconds} s";
+            var why = e is IOException ? e.Message : $"no answer within {TrialLimits.AnswerTimeout.TotalSeconds} s";
             lost(node, why);
             return new Reply(0, 0, null, $"{node.Name}: {why}");
         }

@@ -35,10 +35,10 @@ internal static class TrialLimits
     public static TimeSpan TryingMax { get; } = TimeSpan.FromSeconds(60);
 
     /// <summary>The timeout of one request. A node that exceeds it is not used again.</summary>
-    public static TimeSpan AnswerPatience { get; } = TimeSpan.FromSeconds(5);
+    public static TimeSpan AnswerTimeout { get; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long the console waits at shutdown for the keyspace to be dropped.</summary>
-    public static TimeSpan LeavingPatience { get; } = TimeSpan.FromSeconds(3);
+    public static TimeSpan LeavingTimeout { get; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The age at which a keyspace that a trial failed to drop is dropped by a later trial.</summary>
     public static TimeSpan LeftoverAge { get; } = TimeSpan.FromMinutes(10);

@@ -16,7 +16,7 @@ internal readonly record struct TrialAnswer(double Milliseconds, IReadOnlyList<d
     public double AtCoordinator => Replicas.Count == 0 ? Milliseconds : Math.Min(Replicas.Max(), Milliseconds);
 
     /// <summary>The one-way delay between the console and the coordinator, assuming that both directions are equal.</summary>
-    public double OwnWay => (Milliseconds - AtCoordinator) / 2;
+    public double OneWayDelay => (Milliseconds - AtCoordinator) / 2;
 
     public static TrialAnswer Of(double milliseconds, CqlResult result)
     {
@@ -38,5 +38,5 @@ internal readonly record struct TrialOutcome(TrialAnswer? Write, double Gap, Tri
     /// The time from the acknowledgement leaving the write's coordinator to the read reaching its coordinator. It adds the two one-way
     /// delays to the gap at the console.
     /// </summary>
-    public double After => Gap + Write!.Value.OwnWay + Read!.Value.OwnWay;
+    public double After => Gap + Write!.Value.OneWayDelay + Read!.Value.OneWayDelay;
 }

@@ -92,7 +92,7 @@ internal sealed class TrialRun : IDisposable
         }
     }
 
-    public TrialLook Look(MeasuredDelays? delays)
+    public TrialView Look(MeasuredDelays? delays)
     {
         using (_gate.Enter())
         {
@@ -109,7 +109,7 @@ internal sealed class TrialRun : IDisposable
                 total,
                 delays?.Report,
                 result);
-            return new TrialLook(snapshot, result is { Trials: > 0 } ? Curves() : null);
+            return new TrialView(snapshot, result is { Trials: > 0 } ? Curves() : null);
         }
     }
 

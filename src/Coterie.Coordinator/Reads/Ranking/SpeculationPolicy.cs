@@ -8,7 +8,7 @@ namespace Coterie.Coordinator.Reads.Ranking;
 internal sealed class SpeculationPolicy
 {
     /// <summary>The threshold used until a table has enough latency samples.</summary>
-    private static readonly TimeSpan AtFirst = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan InitialThreshold = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<uint, LatencyHistogram> _tables = new();
 
@@ -22,7 +22,7 @@ internal sealed class SpeculationPolicy
         var slow = option.Kind switch
         {
             SpeculativeRetryKind.FixedMilliseconds => TimeSpan.FromMilliseconds(option.Value),
-            SpeculativeRetryKind.Percentile => Of(table.StorageId).Percentile(option.Value) ?? AtFirst,
+            SpeculativeRetryKind.Percentile => Of(table.StorageId).Percentile(option.Value) ?? InitialThreshold,
             _ => (TimeSpan?)null,
         };
 

@@ -18,16 +18,16 @@ namespace Coterie.Coordinator.Reads.Reconciliation;
 /// The latest horizon of any response, which is valid for every replica. Tombstones that it allows to be swept never count as missing;
 /// otherwise replicas that sweep at different times would be sent them forever.
 /// </param>
-internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, FormationTime horizon)
+internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, CreationTime horizon)
 {
-    private readonly List<RowEntry>[] _lacks = new List<RowEntry>[parts.Length];
+    private readonly List<RowEntry>[] _missing = new List<RowEntry>[parts.Length];
     private readonly int[] _next = new int[parts.Length];
     private readonly ReadOnlyMemory<byte>[] _rows = new ReadOnlyMemory<byte>[parts.Length];
     private readonly PooledBuffer _scratch = new();
     private readonly PooledBuffer _merging = new();
 
     /// <summary>The entries that this response's replica is missing; null if there are none.</summary>
-    public List<RowEntry>? Lacks(int response) => _lacks[response];
+    public List<RowEntry>? MissingFrom(int response) => _missing[response];
 
     /// <param name="first">Any version of the partition, which supplies its key.</param>
     /// <param name="rowsEnd">The key of the last row to merge; empty for all rows.</param>
@@ -130,7 +130,7 @@ internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, Form
         {
             var header = DeletionRow(lacksDeletion ? deletion : Deletion.None, hasRanges: lackedRanges.Count > 0);
             AddMissing(response, new RowEntry(EntryKey.Header.ToArray(), header));
-            _lacks[response].AddRange(lackedRanges);
+            _missing[response].AddRange(lackedRanges);
         }
     }
 
@@ -269,5 +269,5 @@ internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, Form
         return _scratch.Span.ToArray();
     }
 
-    private void AddMissing(int response, RowEntry entry) => (_lacks[response] ??= []).Add(entry);
+    private void AddMissing(int response, RowEntry entry) => (_missing[response] ??= []).Add(entry);
 }

@@ -12,11 +12,11 @@ namespace Coterie.Coordinator.Reads.Reconciliation;
 /// <param name="command">The read that was sent.</param>
 /// <param name="responses">The replicas' responses.</param>
 /// <param name="horizons">The horizon under which each response was read.</param>
-internal sealed class Reconciler(ReadCommand command, IReadOnlyList<ReadResponse> responses, IReadOnlyList<FormationTime> horizons)
+internal sealed class Reconciler(ReadCommand command, IReadOnlyList<ReadResponse> responses, IReadOnlyList<CreationTime> horizons)
 {
     private readonly int[] _next = new int[responses.Count];
     private readonly PartitionRows?[] _parts = new PartitionRows?[responses.Count];
-    private readonly List<PartitionRepair>[] _lacks = NewLists(responses.Count);
+    private readonly List<PartitionRepair>[] _missing = NewLists(responses.Count);
     private readonly List<PartitionRows> _merged = [];
     private ResumePoint? _stop;
 
@@ -34,7 +34,7 @@ internal sealed class Reconciler(ReadCommand command, IReadOnlyList<ReadResponse
             MergePartition(first);
         }
 
-        return new ReconciledRows(_merged, _stop, _lacks, horizons.Min());
+        return new ReconciledRows(_merged, _stop, _missing, horizons.Min());
     }
 
     private static List<PartitionRepair>[] NewLists(int count)
@@ -118,9 +118,9 @@ internal sealed class Reconciler(ReadCommand command, IReadOnlyList<ReadResponse
 
         for (var i = 0; i < _parts.Length; i++)
         {
-            if (merge.Lacks(i) is { Count: > 0 } entries)
+            if (merge.MissingFrom(i) is { Count: > 0 } entries)
             {
-                _lacks[i].Add(new PartitionRepair(first.Token, first.PartitionKey, entries));
+                _missing[i].Add(new PartitionRepair(first.Token, first.PartitionKey, entries));
             }
         }
     }

@@ -19,12 +19,12 @@ internal static class RepairMutations
 
     /// <param name="repairs">The entries that the replica is missing.</param>
     /// <param name="table">The table's storage id.</param>
-    /// <param name="formed">
+    /// <param name="created">
     /// The repair's creation time, which is when the read began. The original mutations are older by an unknown amount; a repair only
     /// states what a replica still held at that time.
     /// </param>
     /// <param name="horizon">The lowest horizon of the responses. A replica that has swept with a later one refuses the repair.</param>
-    public static List<byte[]> Of(IReadOnlyList<PartitionRepair> repairs, StorageId table, FormationTime formed, FormationTime horizon)
+    public static List<byte[]> Of(IReadOnlyList<PartitionRepair> repairs, StorageId table, CreationTime created, CreationTime horizon)
     {
         var mutations = new List<byte[]>();
         var destination = new ArrayBufferWriter<byte>();
@@ -35,7 +35,7 @@ internal static class RepairMutations
             {
                 destination.ResetWrittenCount();
                 ReadReply.Begin(horizon, destination);
-                var writer = new MutationWriter(destination, table, repair.Token, formed, repair.PartitionKey.Span);
+                var writer = new MutationWriter(destination, table, repair.Token, created, repair.PartitionKey.Span);
                 var count = 0;
                 do
                 {
@@ -55,7 +55,7 @@ internal static class RepairMutations
     }
 
     /// <summary>Encodes all replicas' repairs for a reserve replica whose state is unknown. Duplicate entries are harmless.</summary>
-    public static List<byte[]> OfAll(IReadOnlyList<List<PartitionRepair>> lacks, StorageId table, FormationTime formed, FormationTime horizon)
+    public static List<byte[]> OfAll(IReadOnlyList<List<PartitionRepair>> lacks, StorageId table, CreationTime created, CreationTime horizon)
     {
         var all = new List<PartitionRepair>();
         foreach (var repairs in lacks)
@@ -63,7 +63,7 @@ internal static class RepairMutations
             all.AddRange(repairs);
         }
 
-        return Of(all, table, formed, horizon);
+        return Of(all, table, created, horizon);
     }
 
     /// <summary>Splits rows that have grown beyond the limits of one write into parts that fit.</summary>

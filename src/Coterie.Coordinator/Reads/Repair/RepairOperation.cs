@@ -33,7 +33,7 @@ internal sealed class RepairOperation : IReplySink
         _context = context;
         _command = command;
         _rows = rows;
-        Formed = rounds.BeganAt(context);
+        Created = rounds.BeganAt(context);
         _mutations = new List<byte[]>?[replicas.Count];
         Span<bool> alive = stackalloc bool[replicas.Count];
         Span<bool> takesPart = stackalloc bool[replicas.Count];
@@ -47,9 +47,9 @@ internal sealed class RepairOperation : IReplySink
         {
             var slot = slots[i];
             alive[slot] = takesPart[slot] = true;
-            _mutations[slot] = RepairMutations.Of(rows.Lacks[i], command.Table, Formed, rows.Horizon);
+            _mutations[slot] = RepairMutations.Of(rows.Missing[i], command.Table, Created, rows.Horizon);
             counts[slot] = _mutations[slot]!.Count;
-            Count(rows.Lacks[i], replicas.Nodes[slot]);
+            Count(rows.Missing[i], replicas.Nodes[slot]);
         }
 
         _core = new RepairCore(replicas, context.Requirement, alive, takesPart, counts);
@@ -58,7 +58,7 @@ internal sealed class RepairOperation : IReplySink
     /// <summary>Whether a replica refused the repair because it has swept or lost writes since the read, which must be repeated.</summary>
     public bool WasRefused { get; private set; }
 
-    private FormationTime Formed { get; }
+    private CreationTime Created { get; }
 
     /// <summary>Sends the repairs. Completes when enough replicas have the result, or no longer can; other repairs continue.</summary>
     public Task<RequestOutcome> RunAsync()
@@ -100,7 +100,7 @@ internal sealed class RepairOperation : IReplySink
         CompleteIfDecided();
     }
 
-    private List<byte[]> All() => _all ??= RepairMutations.OfAll(_rows.Lacks, _command.Table, Formed, _rows.Horizon);
+    private List<byte[]> All() => _all ??= RepairMutations.OfAll(_rows.Missing, _command.Table, Created, _rows.Horizon);
 
     private void Count(List<PartitionRepair> repairs, Model.Ids.NodeId node)
     {
@@ -113,7 +113,7 @@ internal sealed class RepairOperation : IReplySink
         if (entries > 0)
         {
             _rounds.Counters.RepairSent(entries);
-            _context.Vote?.Stale(node, repaired: true);
+            _context.Report?.Stale(node, repaired: true);
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class FunctionBinder(IdSource ids)
     public BoundTerm Bind(FunctionTerm function, TermBinder terms)
     {
         var arguments = new FunctionArguments(function, terms);
-        return OfNothing(arguments)
+        return WithoutArguments(arguments)
             ?? TimeFunctions.TryBind(arguments)
             ?? CollectionFunctions.TryBind(arguments)
             ?? MaskFunctions.TryBind(arguments)
@@ -24,7 +24,7 @@ internal sealed class FunctionBinder(IdSource ids)
             ?? throw new CqlInvalidException($"Unknown or unsupported function '{function.Name}'");
     }
 
-    private BoundTerm? OfNothing(FunctionArguments arguments)
+    private BoundTerm? WithoutArguments(FunctionArguments arguments)
     {
         BoundTerm? function = arguments.Name switch
         {

@@ -31,7 +31,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
             return Refused(StatusCodes.Status403Forbidden, "This can only be done on a node's own machine.");
         }
 
-        if (need is AdminNeed.Nothing or AdminNeed.Presence || (need == AdminNeed.Metrics && IsWatcher(context)) || (!needsLogin && need != AdminNeed.Metrics))
+        if (need is AdminNeed.Nothing or AdminNeed.Presence || (need == AdminNeed.Metrics && MayReadMetrics(context)) || (!needsLogin && need != AdminNeed.Metrics))
         {
             return default;
         }
@@ -79,7 +79,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
     /// Whether the caller may read metrics: it has the token or a client certificate (the connection accepts only user certificates). If no
     /// token is configured and login is off, every caller may.
     /// </summary>
-    private bool IsWatcher(HttpContext context) =>
+    private bool MayReadMetrics(HttpContext context) =>
         context.Connection.ClientCertificate is not null
         || (_bearer is null ? !needsLogin : CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(context.Request.Headers.Authorization.ToString()), _bearer));
 }

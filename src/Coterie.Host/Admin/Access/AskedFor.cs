@@ -18,7 +18,7 @@ public sealed record AskedFor(IPAddress From, string Secret)
 
     /// <returns>The forwarded address, or null if the request has no such header with a valid secret.</returns>
     internal static IPAddress? Read(HttpRequest request, OperatorFile file) =>
-        request.Headers[Header].ToString().Split(' ') is [var from, var secret] && file.IsShown(secret) && IPAddress.TryParse(from, out var address) ? address : null;
+        request.Headers[Header].ToString().Split(' ') is [var from, var secret] && file.Matches(secret) && IPAddress.TryParse(from, out var address) ? address : null;
 
     /// <summary>Omits the secret, which a record's default ToString would print.</summary>
     public override string ToString() => $"{From}";

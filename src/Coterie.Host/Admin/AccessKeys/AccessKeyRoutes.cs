@@ -36,7 +36,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
     private AdminJob Job(Func<AccessKeyRequest, AdminCaller, ValueTask<AdminAnswer>> run) => AdminJob.ForCaller((body, caller) =>
     {
         var request = AdminBody.Parse(body, AccessKeyJson.Default.AccessKeyRequest);
-        return caller.By is null && !file.IsShown(request?.Secret) ? new(Refuse(caller, "this requires a role's name and password, or the secret in this node's data directory"))
+        return caller.By is null && !file.Matches(request?.Secret) ? new(Refuse(caller, "this requires a role's name and password, or the secret in this node's data directory"))
             : request is null ? new(Text(400, "not a request about access keys: expected a JSON object with a role or an id"))
             : !node.IsServing ? new(Text(503, "not ready: this node is not yet a member of its cluster"))
             : run(request, caller);
@@ -113,7 +113,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
                 return Text(409, result.Outcome.Message);
             }
 
-            audit.Note(new AuditEvent(AuditKind.Changed, caller.By?.Name, caller.From, noted));
+            audit.Record(new AuditEvent(AuditKind.Changed, caller.By?.Name, caller.From, noted));
             return done(result.Warning);
         }
         catch (MetadataUnavailableException unavailable)
@@ -139,7 +139,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
 
     private AdminAnswer Refuse(AdminCaller caller, string reason)
     {
-        audit.Note(new AuditEvent(AuditKind.Refused, caller.By?.Name, caller.From, $"coterie access-key: {reason}"));
+        audit.Record(new AuditEvent(AuditKind.Refused, caller.By?.Name, caller.From, $"coterie access-key: {reason}"));
         return Text(403, reason);
     }
 

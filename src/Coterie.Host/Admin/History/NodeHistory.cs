@@ -26,7 +26,7 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
     {
         using (_gate.Enter())
         {
-            Forget();
+            DropExpired();
             return new HistoryReport(Period.TotalSeconds, [.. _samples.Select(one => one.Sample with { SecondsAgo = Math.Round(time.GetElapsedTime(one.At).TotalSeconds, 1) })]);
         }
     }
@@ -41,7 +41,7 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
             using (_gate.Enter())
             {
                 _samples.Enqueue((now.At, sample));
-                Forget();
+                DropExpired();
             }
         }
 
@@ -82,7 +82,7 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
         return (BucketQuantile.Of(buckets, 0.5), BucketQuantile.Of(buckets, 0.99)) is ({ } median, { } high) ? new HistoryLatency(Math.Round(median, 3), Math.Round(high, 3)) : null;
     }
 
-    private void Forget()
+    private void DropExpired()
     {
         while (_samples.TryPeek(out var oldest) && time.GetElapsedTime(oldest.At) > HistoryReport.Reach)
         {

@@ -25,7 +25,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 
     private AdminAnswer Trees(IQueryCollection query)
     {
-        var (question, refusal) = TreeQuestion.Of(query, node.Metadata, datacenter);
+        var (question, refusal) = TreeQuery.Of(query, node.Metadata, datacenter);
         if (question is null)
         {
             return refusal;
@@ -38,9 +38,9 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 
     private ValueTask<AdminAnswer> CompareAsync(IQueryCollection query, CancellationToken cancellationToken) => AskAsync(query, async (question, inspection) =>
     {
-        if (TreeQuestion.Range(query, inspection.Whole) is not { } range)
+        if (TreeQuery.Range(query, inspection.Whole) is not { } range)
         {
-            return TreeQuestion.Text(400, $"lower and upper must be hex, at most {TreeQuestion.HexMax} digits each, and form a range of the table's keys; or leave both out");
+            return TreeQuery.Text(400, $"lower and upper must be hex, at most {TreeQuery.HexMax} digits each, and form a range of the table's keys; or leave both out");
         }
 
         var look = await inspection.LookAsync(range, cancellationToken);
@@ -62,7 +62,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
     {
         if (question.Key(query) is not { } key)
         {
-            return TreeQuestion.Text(400, $"key must be a row's key in hex, at most {TreeQuestion.HexMax} digits; if each partition is one row, you can give partition instead");
+            return TreeQuery.Text(400, $"key must be a row's key in hex, at most {TreeQuery.HexMax} digits; if each partition is one row, you can give partition instead");
         }
 
         var text = RowDescription.KeyOf(question.Table, key);
@@ -71,9 +71,9 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
         return Json(JsonSerializer.Serialize(report, TreeJson.Default.RowReport));
     });
 
-    private async ValueTask<AdminAnswer> AskAsync(IQueryCollection query, Func<TreeQuestion, TreeInspection, Task<AdminAnswer>> ask)
+    private async ValueTask<AdminAnswer> AskAsync(IQueryCollection query, Func<TreeQuery, MerkleInspection, Task<AdminAnswer>> ask)
     {
-        var (question, refusal) = TreeQuestion.Of(query, node.Metadata, datacenter);
+        var (question, refusal) = TreeQuery.Of(query, node.Metadata, datacenter);
         if (question is null)
         {
             return refusal;
@@ -81,22 +81,22 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 
         if (question.Pair(query) is not { } pair)
         {
-            return TreeQuestion.Text(400, "left and right must be the ids of two nodes that share ranges of the table");
+            return TreeQuery.Text(400, "left and right must be the ids of two nodes that share ranges of the table");
         }
 
         if (node.Messenger is not { } messenger)
         {
-            return TreeQuestion.Text(503, "not ready: this node is not yet a member of its cluster");
+            return TreeQuery.Text(503, "not ready: this node is not yet a member of its cluster");
         }
 
         try
         {
             var salt = (ulong)Random.Shared.NextInt64();
-            return await ask(question, new TreeInspection(messenger, node.Id, question.Table.StorageId, pair.Shared, pair.Left, pair.Right, salt, node.Metadata.DigestForm));
+            return await ask(question, new MerkleInspection(messenger, node.Id, question.Table.StorageId, pair.Shared, pair.Left, pair.Right, salt, node.Metadata.DigestForm));
         }
         catch (Exception e) when (e is ExchangeFailedException or MalformedDataException)
         {
-            return TreeQuestion.Text(503, $"the two cannot be compared now: {e.Message}");
+            return TreeQuery.Text(503, $"the two cannot be compared now: {e.Message}");
         }
     }
 

@@ -4,7 +4,7 @@ namespace Coterie.Host.Network.Tls;
 
 /// <summary>Adapts a connection's two pipes to the single stream that TLS runs over.</summary>
 /// <param name="turn">The handshake's CPU permit, acquired before received data is returned. Null if none is needed.</param>
-internal sealed class DuplexStream(PipeReader input, PipeWriter output, HandshakeTurn? turn = null) : Stream
+internal sealed class DuplexStream(PipeReader input, PipeWriter output, HandshakePermit? turn = null) : Stream
 {
     private readonly Stream _input = input.AsStream(leaveOpen: true);
     private readonly Stream _output = output.AsStream(leaveOpen: true);
@@ -42,7 +42,7 @@ internal sealed class DuplexStream(PipeReader input, PipeWriter output, Handshak
     {
     }
 
-    private async ValueTask<int> ReadInTurnAsync(HandshakeTurn handshake, Memory<byte> buffer, CancellationToken cancellationToken)
+    private async ValueTask<int> ReadInTurnAsync(HandshakePermit handshake, Memory<byte> buffer, CancellationToken cancellationToken)
     {
         handshake.Yield();
         var read = await _input.ReadAsync(buffer, cancellationToken);

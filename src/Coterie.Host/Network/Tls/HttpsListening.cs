@@ -9,11 +9,11 @@ namespace Coterie.Host.Network.Tls;
 /// <summary>Configures a Kestrel listener for HTTPS with the node's certificate.</summary>
 internal static class HttpsListening
 {
-    /// <param name="takesUsers">Whether a client may present a user certificate. Any other certificate ends the connection.</param>
-    public static void Serve(this NodeCertificates certificates, ListenOptions listen, bool takesUsers = false) => listen.UseHttps(new HttpsConnectionAdapterOptions
+    /// <param name="acceptsUserCertificates">Whether a client may present a user certificate. Any other certificate ends the connection.</param>
+    public static void Serve(this NodeCertificates certificates, ListenOptions listen, bool acceptsUserCertificates = false) => listen.UseHttps(new HttpsConnectionAdapterOptions
     {
-        ClientCertificateMode = takesUsers ? ClientCertificateMode.AllowCertificate : ClientCertificateMode.NoCertificate,
-        ClientCertificateValidation = (certificate, chain, errors) => certificates.Current.Trust.Problem(certificate, chain, errors, CertificateTrust.OfClients) is null,
+        ClientCertificateMode = acceptsUserCertificates ? ClientCertificateMode.AllowCertificate : ClientCertificateMode.NoCertificate,
+        ClientCertificateValidation = (certificate, chain, errors) => certificates.Current.Trust.Problem(certificate, chain, errors, CertificateTrust.ClientAuthOid) is null,
 
         // Evaluated per connection, so that a renewed certificate applies to the next one.
         ServerCertificateSelector = (_, _) => certificates.Current.Own.TargetCertificate,

@@ -15,7 +15,7 @@ namespace Coterie.Host.Network.Tls;
 /// </summary>
 internal sealed partial class NodeCertificates
 {
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BetweenWarnings = TimeSpan.FromDays(1);
 
     private readonly CertificateFiles _files;
@@ -24,7 +24,7 @@ internal sealed partial class NodeCertificates
     private readonly TrackedLock _gate = new();
     private Loaded _current;
     private UInt128 _seen;
-    private string? _told;
+    private string? _lastLoggedError;
     private long _lookedAt;
     private DateTimeOffset _warnedAt;
 
@@ -47,7 +47,7 @@ internal sealed partial class NodeCertificates
         {
             using (_gate.Enter())
             {
-                if (_time.GetElapsedTime(_lookedAt) >= BetweenLooks)
+                if (_time.GetElapsedTime(_lookedAt) >= CheckInterval)
                 {
                     _lookedAt = _time.GetTimestamp();
                     Renew();
@@ -72,7 +72,7 @@ internal sealed partial class NodeCertificates
             var own = chain.FirstOrDefault(static certificate => certificate.HasPrivateKey) ?? throw new IOException($"{files.Certificate} has no private key");
             chain.Remove(own);
             var trust = LoadTrust(files);
-            return new Loaded(SslStreamCertificateContext.Create(own, chain, offline: true), trust, trust.FirstEnd(own, chain));
+            return new Loaded(SslStreamCertificateContext.Create(own, chain, offline: true), trust, trust.FirstExpiry(own, chain));
         }
         catch (Exception e) when (e is CryptographicException or UnauthorizedAccessException)
         {
@@ -121,13 +121,13 @@ internal sealed partial class NodeCertificates
                 LogRenewed(_current.Own.TargetCertificate.Subject, _current.FirstEnd.At.ToString("u", CultureInfo.InvariantCulture));
             }
 
-            _told = null;
+            _lastLoggedError = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (e.Message != _told)
+            if (e.Message != _lastLoggedError)
             {
-                LogNotRenewed(_told = e.Message);
+                LogNotRenewed(_lastLoggedError = e.Message);
             }
         }
     }

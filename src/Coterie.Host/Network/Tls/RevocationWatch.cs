@@ -13,11 +13,11 @@ internal sealed class RevocationWatch : IDisposable
 
     /// <param name="chain">The encoded certificates of the other side and its issuers.</param>
     public RevocationWatch(NodeCertificates certificates, IReadOnlyList<byte[]> chain, Action close, TimeProvider time) =>
-        _timer = time.CreateTimer(_ => Look(certificates.Current.Trust, chain, close), null, Interval, Interval);
+        _timer = time.CreateTimer(_ => CloseIfRevoked(certificates.Current.Trust, chain, close), null, Interval, Interval);
 
     public void Dispose() => _timer.Dispose();
 
-    private void Look(CertificateTrust trust, IReadOnlyList<byte[]> chain, Action close)
+    private void CloseIfRevoked(CertificateTrust trust, IReadOnlyList<byte[]> chain, Action close)
     {
         foreach (var encoded in Interlocked.Exchange(ref _checked, trust) == trust ? [] : chain)
         {

@@ -23,7 +23,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
     private const byte Handshake = 0x16;
 
     /// <summary>The handshake timeout, after which a silent connection is closed.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private const string NotPlain = "This server requires TLS";
 
@@ -38,7 +38,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
                 TargetHost = remote.Address.ToString(),
                 ClientCertificateContext = own,
                 CertificateChainPolicy = CertificateTrust.SystemPolicy,
-                RemoteCertificateValidationCallback = trust(CertificateTrust.OfServers, CertificateTrust.OfClients),
+                RemoteCertificateValidationCallback = trust(CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid),
             },
             end), cancellationToken);
     }
@@ -58,7 +58,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         INetworkConnection? served;
         try
         {
-            using var end = new CancellationTokenSource(Patience, time);
+            using var end = new CancellationTokenSource(MaxWait, time);
             if (await FirstByteAsync(connection, end.Token) is not { } first)
             {
                 // Closed without sending anything: just a probe of whether this node is up.
@@ -74,12 +74,12 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
                         CertificateChainPolicy = CertificateTrust.SystemPolicy,
                         ClientCertificateRequired = isOfPeers || options.NeedsClientCertificate,
                         RemoteCertificateValidationCallback = isOfPeers
-                            ? trust(CertificateTrust.OfServers, CertificateTrust.OfClients)
-                            : options.NeedsClientCertificate ? trust(CertificateTrust.OfClients) : null,
+                            ? trust(CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid)
+                            : options.NeedsClientCertificate ? trust(CertificateTrust.ClientAuthOid) : null,
                     },
                     cancellationToken),
                 end.Token,
-                new HandshakeTurn(places),
+                new HandshakePermit(places),
                 tellsClient: !isOfPeers);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
@@ -115,9 +115,9 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
     /// <exception cref="IOException">The other side failed authentication or disconnected.</exception>
     private async Task<INetworkConnection> OpenAsync(
         INetworkConnection connection,
-        Func<SslStream, Believing, SslStreamCertificateContext, CancellationToken, Task> authenticate,
+        Func<SslStream, ValidatorFactory, SslStreamCertificateContext, CancellationToken, Task> authenticate,
         CancellationToken cancellationToken,
-        HandshakeTurn? turn = null,
+        HandshakePermit? turn = null,
         bool tellsClient = false)
     {
         string? problem = null;
@@ -148,5 +148,5 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
     }
 
     /// <summary>Creates a callback that accepts only trusted certificates that allow all the given usages.</summary>
-    private delegate RemoteCertificateValidationCallback Believing(params string[] usages);
+    private delegate RemoteCertificateValidationCallback ValidatorFactory(params string[] usages);
 }

@@ -22,5 +22,5 @@ public sealed record RevokeAccessKey(string Role, string Id) : RoleChange
 {
     public override FormatLevel LeastLevel => AccessKey.Since;
 
-    public override bool TakesAway => true;
+    public override bool MayRevokeAccess => true;
 }

@@ -134,7 +134,7 @@ internal static class RoleChangeCodec
     {
         var role = RoleCodec.ReadName(ref reader);
         var inner = reader.ReadCounted(Limits.MetadataChangeBytesMax, "metadata change");
-        return inner.Length > MadeByAt && inner[MadeByAt] == (byte)Kind.MadeBy && MetadataCodec.IsOfRoles(inner)
+        return inner.Length > MadeByAt && inner[MadeByAt] == (byte)Kind.MadeBy && MetadataCodec.IsRoleChange(inner)
             ? throw new MalformedDataException("metadata change: made by one, and by another")
             : new MadeBy(MetadataCodec.DecodeChange(inner), role);
     }

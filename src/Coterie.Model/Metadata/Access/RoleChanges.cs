@@ -11,7 +11,7 @@ public abstract record RoleChange : MetadataChange
     public override FormatLevel LeastLevel => Since;
 
     /// <summary>Whether the change may remove access or change a password. A node that misses it still allows the old access.</summary>
-    public virtual bool TakesAway => false;
+    public virtual bool MayRevokeAccess => false;
 }
 
 /// <summary>The options of CREATE ROLE and ALTER ROLE. A null value leaves that setting unchanged.</summary>
@@ -28,12 +28,12 @@ public sealed record CreateRole(string Name, Guid Id, RoleSettings Settings, boo
 
 public sealed record AlterRole(string Name, RoleSettings Settings, bool IfExists) : RoleChange
 {
-    public override bool TakesAway => true;
+    public override bool MayRevokeAccess => true;
 }
 
 public sealed record DropRole(string Name, bool IfExists) : RoleChange
 {
-    public override bool TakesAway => true;
+    public override bool MayRevokeAccess => true;
 }
 
 /// <summary>Grants one role to another, or revokes it.</summary>
@@ -41,13 +41,13 @@ public sealed record DropRole(string Name, bool IfExists) : RoleChange
 /// <param name="To">The grantee role.</param>
 public sealed record ChangeMembership(string Role, string To, bool IsRevoked) : RoleChange
 {
-    public override bool TakesAway => IsRevoked;
+    public override bool MayRevokeAccess => IsRevoked;
 }
 
 /// <param name="To">The grantee role.</param>
 public sealed record ChangePermissions(Permissions Permissions, Resource Resource, string To, bool IsRevoked) : RoleChange
 {
-    public override bool TakesAway => IsRevoked;
+    public override bool MayRevokeAccess => IsRevoked;
 }
 
 /// <summary>Wraps a change with the role that requested it. The role gets all permissions on the resource that it creates.</summary>

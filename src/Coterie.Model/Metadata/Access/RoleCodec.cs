@@ -72,7 +72,7 @@ internal static class RoleCodec
         for (var left = reader.ReadCount(Limits.RolesMax, LeastRoleBytes, "roles"); left > 0; left--)
         {
             var role = ReadRole(ref reader, mayHaveKeys);
-            Rises(string.CompareOrdinal(last, role.Name));
+            CheckAscending(string.CompareOrdinal(last, role.Name));
             last = role.Name;
             roles.Add(last, role);
         }
@@ -153,10 +153,10 @@ internal static class RoleCodec
         return new RoleLimits(Read(ref reader), Read(ref reader));
 
         static int Read(ref ByteReader reader) =>
-            reader.ReadUInt32() is var value && value <= RoleLimits.Most ? (int)value : throw new MalformedDataException($"a limit of {value} is more than there can be");
+            reader.ReadUInt32() is var value && value <= RoleLimits.MaxValue ? (int)value : throw new MalformedDataException($"a limit of {value} is more than there can be");
     }
 
-    private static void Rises(int order)
+    private static void CheckAscending(int order)
     {
         if (order >= 0)
         {
@@ -181,7 +181,7 @@ internal static class RoleCodec
         for (var left = reader.ReadCount(Limits.RolesMax, sizeof(int), "roles of a role"); left > 0; left--)
         {
             var name = ReadName(ref reader);
-            Rises(string.CompareOrdinal(last, name));
+            CheckAscending(string.CompareOrdinal(last, name));
             last = name;
             member.Add(name);
         }
@@ -191,7 +191,7 @@ internal static class RoleCodec
         for (var left = reader.ReadCount(Limits.GrantsMax, LeastGrantBytes, "permissions"); left > 0; left--)
         {
             var resource = ReadResource(ref reader);
-            Rises(before?.CompareTo(resource) ?? -1);
+            CheckAscending(before?.CompareTo(resource) ?? -1);
             before = resource;
             grants.Add(resource, ReadPermissions(ref reader));
         }
@@ -210,7 +210,7 @@ internal static class RoleCodec
         for (var left = reader.ReadCount(Limits.AccessKeysMax, LeastKeyBytes, "access keys"); left > 0; left--)
         {
             var key = ReadKey(ref reader);
-            Rises(string.CompareOrdinal(last, key.Id));
+            CheckAscending(string.CompareOrdinal(last, key.Id));
             last = key.Id;
             keys.Add(last, key);
         }

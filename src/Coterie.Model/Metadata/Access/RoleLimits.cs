@@ -7,7 +7,7 @@ public readonly record struct RoleLimits(int RequestsPerSecond, int RequestsInFl
     public const string RequestsInFlightName = "requests_in_flight";
 
     /// <summary>The maximum of both limits. It exceeds what a node can serve for all clients together.</summary>
-    public const int Most = 1_000_000;
+    public const int MaxValue = 1_000_000;
 
     public static RoleLimits None => default;
 

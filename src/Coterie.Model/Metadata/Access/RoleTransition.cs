@@ -19,9 +19,9 @@ internal static class RoleTransition
     };
 
     /// <summary>Grants the creating role all permissions on the resource that it created.</summary>
-    public static ChangeOutcome Own(ChangeOutcome outcome, ClusterMetadata before, MadeBy made)
+    public static ChangeOutcome GrantToCreator(ChangeOutcome outcome, ClusterMetadata before, MadeBy made)
     {
-        if (!outcome.Changed || Made(made.Change) is not { } resource || !outcome.Metadata.Roles.TryGetValue(made.Role, out var maker))
+        if (!outcome.Changed || CreatedResource(made.Change) is not { } resource || !outcome.Metadata.Roles.TryGetValue(made.Role, out var maker))
         {
             return outcome;
         }
@@ -42,7 +42,7 @@ internal static class RoleTransition
         _ => metadata,
     };
 
-    private static Resource? Made(MetadataChange change) => change switch
+    private static Resource? CreatedResource(MetadataChange change) => change switch
     {
         CreateKeyspace create => Resource.OfKeyspace(create.Keyspace.Name),
         CreateTable create => Resource.OfTable(create.Table.Keyspace, create.Table.Name),

@@ -21,7 +21,7 @@ internal static class UndropTransition
     private static ChangeOutcome Undrop(ClusterMetadata metadata, UndropKeyspace undrop) =>
         !metadata.DroppedKeyspaces.TryGetValue(undrop.Name, out var keyspace) ? Gone(metadata, undrop.Name)
         : KeyspaceProblem(metadata, undrop.To) is { } refusal ? refusal
-        : WithinLimit(metadata, keyspace.Tables.Count) ?? Done(Returned(metadata, keyspace, undrop.To));
+        : WithinLimit(metadata, keyspace.Tables.Count) ?? Done(WithRestoredKeyspace(metadata, keyspace, undrop.To));
 
     private static ChangeOutcome Undrop(ClusterMetadata metadata, UndropTable undrop)
     {
@@ -35,7 +35,7 @@ internal static class UndropTransition
                 return refusal;
             }
 
-            metadata = Returned(metadata, AllDropped(dropped, metadata.Epoch, ref table), undrop.ToKeyspace);
+            metadata = WithRestoredKeyspace(metadata, AllDropped(dropped, metadata.Epoch, ref table), undrop.ToKeyspace);
             name = undrop.ToKeyspace;
         }
 
@@ -75,7 +75,7 @@ internal static class UndropTransition
         return left;
     }
 
-    private static ClusterMetadata Returned(ClusterMetadata metadata, KeyspaceSchema keyspace, string name) => metadata with
+    private static ClusterMetadata WithRestoredKeyspace(ClusterMetadata metadata, KeyspaceSchema keyspace, string name) => metadata with
     {
         Keyspaces = metadata.Keyspaces.Add(name, keyspace.WithName(name) with { DroppedAt = default }),
         DroppedKeyspaces = metadata.DroppedKeyspaces.Remove(keyspace.Name),

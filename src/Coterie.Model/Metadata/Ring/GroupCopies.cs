@@ -24,7 +24,7 @@ public static class GroupCopies
     /// Allows adding or removing a Raft member without a replacement only if the group has too few or too many. Two nodes may have planned
     /// the same move from the same metadata.
     /// </summary>
-    internal static bool Allow(ClusterMetadata metadata, SeatMove move, GroupSeats seats)
+    internal static bool Allow(ClusterMetadata metadata, MemberMove move, RaftRoster roster)
     {
         if (move is { From: not null, To: not null })
         {
@@ -38,25 +38,25 @@ public static class GroupCopies
 
         var layout = metadata.Ring.Leaders ?? LeaderLayout.Of(metadata);
         var keyspaces = layout.Keyspaces.Where(pair => pair.Value.Any(span => span.Group == move.Group)).Select(pair => metadata.Stored[pair.Key]);
-        return keyspaces.All(keyspace => Missing(metadata, keyspace.Asked, seats.In(seats.Wanted)).Exists(one => one.Place.Has(known) && (move.To is null ? one.Lacking < 0 : one.Lacking > 0)));
+        return keyspaces.All(keyspace => Missing(metadata, keyspace.RequestedReplication, roster.In(roster.Wanted)).Exists(one => one.Place.Has(known) && (move.To is null ? one.Lacking < 0 : one.Lacking > 0)));
     }
 
     /// <summary>Makes the pending replication current for keyspaces whose Raft groups have reached the requested size.</summary>
-    internal static ClusterMetadata Settled(ClusterMetadata metadata)
+    internal static ClusterMetadata CompleteReplicationChanges(ClusterMetadata metadata)
     {
         var settled = metadata.Stored.Values
-            .Where(keyspace => keyspace is { IsLeaderBased: true, ToCome: not null } && IsSettled(metadata, keyspace))
+            .Where(keyspace => keyspace is { IsLeaderBased: true, PendingReplication: not null } && IsSettled(metadata, keyspace))
             .Select(static keyspace => keyspace.Name).ToList();
-        return settled.Count == 0 ? metadata : metadata with { Keyspaces = WithAsked(metadata.Keyspaces, settled), DroppedKeyspaces = WithAsked(metadata.DroppedKeyspaces, settled) };
+        return settled.Count == 0 ? metadata : metadata with { Keyspaces = WithRequestedReplication(metadata.Keyspaces, settled), DroppedKeyspaces = WithRequestedReplication(metadata.DroppedKeyspaces, settled) };
     }
 
     /// <summary>Makes the requested replication current for the named keyspaces.</summary>
-    internal static ImmutableSortedDictionary<string, KeyspaceSchema> WithAsked(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces, IEnumerable<string> names) =>
-        keyspaces.SetItems(names.Where(keyspaces.ContainsKey).Select(name => KeyValuePair.Create(name, keyspaces[name] with { Replication = keyspaces[name].Asked, ToCome = null })));
+    internal static ImmutableSortedDictionary<string, KeyspaceSchema> WithRequestedReplication(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces, IEnumerable<string> names) =>
+        keyspaces.SetItems(names.Where(keyspaces.ContainsKey).Select(name => KeyValuePair.Create(name, keyspaces[name] with { Replication = keyspaces[name].RequestedReplication, PendingReplication = null })));
 
     private static bool IsSettled(ClusterMetadata metadata, KeyspaceSchema keyspace)
     {
         var groups = metadata.Ring.Leaders is { } layout && layout.Keyspaces.TryGetValue(keyspace.Name, out var spans) ? spans.Select(span => layout.Groups[span.Group]).Distinct() : [];
-        return groups.All(seats => seats.IsAtRest && Missing(metadata, keyspace.Asked, seats.In(seats.Present)).Count == 0);
+        return groups.All(roster => roster.IsAtRest && Missing(metadata, keyspace.RequestedReplication, roster.In(roster.Present)).Count == 0);
     }
 }

@@ -12,9 +12,9 @@ public readonly record struct GroupSpan(Token End, GroupId Group);
 /// </summary>
 /// <param name="Groups">The Raft groups that own at least one range.</param>
 /// <param name="Keyspaces">Each keyspace's spans in token order; the last ends at the end of the ring.</param>
-public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats> Groups, ImmutableSortedDictionary<string, ImmutableArray<GroupSpan>> Keyspaces)
+public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster> Groups, ImmutableSortedDictionary<string, ImmutableArray<GroupSpan>> Keyspaces)
 {
-    private static LeaderLayout Empty { get; } = new(ImmutableSortedDictionary<GroupId, GroupSeats>.Empty, ImmutableSortedDictionary.Create<string, ImmutableArray<GroupSpan>>(StringComparer.Ordinal));
+    private static LeaderLayout Empty { get; } = new(ImmutableSortedDictionary<GroupId, RaftRoster>.Empty, ImmutableSortedDictionary.Create<string, ImmutableArray<GroupSpan>>(StringComparer.Ordinal));
 
     /// <summary>Derives the layout from the tokens, so that it can be stored before they change.</summary>
     public static LeaderLayout Of(ClusterMetadata metadata)
@@ -51,12 +51,12 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
     public bool IsDividing(GroupId group) => DividedSince(group) is not null;
 
     /// <summary>The epoch at which the group's unfinished split began; null if there is none.</summary>
-    public Epoch? DividedSince(GroupId group) => Groups.Values.Where(seats => !seats.HasBegun && seats.Parent?.Group == group).Max(static seats => seats.Parent?.Since);
+    public Epoch? DividedSince(GroupId group) => Groups.Values.Where(roster => !roster.HasBegun && roster.Parent?.Group == group).Max(static roster => roster.Parent?.Since);
 
     /// <summary>The last epoch at which a child group was split off or started. Both events change range ownership.</summary>
     public Epoch PartsChangedAt(GroupId group) => Groups.Values
-        .Where(seats => seats.Parent?.Group == group)
-        .Select(static seats => seats.Parent?.Begun ?? seats.Parent?.Since ?? Epoch.Zero).DefaultIfEmpty(Epoch.Zero).Max();
+        .Where(roster => roster.Parent?.Group == group)
+        .Select(static roster => roster.Parent?.Begun ?? roster.Parent?.Since ?? Epoch.Zero).DefaultIfEmpty(Epoch.Zero).Max();
 
     /// <summary>
     /// Returns the layout with a Raft group split. Null if the group is unknown, is changing members, or would not be split.
@@ -65,13 +65,13 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
     internal LeaderLayout? After(DivideGroup divide, Epoch epoch)
     {
         var (group, at, name) = divide;
-        if (!Groups.TryGetValue(group, out var seats) || !seats.IsAtRest || IsDividing(group)
+        if (!Groups.TryGetValue(group, out var roster) || !roster.IsAtRest || IsDividing(group)
             || at.IsEmpty == name is null || !at.Zip(at.Skip(1)).All(static pair => pair.First.CompareTo(pair.Second) < 0))
         {
             return null;
         }
 
-        var founders = GroupSeats.Of(seats.In(seats.Present)) with { Parent = new GroupPart(group, epoch) };
+        var founders = RaftRoster.Of(roster.In(roster.Present)) with { Parent = new GroupPart(group, epoch) };
         var keyspaces = Keyspaces.ToImmutableSortedDictionary(
             static pair => pair.Key,
             pair => name is null ? Divided(pair.Value, group, at, epoch) : pair.Key == name ? Given(pair.Value, group, epoch) : pair.Value,
@@ -124,23 +124,23 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
     }
 
     /// <summary>If the group's parent owns no ranges any more, links the group to its nearest ancestor that does.</summary>
-    private GroupSeats WithParent(GroupSeats seats, HashSet<GroupId> kept)
+    private RaftRoster WithParent(RaftRoster roster, HashSet<GroupId> kept)
     {
-        while (seats.Parent is { } parent && !kept.Contains(parent.Group))
+        while (roster.Parent is { } parent && !kept.Contains(parent.Group))
         {
-            seats = seats with { Parent = Groups.GetValueOrDefault(parent.Group)?.Parent is { } next ? parent with { Group = next.Group } : null };
+            roster = roster with { Parent = Groups.GetValueOrDefault(parent.Group)?.Parent is { } next ? parent with { Group = next.Group } : null };
         }
 
-        return seats;
+        return roster;
     }
 
     private static bool IsKept(ClusterMetadata metadata, string name) => metadata.Stored.TryGetValue(name, out var keyspace) && keyspace.IsLeaderBased && !keyspace.Tables.IsEmpty;
 
-    private static GroupId? Existing(ImmutableSortedDictionary<GroupId, GroupSeats> groups, IReadOnlyList<NodeId> nodes)
+    private static GroupId? Existing(ImmutableSortedDictionary<GroupId, RaftRoster> groups, IReadOnlyList<NodeId> nodes)
     {
-        foreach (var (group, seats) in groups)
+        foreach (var (group, roster) in groups)
         {
-            if (seats.IsAtRest && seats.In(seats.Present).Order().SequenceEqual(nodes.Order()))
+            if (roster.IsAtRest && roster.In(roster.Present).Order().SequenceEqual(nodes.Order()))
             {
                 return group;
             }
@@ -149,7 +149,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
         return null;
     }
 
-    private LeaderLayout With(string keyspace, IReadOnlyList<PlacedRange> ranges, Func<ImmutableSortedDictionary<GroupId, GroupSeats>, IReadOnlyList<NodeId>, GroupId> name)
+    private LeaderLayout With(string keyspace, IReadOnlyList<PlacedRange> ranges, Func<ImmutableSortedDictionary<GroupId, RaftRoster>, IReadOnlyList<NodeId>, GroupId> name)
     {
         var groups = Groups;
         var spans = new List<GroupSpan>();
@@ -157,7 +157,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, GroupSeats>
         {
             var nodes = range.Present.Select(static node => node.Id).ToList();
             var group = name(groups, nodes);
-            groups = groups.ContainsKey(group) ? groups : groups.Add(group, GroupSeats.Of(nodes));
+            groups = groups.ContainsKey(group) ? groups : groups.Add(group, RaftRoster.Of(nodes));
             if (spans.Count > 0 && spans[^1].Group == group)
             {
                 spans.RemoveAt(spans.Count - 1);

@@ -17,24 +17,24 @@ internal static class LeaderLayoutCodec
     public static void Write(IBufferWriter<byte> writer, LeaderLayout layout)
     {
         writer.WriteInt32(layout.Groups.Count);
-        foreach (var (group, seats) in layout.Groups)
+        foreach (var (group, roster) in layout.Groups)
         {
             writer.WriteUInt64(group.Value);
-            writer.WriteByte((byte)(seats.Founders | (HasMoreOf(seats) ? HasMore : 0)));
-            writer.WriteUInt64(seats.Present);
-            writer.WriteUInt64(seats.ToCome);
-            writer.WriteInt32(seats.Roster.Length);
-            foreach (var node in seats.Roster)
+            writer.WriteByte((byte)(roster.Founders | (HasMoreOf(roster) ? HasMore : 0)));
+            writer.WriteUInt64(roster.Present);
+            writer.WriteUInt64(roster.ToCome);
+            writer.WriteInt32(roster.Nodes.Length);
+            foreach (var node in roster.Nodes)
             {
                 writer.WriteNode(node);
             }
 
-            if (HasMoreOf(seats))
+            if (HasMoreOf(roster))
             {
-                writer.WriteUInt64(seats.Past);
-                writer.WriteUInt64(seats.Parent?.Group.Value ?? 0);
-                writer.WriteInt64(seats.Parent?.Since.Value ?? 0);
-                writer.WriteInt64(seats.Parent?.Begun?.Value ?? 0);
+                writer.WriteUInt64(roster.Past);
+                writer.WriteUInt64(roster.Parent?.Group.Value ?? 0);
+                writer.WriteInt64(roster.Parent?.Since.Value ?? 0);
+                writer.WriteInt64(roster.Parent?.Begun?.Value ?? 0);
             }
         }
 
@@ -54,11 +54,11 @@ internal static class LeaderLayoutCodec
     /// <exception cref="MalformedDataException">The bytes are not a valid layout.</exception>
     public static LeaderLayout Read(ref ByteReader reader)
     {
-        var groups = ImmutableSortedDictionary.CreateBuilder<GroupId, GroupSeats>();
+        var groups = ImmutableSortedDictionary.CreateBuilder<GroupId, RaftRoster>();
         GroupId? lastGroup = null;
         for (var left = reader.ReadCount(Limits.GroupsMax, 29, "groups"); left > 0; left--)
         {
-            groups.Add(ReadGroup(ref reader, ref lastGroup), ReadSeats(ref reader));
+            groups.Add(ReadGroup(ref reader, ref lastGroup), ReadRoster(ref reader));
         }
 
         var keyspaces = ImmutableSortedDictionary.CreateBuilder<string, ImmutableArray<GroupSpan>>(StringComparer.Ordinal);
@@ -88,23 +88,23 @@ internal static class LeaderLayoutCodec
         return group;
     }
 
-    private static GroupSeats ReadSeats(ref ByteReader reader)
+    private static RaftRoster ReadRoster(ref ByteReader reader)
     {
         var head = reader.ReadByte();
         var founders = head & ~HasMore;
         var (present, toCome) = (reader.ReadUInt64(), reader.ReadUInt64());
-        var roster = new NodeId[reader.ReadCount(GroupSeats.Max, 16, "seats")];
+        var roster = new NodeId[reader.ReadCount(RaftRoster.Max, 16, "seats")];
         for (var i = 0; i < roster.Length; i++)
         {
             roster[i] = reader.ReadNode();
         }
 
         Require(founders <= roster.Length && present != 0 && BitOperations.Log2(present | toCome) < roster.Length, "seats");
-        var seats = new GroupSeats([.. roster], founders, present, toCome);
-        return (head & HasMore) == 0 ? seats : seats with { Past = reader.ReadUInt64(), Parent = ReadPart(ref reader) };
+        var read = new RaftRoster([.. roster], founders, present, toCome);
+        return (head & HasMore) == 0 ? read : read with { Past = reader.ReadUInt64(), Parent = ReadPart(ref reader) };
     }
 
-    private static bool HasMoreOf(GroupSeats seats) => seats.Past != 0 || seats.Parent is not null;
+    private static bool HasMoreOf(RaftRoster roster) => roster.Past != 0 || roster.Parent is not null;
 
     private static GroupPart? ReadPart(ref ByteReader reader)
     {

@@ -20,7 +20,7 @@ public static class LeavingRules
         (
             from keyspace in metadata.Stored.Values
             where keyspace.IsLeaderBased || metadata.Keyspaces.ContainsKey(keyspace.Name)
-            from place in CopyPlace.Of(keyspace.Asked)
+            from place in CopyPlace.Of(keyspace.RequestedReplication)
             let there = left.Count(place.Has)
             where place.Has(node) && there < place.Copies
             select $"Keyspace '{keyspace.Name}' keeps {place.Copies} replicas in the {place.Name}, "
@@ -32,7 +32,7 @@ public static class LeavingRules
     /// <summary>Returns a warning if the requested replication needs nodes that are leaving; otherwise null.</summary>
     public static string? Warning(ClusterMetadata metadata, KeyspaceSchema keyspace) =>
     (
-        from place in CopyPlace.Of(keyspace.Asked)
+        from place in CopyPlace.Of(keyspace.RequestedReplication)
         let there = metadata.Nodes.Values.Count(node => place.Has(node) && !metadata.Ring.Leaving.Contains(node.Id))
         where there < place.Copies && LeavingIn(metadata, place).Length > 0
         select $"Keyspace '{keyspace.Name}' is to keep {place.Copies} replicas in the {place.Name}, which will have {there} {Nodes(there)} when {LeavingIn(metadata, place)} gone"

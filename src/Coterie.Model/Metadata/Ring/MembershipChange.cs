@@ -47,15 +47,15 @@ public sealed record HoldRangesBack(Epoch Ring, ImmutableSortedSet<NodeId> Absen
 public sealed record ChangeRack(NodeId Node, string Rack) : MembershipChange;
 
 /// <summary>Replaces, adds or removes members of Raft groups. Refused as a whole if any move is invalid.</summary>
-public sealed record MoveSeats(ImmutableArray<SeatMove> Moves) : MembershipChange;
+public sealed record MoveRaftMembers(ImmutableArray<MemberMove> Moves) : MembershipChange;
 
 /// <param name="From">The node to remove, or null.</param>
 /// <param name="To">The node to add, or null.</param>
-public readonly record struct SeatMove(GroupId Group, NodeId? From, NodeId? To);
+public readonly record struct MemberMove(GroupId Group, NodeId? From, NodeId? To);
 
 /// <summary>Records that Raft groups have started or reached their target membership, so former members can discard their data.</summary>
-/// <param name="Seats">The bit mask of each group's members.</param>
-public sealed record TakeSeats(ImmutableSortedDictionary<GroupId, ulong> Seats) : MembershipChange;
+/// <param name="MemberIds">The bit mask of each group's members.</param>
+public sealed record ConfirmRaftMembers(ImmutableSortedDictionary<GroupId, ulong> MemberIds) : MembershipChange;
 
 /// <summary>
 /// Splits a Raft group. It keeps the first part of its ranges, and its members form new groups for the other parts, which can then move to

@@ -79,7 +79,7 @@ internal static class MembershipCodec
                 writer.WriteNode(moved.Node);
                 writer.WriteString(moved.Rack);
                 break;
-            case MoveSeats move:
+            case MoveRaftMembers move:
                 writer.WriteByte((byte)Kind.MoveSeats);
                 writer.WriteInt32(move.Moves.Length);
                 foreach (var one in move.Moves)
@@ -90,13 +90,13 @@ internal static class MembershipCodec
                 }
 
                 break;
-            case TakeSeats take:
+            case ConfirmRaftMembers take:
                 writer.WriteByte((byte)Kind.TakeSeats);
-                writer.WriteInt32(take.Seats.Count);
-                foreach (var (group, seats) in take.Seats)
+                writer.WriteInt32(take.MemberIds.Count);
+                foreach (var (group, roster) in take.MemberIds)
                 {
                     writer.WriteUInt64(group.Value);
-                    writer.WriteUInt64(seats);
+                    writer.WriteUInt64(roster);
                 }
 
                 break;
@@ -152,13 +152,13 @@ internal static class MembershipCodec
                 node = reader.ReadNode();
                 return new ChangeRack(node, reader.ReadString(NameBytesMax, "rack"));
             case Kind.MoveSeats:
-                var moves = new SeatMove[reader.ReadCount(Limits.GroupsMax, 40, "seats to move")];
+                var moves = new MemberMove[reader.ReadCount(Limits.GroupsMax, 40, "seats to move")];
                 for (var i = 0; i < moves.Length; i++)
                 {
-                    moves[i] = new SeatMove(new GroupId(reader.ReadUInt64()), ReadAnyone(ref reader), ReadAnyone(ref reader));
+                    moves[i] = new MemberMove(new GroupId(reader.ReadUInt64()), ReadOptionalNode(ref reader), ReadOptionalNode(ref reader));
                 }
 
-                return new MoveSeats([.. moves]);
+                return new MoveRaftMembers([.. moves]);
             case Kind.TakeSeats:
                 var taken = ImmutableSortedDictionary.CreateBuilder<GroupId, ulong>();
                 GroupId? last = null;
@@ -167,7 +167,7 @@ internal static class MembershipCodec
                     taken.Add(LeaderLayoutCodec.ReadGroup(ref reader, ref last), reader.ReadUInt64());
                 }
 
-                return new TakeSeats(taken.ToImmutable());
+                return new ConfirmRaftMembers(taken.ToImmutable());
             case Kind.DivideGroup:
                 var divided = new GroupId(reader.ReadUInt64());
                 var at = new Token[reader.ReadCount(Limits.GroupsMax, 8, "tokens")];
@@ -285,7 +285,7 @@ internal static class MembershipCodec
         for (var left = reader.ReadCount(Limits.NodesMax, 20, "nodes with tokens"); left > 0; left--)
         {
             var node = reader.ReadNode();
-            Rises(tokens.Count == 0 || last.CompareTo(node) < 0);
+            CheckAscending(tokens.Count == 0 || last.CompareTo(node) < 0);
             last = node;
             var some = new Token[reader.ReadCount(Limits.TokensPerNode, 8, "tokens")];
             for (var i = 0; i < some.Length; i++)
@@ -316,7 +316,7 @@ internal static class MembershipCodec
         for (var left = reader.ReadCount(Limits.NodesMax, 20, "nodes in other racks"); left > 0; left--)
         {
             var node = reader.ReadNode();
-            Rises(racks.Count == 0 || last.CompareTo(node) < 0);
+            CheckAscending(racks.Count == 0 || last.CompareTo(node) < 0);
             last = node;
             racks.Add(node, reader.ReadString(NameBytesMax, "rack"));
         }
@@ -339,7 +339,7 @@ internal static class MembershipCodec
         for (var i = 0; i < nodes.Length; i++)
         {
             nodes[i] = reader.ReadNode();
-            Rises(i == 0 || nodes[i - 1].CompareTo(nodes[i]) < 0);
+            CheckAscending(i == 0 || nodes[i - 1].CompareTo(nodes[i]) < 0);
         }
 
         return [.. nodes];
@@ -400,7 +400,7 @@ internal static class MembershipCodec
         {
             var end = new Token(reader.ReadInt64());
             var place = reader.ReadVariable();
-            Rises(i == 0 || spans[i - 1].End.CompareTo(end) < 0);
+            CheckAscending(i == 0 || spans[i - 1].End.CompareTo(end) < 0);
             spans[i] = place < tenures.Length ? new TenureSpan(end, tenures[place]) : throw new MalformedDataException($"span of a ring: there is no tenure {place}");
         }
 
@@ -423,12 +423,12 @@ internal static class MembershipCodec
         for (var left = reader.ReadCount(Limits.NodesMax, 28, "nodes that joined"); left > 0; left--)
         {
             var node = reader.ReadNode();
-            Rises(joined.Count == 0 || last.CompareTo(node) < 0);
+            CheckAscending(joined.Count == 0 || last.CompareTo(node) < 0);
             last = node;
             joined.Add(node, new Joining(new Epoch(reader.ReadInt64()), reader.ReadUInt32()));
         }
 
-        var heldBack = reader.ReadBoolean("whether ranges are held back") ? new RangeKeepers([.. ReadNodes(ref reader)], [.. ReadNodes(ref reader)], RingStep.Filling) : null;
+        var heldBack = reader.ReadBoolean("whether ranges are held back") ? new RangeReplicas([.. ReadNodes(ref reader)], [.. ReadNodes(ref reader)], RingStep.Filling) : null;
         return new Tenure(name, began, table, [.. before], joined.ToImmutable()) { HeldBack = heldBack };
     }
 
@@ -436,9 +436,9 @@ internal static class MembershipCodec
         where T : struct, Enum => Enum.IsDefined(value) ? value : throw new MalformedDataException($"{typeof(T).Name}: {value} is not known");
 
     /// <summary>Reads a node id; all zeros mean null.</summary>
-    private static NodeId? ReadAnyone(ref ByteReader reader) => reader.ReadNode() is var node && node == default ? null : node;
+    private static NodeId? ReadOptionalNode(ref ByteReader reader) => reader.ReadNode() is var node && node == default ? null : node;
 
-    private static void Rises(bool rises)
+    private static void CheckAscending(bool rises)
     {
         if (!rises)
         {

@@ -17,8 +17,8 @@ internal static class MembershipTransition
         StepRingChange step => Step(metadata, step),
         HoldRangesBack hold => HoldBack(metadata, hold),
         ChangeRack moved => Change(metadata, moved),
-        MoveSeats move => Move(metadata, move),
-        TakeSeats take => Take(metadata, take),
+        MoveRaftMembers move => Move(metadata, move),
+        ConfirmRaftMembers take => Take(metadata, take),
         DivideGroup divide => Divide(metadata, divide),
         TakeOver taking => Remove(metadata, taking),
 
@@ -40,14 +40,14 @@ internal static class MembershipTransition
             metadata = metadata with { Ring = metadata.Ring with { Leaders = LeaderLayout.Of(metadata) } };
         }
 
-        var altered = keyspace with { Replication = isEmpty ? asked : keyspace.Replication, ToCome = isEmpty || asked == keyspace.Replication ? null : asked };
+        var altered = keyspace with { Replication = isEmpty ? asked : keyspace.Replication, PendingReplication = isEmpty || asked == keyspace.Replication ? null : asked };
         var stopped = metadata.Ring.Change?.Altered.Contains(keyspace.Name) == true ? Cancelled(metadata) : metadata;
         var next = stopped with { Keyspaces = stopped.Keyspaces.SetItem(keyspace.Name, altered) };
         return isEmpty ? next with { Ring = next.Ring with { Tenures = next.Ring.Tenures.Remove(keyspace.Name) } } : next;
     }
 
     /// <summary>Cancels the ring change: ranges stay on their current replicas, and data already copied elsewhere is discarded.</summary>
-    public static ClusterMetadata Cancelled(ClusterMetadata metadata) => WithoutIdle(TenureKeeping.Moved(metadata, With(metadata, null)));
+    public static ClusterMetadata Cancelled(ClusterMetadata metadata) => WithoutIdle(TenureTransition.Moved(metadata, With(metadata, null)));
 
     private static ChangeOutcome Add(ClusterMetadata metadata, AddNode add)
     {
@@ -168,7 +168,7 @@ internal static class MembershipTransition
                 Leaders = metadata.Ring.Leaders ?? LeaderLayout.Of(metadata),
             },
         };
-        return Done(TenureKeeping.Moved(metadata, next));
+        return Done(TenureTransition.Moved(metadata, next));
     }
 
     private static ChangeOutcome Step(ClusterMetadata metadata, StepRingChange step)
@@ -180,9 +180,9 @@ internal static class MembershipTransition
 
         return (step.Move, change.Step) switch
         {
-            (RingMove.Join, RingStep.Filling) => Done(TenureKeeping.Moved(metadata, Joined(With(metadata, change with { Step = RingStep.Joint })))),
-            (RingMove.GoBack, RingStep.Joint) => Done(TenureKeeping.Moved(metadata, With(metadata, change with { Step = RingStep.Filling }))),
-            (RingMove.Finish, RingStep.Joint) => Done(WithoutIdle(TenureKeeping.Moved(metadata, Finished(metadata, change)))),
+            (RingMove.Join, RingStep.Filling) => Done(TenureTransition.Moved(metadata, Joined(With(metadata, change with { Step = RingStep.Joint })))),
+            (RingMove.GoBack, RingStep.Joint) => Done(TenureTransition.Moved(metadata, With(metadata, change with { Step = RingStep.Filling }))),
+            (RingMove.Finish, RingStep.Joint) => Done(WithoutIdle(TenureTransition.Moved(metadata, Finished(metadata, change)))),
             (RingMove.Cancel, _) => Done(Cancelled(metadata)),
             _ => Refused(metadata, $"From {change.Step}, a change of the ring cannot {step.Move}"),
         };
@@ -200,7 +200,7 @@ internal static class MembershipTransition
             return Refused(metadata, "No other member is absent");
         }
 
-        return Done(TenureKeeping.Moved(metadata, With(metadata, change with
+        return Done(TenureTransition.Moved(metadata, With(metadata, change with
         {
             Tokens = change.Tokens.RemoveRange(hold.Absent.Where(node => metadata.Nodes[node].Tokens.IsEmpty)),
             Absent = change.Absent.Union(hold.Absent),
@@ -208,14 +208,14 @@ internal static class MembershipTransition
         })));
     }
 
-    private static ChangeOutcome Move(ClusterMetadata metadata, MoveSeats move)
+    private static ChangeOutcome Move(ClusterMetadata metadata, MoveRaftMembers move)
     {
         var layout = metadata.Ring.Leaders ?? LeaderLayout.Of(metadata);
         var groups = layout.Groups;
         foreach (var one in move.Moves)
         {
-            if (!groups.TryGetValue(one.Group, out var seats) || !seats.HasBegun || layout.IsDividing(one.Group)
-                || !GroupCopies.Allow(metadata, one, seats) || seats.Replace(one.From, one.To) is not { } moved
+            if (!groups.TryGetValue(one.Group, out var roster) || !roster.HasBegun || layout.IsDividing(one.Group)
+                || !GroupCopies.Allow(metadata, one, roster) || roster.Replace(one.From, one.To) is not { } moved
                 || (one.To is { } to && (!metadata.Nodes.ContainsKey(to) || metadata.Ring.Leaving.Contains(to))))
             {
                 return Refused(metadata, $"{one.To?.ToString() ?? "Nobody"} cannot take the place of {one.From?.ToString() ?? "nobody"} in group {one.Group}");
@@ -228,14 +228,14 @@ internal static class MembershipTransition
     }
 
     /// <summary>Completes Raft membership changes. Requests routed earlier are then rejected: they may target a former member.</summary>
-    private static ChangeOutcome Take(ClusterMetadata metadata, TakeSeats take)
+    private static ChangeOutcome Take(ClusterMetadata metadata, ConfirmRaftMembers take)
     {
-        if (metadata.Ring.Leaders is not { } layout || !take.Seats.All(pair => layout.Groups.TryGetValue(pair.Key, out var seats) && !seats.IsAtRest && seats.Wanted == pair.Value))
+        if (metadata.Ring.Leaders is not { } layout || !take.MemberIds.All(pair => layout.Groups.TryGetValue(pair.Key, out var roster) && !roster.IsAtRest && roster.Wanted == pair.Value))
         {
             return Refused(metadata, "The planned members of the groups have changed in the meantime");
         }
 
-        var groups = layout.Groups.SetItems(take.Seats.Select(pair => KeyValuePair.Create(pair.Key, layout.Groups[pair.Key].Settled(pair.Value, metadata.Epoch))));
+        var groups = layout.Groups.SetItems(take.MemberIds.Select(pair => KeyValuePair.Create(pair.Key, layout.Groups[pair.Key].Settled(pair.Value, metadata.Epoch))));
         return Done(WithoutIdle(Joined(metadata with { Ring = metadata.Ring with { Leaders = layout with { Groups = groups } } })));
     }
 
@@ -254,14 +254,14 @@ internal static class MembershipTransition
         return metadata with
         {
             Nodes = change.NodesToCome(metadata.Nodes.Values).ToImmutableSortedDictionary(static node => node.Id, static node => node),
-            Keyspaces = GroupCopies.WithAsked(metadata.Keyspaces, change.Altered),
-            DroppedKeyspaces = GroupCopies.WithAsked(metadata.DroppedKeyspaces, change.Altered),
-            Ring = ring with { Change = null, Racks = ring.Racks.RemoveRange(change.Racks.Keys), Tenures = TenureKeeping.HoldingBack(metadata) },
+            Keyspaces = GroupCopies.WithRequestedReplication(metadata.Keyspaces, change.Altered),
+            DroppedKeyspaces = GroupCopies.WithRequestedReplication(metadata.DroppedKeyspaces, change.Altered),
+            Ring = ring with { Change = null, Racks = ring.Racks.RemoveRange(change.Racks.Keys), Tenures = TenureTransition.HoldingBack(metadata) },
         };
     }
 
     private static ImmutableSortedSet<string> AlteredIn(ClusterMetadata metadata) =>
-        metadata.Stored.Values.Where(static keyspace => keyspace is { IsLeaderBased: false, ToCome: not null }).Select(static keyspace => keyspace.Name).ToImmutableSortedSet(StringComparer.Ordinal);
+        metadata.Stored.Values.Where(static keyspace => keyspace is { IsLeaderBased: false, PendingReplication: not null }).Select(static keyspace => keyspace.Name).ToImmutableSortedSet(StringComparer.Ordinal);
 
     /// <summary>Removes the leaving nodes that own no data any more.</summary>
     private static ClusterMetadata WithoutIdle(ClusterMetadata metadata)
@@ -274,7 +274,7 @@ internal static class MembershipTransition
 
         var leaders = ring.Leaders?.After(metadata);
         var heldBack = ring.Tenures.Values.SelectMany(static tenures => tenures.HeldBack).SelectMany(static tenure => tenure.HeldBack!.All).ToHashSet();
-        var idle = ring.Leaving.Where(node => metadata.Nodes[node].Tokens.IsEmpty && !heldBack.Contains(node) && leaders?.Groups.Values.Any(seats => seats.Has(node)) != true).ToList();
+        var idle = ring.Leaving.Where(node => metadata.Nodes[node].Tokens.IsEmpty && !heldBack.Contains(node) && leaders?.Groups.Values.Any(roster => roster.Has(node)) != true).ToList();
         return WithVoters(metadata with
         {
             Nodes = metadata.Nodes.RemoveRange(idle),

@@ -13,7 +13,7 @@ namespace Coterie.Model.Metadata.Ring;
 public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IReadOnlyList<NodeInfo>? ToCome, RingStep? Step, Tenure Tenure)
 {
     /// <summary>The Raft group that owns the range; null in a leaderless keyspace.</summary>
-    public (GroupId Id, GroupSeats Seats)? Group { get; init; }
+    public (GroupId Id, RaftRoster Roster)? Group { get; init; }
 
     /// <summary>Whether the range's move is waiting for an unreachable node while other ranges proceed.</summary>
     public bool IsHeldBack { get; init; }
@@ -65,13 +65,13 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
     private static PlacedRange WithGroup(PlacedRange range)
     {
         var nodes = range.Present.Select(static node => node.Id).ToList();
-        return range with { Group = (GroupId.Of(nodes), GroupSeats.Of(nodes)) };
+        return range with { Group = (GroupId.Of(nodes), RaftRoster.Of(nodes)) };
     }
 
-    private static PlacedRange Of(GroupSpan span, GroupSeats seats, ImmutableSortedDictionary<NodeId, NodeInfo> nodes)
+    private static PlacedRange Of(GroupSpan span, RaftRoster roster, ImmutableSortedDictionary<NodeId, NodeInfo> nodes)
     {
-        var toCome = seats.IsMoving ? seats.In(seats.ToCome).Select(node => nodes[node]).ToList() : null;
-        return new PlacedRange(span.End, [.. seats.In(seats.Present).Select(node => nodes[node])], toCome, toCome is null ? null : RingStep.Filling, Tenure.First) { Group = (span.Group, seats) };
+        var toCome = roster.IsMoving ? roster.In(roster.ToCome).Select(node => nodes[node]).ToList() : null;
+        return new PlacedRange(span.End, [.. roster.In(roster.Present).Select(node => nodes[node])], toCome, toCome is null ? null : RingStep.Filling, Tenure.First) { Group = (span.Group, roster) };
     }
 
     private static PlacedRange Of(Token end, Placement present, Placement? toCome, Placement? substitutes, ClusterMetadata metadata, Tenure tenure)
@@ -95,7 +95,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
         var detour = range with { ToCome = [.. stay.Concat(heirs).DistinctBy(static node => node.Id).Take(next.Count)], Later = next, Step = change.Step };
         return stay.Count < now.Count && detour.ToCome.Count == next.Count && !Waits(detour) ? detour : range with { IsHeldBack = true };
 
-        bool Waits(PlacedRange moving) => RangeKeepers.Of(moving).Need(change.Absent, change.Gone, change.Absent);
+        bool Waits(PlacedRange moving) => RangeReplicas.Of(moving).IsBlockedBy(change.Absent, change.Gone, change.Absent);
 
         List<NodeInfo> Nodes(ImmutableArray<NodeId> ids) => [.. ids.Select(id => metadata.Nodes[id])];
     }

@@ -34,5 +34,5 @@ public sealed record RingChange(
     public IEnumerable<NodeInfo> NodesToCome(IEnumerable<NodeInfo> nodes) => PlacedRange.WithPlaces(nodes, Tokens, Racks);
 
     /// <summary>The keyspace's replication after the move.</summary>
-    public ReplicationStrategy ReplicationOf(KeyspaceSchema keyspace) => Altered.Contains(keyspace.Name) ? keyspace.Asked : keyspace.Replication;
+    public ReplicationStrategy ReplicationOf(KeyspaceSchema keyspace) => Altered.Contains(keyspace.Name) ? keyspace.RequestedReplication : keyspace.Replication;
 }

@@ -26,7 +26,7 @@ public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArra
     /// The current and pending replicas, overriding the tokens, if the move was deferred because a node was unreachable. Null if the tokens
     /// determine them.
     /// </summary>
-    public RangeKeepers? HeldBack { get; init; }
+    public RangeReplicas? HeldBack { get; init; }
 
     /// <summary>The tenure of all ranges that have never moved.</summary>
     public static Tenure First { get; } = new(0, Epoch.Zero, 0, [], ImmutableSortedDictionary<NodeId, Joining>.Empty);
@@ -38,7 +38,7 @@ public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArra
     /// <summary>Starts the next tenure, after the ranges' replicas or their roles have changed.</summary>
     /// <param name="epoch">The epoch of the metadata entry that changes them.</param>
     /// <param name="nextStorageId">The next unassigned storage id; tables from it on do not exist yet.</param>
-    internal Tenure Next(Epoch epoch, uint nextStorageId, RangeKeepers before, RangeKeepers after)
+    internal Tenure Next(Epoch epoch, uint nextStorageId, RangeReplicas before, RangeReplicas after)
     {
         var last = new PastTenure(Name == 0 ? NameOf(before.All) : Name, Began);
         var joined = ImmutableSortedDictionary.CreateBuilder<NodeId, Joining>();
@@ -57,7 +57,7 @@ public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArra
         return new Tenure(NameOf(last.Name, epoch, after), epoch, nextStorageId, [last, .. Before.Take(BeforeMax - 1)], joined.ToImmutable()) { HeldBack = HeldBack };
     }
 
-    private static UInt128 NameOf(UInt128 last, Epoch epoch, RangeKeepers keepers) => BinaryPrimitives.ReadUInt128BigEndian(
+    private static UInt128 NameOf(UInt128 last, Epoch epoch, RangeReplicas keepers) => BinaryPrimitives.ReadUInt128BigEndian(
         XxHash128.Hash(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{last:x32} {epoch} {string.Join(' ', keepers.Present)} > {string.Join(' ', keepers.ToCome)}"))));
 }
 

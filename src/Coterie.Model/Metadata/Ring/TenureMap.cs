@@ -29,7 +29,7 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
     /// <param name="nextStorageId">The next unassigned storage id at that epoch.</param>
     internal static TenureMap After(IReadOnlyList<PlacedRange> before, IReadOnlyList<PlacedRange> after, Epoch epoch, uint nextStorageId)
     {
-        var next = new Dictionary<(UInt128, RangeKeepers, RangeKeepers), Tenure>();
+        var next = new Dictionary<(UInt128, RangeReplicas, RangeReplicas), Tenure>();
         var spans = ImmutableArray.CreateBuilder<TenureSpan>();
         int past = 0, present = 0;
         while (past < before.Count && present < after.Count)
@@ -38,7 +38,7 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
             var end = was.End.CompareTo(now.End) < 0 ? was.End : now.End;
             past += was.End == end ? 1 : 0;
             present += now.End == end ? 1 : 0;
-            var (from, to) = (RangeKeepers.Of(was), RangeKeepers.Of(now));
+            var (from, to) = (RangeReplicas.Of(was), RangeReplicas.Of(now));
             var tenure = now.Tenure;
             if (!from.Equals(to))
             {

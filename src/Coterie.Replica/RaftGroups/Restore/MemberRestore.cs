@@ -59,7 +59,7 @@ internal sealed class MemberRestore : IAsyncDisposable
     public bool IsRestarting { get; private set; }
 
     /// <summary>Schedules a fetch of all rows as of the snapshot's position or later, as the leader's log is compacted.</summary>
-    public void Want(RaftFetch fetch)
+    public void RequestFetch(RaftFetch fetch)
     {
         (_member.NeedsRows, _source, _position, _membership, _ticksToFetch) = (true, _member.NodeAt(fetch.From) ?? _parts.Self, fetch.Position, fetch.Membership, 0);
         SetClosed();
@@ -130,8 +130,8 @@ internal sealed class MemberRestore : IAsyncDisposable
             return leader;
         }
 
-        var seats = _member.Group.Seats;
-        ImmutableArray<NodeId> others = [.. seats.In(seats.Present).Where(node => node != _parts.Self)];
+        var roster = _member.Group.Roster;
+        ImmutableArray<NodeId> others = [.. roster.In(roster.Present).Where(node => node != _parts.Self)];
         return others.IsEmpty ? null : others[_sources++ % others.Length];
     }
 
@@ -198,7 +198,7 @@ internal sealed class MemberRestore : IAsyncDisposable
         }
 
         var hasAll = back.Committed is { } committed && _state.Applied >= committed && !_member.NeedsRows;
-        if (back.NothingEver || hasAll)
+        if (back.HasNeverHadLeader || hasAll)
         {
             if (isLogIdle)
             {

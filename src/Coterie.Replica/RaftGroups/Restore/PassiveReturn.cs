@@ -25,7 +25,7 @@ internal sealed class PassiveReturn(GroupParts parts, Func<ReplicaGroup> group)
     public long? Committed { get; private set; }
 
     /// <summary>True if no member has ever led, so that no promise can have been made.</summary>
-    public bool NothingEver => HasAskedAll && HighestTerm == 0;
+    public bool HasNeverHadLeader => HasAskedAll && HighestTerm == 0;
 
     /// <summary>The members to ask. A node that is gone for good cannot use a promise, so it is left out.</summary>
     private IEnumerable<NodeId> Others => group().Nodes.Where(node => node != parts.Self && !group().Gone.Contains(node));

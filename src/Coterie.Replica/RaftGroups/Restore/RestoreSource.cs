@@ -9,7 +9,7 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
     private readonly bool[] _heardPassive = new bool[Membership.MembersMax];
 
     /// <summary>Records from a follower's reply whether it is passive. The caller must hold the lock.</summary>
-    public void Heard(RaftMessage message) => _heardPassive[message.From] = message.IsPassive;
+    public void OnReply(RaftMessage message) => _heardPassive[message.From] = message.IsPassive;
 
     /// <summary>Builds the reply to a member that has lost its disk, and discards that member's acknowledgements.</summary>
     public TermReply TermFor(NodeId asker)
@@ -17,7 +17,7 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
         using (member.Gate.Enter())
         {
             var core = member.Core;
-            var index = member.Group.Seats.SeatOf(asker);
+            var index = member.Group.Roster.MemberIdOf(asker);
             if (index >= 0)
             {
                 core.Forget(index);

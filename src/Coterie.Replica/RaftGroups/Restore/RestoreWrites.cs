@@ -21,7 +21,7 @@ internal sealed class RestoreWrite(int bytes, Action<StorageBatch> append) : Awa
             return;
         }
 
-        batch.NoteFormed(oldest);
+        batch.NoteCreated(oldest);
         var reader = new ByteReader(entries);
         while (EntryList.TryRead(ref reader, out var key, out var row))
         {

@@ -25,16 +25,16 @@ internal sealed class RowsRemoval(GroupParts parts, GroupStore store, Func<Stora
     });
 
     /// <summary>Records this node's new member id, and removes any data that it had for the group from before.</summary>
-    /// <param name="isSeated">Whether the node has taken the member id meanwhile.</param>
+    /// <param name="hasJoined">Whether the node has taken the member id meanwhile.</param>
     /// <param name="needsRows">True to fetch the rows regardless of the log.</param>
-    public static RowsRemoval ToTakeSeat(GroupParts parts, GroupStore store, int seat, Func<bool> isSeated, bool needsRows) => new(parts, store, batch =>
+    public static RowsRemoval ToJoin(GroupParts parts, GroupStore store, int memberId, Func<bool> hasJoined, bool needsRows) => new(parts, store, batch =>
     {
-        if (isSeated())
+        if (hasJoined())
         {
             return false;
         }
 
-        store.TakeSeat(batch, seat);
+        store.SetMemberId(batch, memberId);
         if (needsRows)
         {
             store.BeginFetch(batch);

@@ -70,7 +70,7 @@ public sealed class ClientRequest
     internal Trace? Trace { get; set; }
 
     /// <summary>Whether the coordinator must record a replica report, for the client or for the trace.</summary>
-    public bool WantsVote => Payload.WantsVote || Trace is not null;
+    public bool WantsReport => Payload.WantsReport || Trace is not null;
 
     /// <summary>Whether the message was parsed. Later errors are due to the statement or the server, not the protocol.</summary>
     public bool IsParsed { get; set; }
@@ -93,7 +93,7 @@ public sealed class ClientRequest
         Header = header;
         _charged = charged;
         ArrivedAt = arrivedAt;
-        Room((int)body.Length);
+        SetBodyLength((int)body.Length);
         body.CopyTo(_body);
     }
 
@@ -108,7 +108,7 @@ public sealed class ClientRequest
         {
             var length = Lz4Body.PlainLength(compressed.AsSpan(0, compressedLength));
             Charge(length);
-            Room(length);
+            SetBodyLength(length);
             Lz4Body.Decompress(compressed.AsSpan(0, compressedLength), _body.AsSpan(0, _bodyLength));
         }
         finally
@@ -198,7 +198,7 @@ public sealed class ClientRequest
         Connection.Answered(this);
     }
 
-    private void Room(int length)
+    private void SetBodyLength(int length)
     {
         if (_body.Length < length)
         {

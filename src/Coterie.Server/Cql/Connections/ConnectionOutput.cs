@@ -145,7 +145,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
                     return;
                 }
 
-                var segments = SegmentsOfNow();
+                var segments = CurrentSegmentWriter();
                 for (var sent = 0; sent < count;)
                 {
                     sent += segments?.Write(_writer, bytes.AsSpan(sent, count - sent)) ?? Write(bytes.AsSpan(sent, count - sent));
@@ -193,7 +193,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
     }
 
     /// <summary>Null until segments are on, which happens just before STARTUP's response is queued. Call between frames.</summary>
-    private SegmentWriter? SegmentsOfNow() => _session.UsesSegments ? _segments ??= new SegmentWriter(_session.Compresses) : null;
+    private SegmentWriter? CurrentSegmentWriter() => _session.UsesSegments ? _segments ??= new SegmentWriter(_session.Compresses) : null;
 
     /// <summary>Writes at most one flush's worth of bytes to the pipe, and returns the count.</summary>
     private int Write(ReadOnlySpan<byte> frames)

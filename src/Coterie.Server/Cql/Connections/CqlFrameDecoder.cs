@@ -33,7 +33,7 @@ internal sealed class CqlFrameDecoder(Session session)
         buffer.Slice(0, Math.Min(buffer.Length, FrameHeader.Size)).CopyTo(start);
         if (start[0] != session.Version && !TryChoose(start[0], out var problem))
         {
-            frame = new DecodedFrame(default, default, OfVersion(start, problem) with { IsTls = start[0] == TlsHandshake && session.Version == 0 });
+            frame = new DecodedFrame(default, default, VersionRefusal(start, problem) with { IsTls = start[0] == TlsHandshake && session.Version == 0 });
             return true;
         }
 
@@ -88,8 +88,8 @@ internal sealed class CqlFrameDecoder(Session session)
     /// <summary>Sets the session's protocol version. A client may switch versions until STARTUP has been answered.</summary>
     private bool TryChoose(byte version, out string problem)
     {
-        var isSpoken = ProtocolVersions.IsSpoken(version);
-        problem = isSpoken ? ProtocolVersions.Change(version, session.Version) : ProtocolVersions.Refusal(version);
+        var isSpoken = ProtocolVersions.IsSupported(version);
+        problem = isSpoken ? ProtocolVersions.MismatchMessage(version, session.Version) : ProtocolVersions.Refusal(version);
         if (!isSpoken || session.IsStarted)
         {
             return false;
@@ -99,7 +99,7 @@ internal sealed class CqlFrameDecoder(Session session)
         return true;
     }
 
-    private static FrameRefusal OfVersion(ReadOnlySpan<byte> start, string problem)
+    private static FrameRefusal VersionRefusal(ReadOnlySpan<byte> start, string problem)
     {
         // In v1 and v2, which no driver starts with, the stream id is a single byte.
         var version = start[0] & ~ProtocolVersions.ResponseBit;

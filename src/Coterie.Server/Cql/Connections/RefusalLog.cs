@@ -12,7 +12,7 @@ namespace Coterie.Server.Cql.Connections;
 /// </summary>
 public sealed partial class RefusalLog(TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan BetweenLines = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>The most addresses logged per reason, each once. Resets when the reason has not occurred for a minute.</summary>
     private const int NamedMax = 5;
@@ -47,7 +47,7 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
             if (!_isCounting)
             {
                 _isCounting = true;
-                _ = TellCountsAsync();
+                _ = LogCountsAsync();
             }
 
             if (refusals.Named.IsFirst(connection.RemoteEndPoint.Address))
@@ -60,17 +60,17 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
         }
     }
 
-    private async Task TellCountsAsync()
+    private async Task LogCountsAsync()
     {
         do
         {
-            await Task.Delay(BetweenLines, time);
+            await Task.Delay(LogInterval, time);
         }
-        while (TellCounts());
+        while (LogCounts());
     }
 
     /// <returns>Whether there may be more counts to log in a minute.</returns>
-    private bool TellCounts()
+    private bool LogCounts()
     {
         using (_gate.Enter())
         {

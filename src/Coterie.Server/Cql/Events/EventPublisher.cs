@@ -23,7 +23,7 @@ namespace Coterie.Server.Cql.Events;
 internal sealed class EventPublisher : IAsyncDisposable
 {
     private static readonly TimeSpan ProbePause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The Python driver takes up to two seconds to refresh its peers, then prepares statements and connects.</summary>
     private static readonly TimeSpan AnnouncementPause = TimeSpan.FromSeconds(5);
@@ -106,7 +106,7 @@ internal sealed class EventPublisher : IAsyncDisposable
             if (!_isAnnouncing && !_stopping.IsCancellationRequested && Unannounced().Count > 0)
             {
                 _isAnnouncing = true;
-                _announcing = AnnounceInTurnAsync();
+                _announcing = AnnounceOneByOneAsync();
             }
         }
     }
@@ -141,16 +141,16 @@ internal sealed class EventPublisher : IAsyncDisposable
     }
 
     /// <summary>Announces new nodes one by one. A node that stays unreachable is announced anyway, so as not to block others.</summary>
-    private async Task AnnounceInTurnAsync()
+    private async Task AnnounceOneByOneAsync()
     {
         try
         {
             // Leave the metadata callback and the lock first.
             await Task.Yield();
-            while (NextInTurn() is { } next)
+            while (NextToAnnounce() is { } next)
             {
                 var began = _time.GetTimestamp();
-                while (_liveness.IsAlive(next.Id) && _time.GetElapsedTime(began) < ProbePatience && !await AcceptsAsync(next.CqlAddress))
+                while (_liveness.IsAlive(next.Id) && _time.GetElapsedTime(began) < ProbeTimeout && !await AcceptsAsync(next.CqlAddress))
                 {
                     await Task.Delay(ProbePause, _time, _stopping.Token);
                 }
@@ -173,7 +173,7 @@ internal sealed class EventPublisher : IAsyncDisposable
     }
 
     /// <summary>The next node to announce, in id order so that all nodes use the same order. Null if none is left.</summary>
-    private NodeInfo? NextInTurn()
+    private NodeInfo? NextToAnnounce()
     {
         using (_gate.Enter())
         {
@@ -236,7 +236,7 @@ internal sealed class EventPublisher : IAsyncDisposable
 
     private async Task<bool> AcceptsAsync(IPEndPoint address)
     {
-        using var end = new CancellationTokenSource(ProbePatience, _time);
+        using var end = new CancellationTokenSource(ProbeTimeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(end.Token, _stopping.Token);
         try
         {

@@ -38,7 +38,7 @@ internal static class SchemaDifference
         {
             yield return new SchemaChangeMessage("CREATED", current.Name, null);
         }
-        else if (old.DurableWrites != current.DurableWrites || old.Consistency != current.Consistency || old.Asked != current.Asked)
+        else if (old.DurableWrites != current.DurableWrites || old.Consistency != current.Consistency || old.RequestedReplication != current.RequestedReplication)
         {
             yield return new SchemaChangeMessage("UPDATED", current.Name, null);
         }
@@ -54,7 +54,7 @@ internal static class SchemaDifference
         }
 
         var oldTables = old?.Tables ?? ImmutableSortedDictionary<string, TableSchema>.Empty;
-        foreach (var name in (old?.Shown ?? []).Concat(current.Shown).Select(static table => table.Name).Distinct().Order(StringComparer.Ordinal))
+        foreach (var name in (old?.VisibleTables ?? []).Concat(current.VisibleTables).Select(static table => table.Name).Distinct().Order(StringComparer.Ordinal))
         {
             if (ChangeOf(oldTables.GetValueOrDefault(name), current.Tables.GetValueOrDefault(name)) is { } change)
             {

@@ -13,7 +13,7 @@ namespace Coterie.Server.Cql.Execution;
 internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hasher)
 {
     /// <summary>The minimum time between password changes. As in Cassandra, it stops clients from loading a node with hashing.</summary>
-    private static readonly TimeSpan BetweenPasswords = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PasswordChangeInterval = TimeSpan.FromSeconds(5);
 
     public async ValueTask ExecuteAsync(ClientRequest request, AccessPlan plan)
     {
@@ -94,9 +94,9 @@ internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hash
     {
         CheckAlter(authority, alter);
         var role = metadata.Roles.GetValueOrDefault(alter.Name);
-        if (alter.Options.Password is not null && role is { PasswordHash: not null } && services.Time.GetUtcNow() - role.PasswordSetAt < BetweenPasswords)
+        if (alter.Options.Password is not null && role is { PasswordHash: not null } && services.Time.GetUtcNow() - role.PasswordSetAt < PasswordChangeInterval)
         {
-            throw new ClientErrorException(ErrorCode.Overloaded, $"Password for role {alter.Name} can only be changed every {BetweenPasswords.TotalMilliseconds}ms.");
+            throw new ClientErrorException(ErrorCode.Overloaded, $"Password for role {alter.Name} can only be changed every {PasswordChangeInterval.TotalMilliseconds}ms.");
         }
 
         return new AlterRole(alter.Name, await SettingsAsync(alter.Options), alter.IfExists);

@@ -18,17 +18,17 @@ internal static class Answer
     public static void Begin(ClientRequest request) => Begin(request, null, null);
 
     /// <summary>Begins a response that carries the replica report, if any, and the request's warnings.</summary>
-    public static void Begin(ClientRequest request, Vote? vote, ClusterMetadata? metadata)
+    public static void Begin(ClientRequest request, ReplicaReport? report, ClusterMetadata? metadata)
     {
-        if (vote is not null)
+        if (report is not null)
         {
-            request.Trace?.Note(vote, metadata);
-            vote = request.Payload.WantsVote ? vote : null;
+            request.Trace?.Note(report, metadata);
+            report = request.Payload.WantsReport ? report : null;
         }
 
         var frame = request.Response;
         frame.BeginFrame((request.Trace is { IsAskedFor: true } ? FrameFlags.Tracing : FrameFlags.None)
-            | (vote is null ? FrameFlags.None : FrameFlags.CustomPayload)
+            | (report is null ? FrameFlags.None : FrameFlags.CustomPayload)
             | (request.Warnings.Length == 0 ? FrameFlags.None : FrameFlags.Warning));
         if (request.Trace is { IsAskedFor: true } trace)
         {
@@ -42,11 +42,11 @@ internal static class Answer
             frame.WriteStringList(request.Warnings);
         }
 
-        if (vote is not null)
+        if (report is not null)
         {
             frame.WriteShort(1);
-            frame.WriteString(PayloadRequest.VoteKey);
-            frame.WriteBytes(VoteJson.Of(vote, metadata));
+            frame.WriteString(PayloadRequest.ReportKey);
+            frame.WriteBytes(ReplicaReportJson.Of(report, metadata));
         }
     }
 
@@ -61,9 +61,9 @@ internal static class Answer
         request.Trace?.End();
     }
 
-    public static void Void(ClientRequest request, Vote? vote, ClusterMetadata? metadata)
+    public static void Void(ClientRequest request, ReplicaReport? report, ClusterMetadata? metadata)
     {
-        Begin(request, vote, metadata);
+        Begin(request, report, metadata);
         ResultMessages.WriteVoid(request.Response);
         End(request, Opcode.Result);
     }
@@ -71,17 +71,17 @@ internal static class Answer
     public static void FailedWrite(ClientRequest request, in WriteFailure failure, ClusterMetadata metadata)
     {
         request.Trace?.Fail(failure.Outcome.Result.ToString());
-        Begin(request, failure.Vote, metadata);
-        CqlErrors.WriteOfWrite(
+        Begin(request, failure.Report, metadata);
+        CqlErrors.WriteFailedWrite(
             request.Response, failure.Outcome, request.Parameters.Consistency, request.Payload.Required > 0, failure.Type, request.Header.Version, metadata);
         End(request, Opcode.Error);
     }
 
-    public static void FailedRead(ClientRequest request, in RequestOutcome outcome, Vote? vote, ClusterMetadata metadata)
+    public static void FailedRead(ClientRequest request, in RequestOutcome outcome, ReplicaReport? report, ClusterMetadata metadata)
     {
         request.Trace?.Fail(outcome.Result.ToString());
-        Begin(request, vote, metadata);
-        CqlErrors.WriteOfRead(request.Response, outcome, request.Parameters.Consistency, request.Payload.Required > 0, request.Header.Version, metadata);
+        Begin(request, report, metadata);
+        CqlErrors.WriteFailedRead(request.Response, outcome, request.Parameters.Consistency, request.Payload.Required > 0, request.Header.Version, metadata);
         End(request, Opcode.Error);
     }
 
@@ -97,4 +97,4 @@ internal static class Answer
 }
 
 /// <summary>The outcome and type of a failed write.</summary>
-internal readonly record struct WriteFailure(RequestOutcome Outcome, WriteType Type, Vote? Vote);
+internal readonly record struct WriteFailure(RequestOutcome Outcome, WriteType Type, ReplicaReport? Report);

@@ -22,7 +22,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
 
     public async ValueTask ExecuteMessageAsync(ClientRequest request, BatchKind kind)
     {
-        Refuse(request.Statements.Count);
+        CheckStatementCount(request.Statements.Count);
         var metadata = services.Metadata.Current;
         CompiledStatement? last = null;
         WriteTimestamp? shared = null;
@@ -55,7 +55,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
     public async ValueTask ExecuteTextAsync(ClientRequest request, StatementContext statement)
     {
         var batch = (BatchPlan)statement.Compiled.Plan;
-        Refuse(batch.Statements.Length);
+        CheckStatementCount(batch.Statements.Length);
         batch.CheckCount(statement.Values);
         if (batch.IsConditional)
         {
@@ -97,7 +97,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
     private static ModificationPlan PlanOf(CompiledStatement compiled) => compiled.Plan as ModificationPlan
         ?? throw ClientErrorException.Invalid("Invalid statement in batch: only UPDATE, INSERT and DELETE statements are allowed.");
 
-    private static void Refuse(int count)
+    private static void CheckStatementCount(int count)
     {
         if (count > Limits.BatchStatementsMax)
         {
@@ -143,7 +143,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
             request.Warnings = [$"Batch for [{string.Join(", ", tables)}] is of size {bytes}, exceeding specified threshold of {WarnAboveBytes} by {bytes - WarnAboveBytes}."];
         }
 
-        if (LeaderBasedRules.NeedsHolds(services.Metadata.Current, request.Mutations, isLogged: kind == BatchKind.Logged))
+        if (LeaderBasedRules.NeedsIntents(services.Metadata.Current, request.Mutations, isLogged: kind == BatchKind.Logged))
         {
             await WriteLeaderBasedAsync(request, compiled);
             return;

@@ -40,13 +40,13 @@ internal sealed class ConditionalExecutor(CqlServices services)
             values.BeginExecution(services.Time.GetUtcNow());
         }
 
-        var formed = new FormationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        var write = Invalid(() => new ConditionalWrite(statements, isBatch, formed, keyspace.IsLeaderBased, services.NowSecondsOf(request.Parameters)));
+        var created = new CreationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var write = Invalid(() => new ConditionalWrite(statements, isBatch, created, keyspace.IsLeaderBased, services.NowSecondsOf(request.Parameters)));
         var timestamp = keyspace.IsLeaderBased ? new WriteTimestamp(0) : WriteTimestamp.Unstamped;
         var conditional = new ConditionalRequest(
             keyspace, write.Table, write.Read, rows => Invalid(() => Decide(request, write, timestamp, rows)), write.ExpectsNothing, services.Timeouts.Write)
         {
-            Agreement = Consistencies.OfAgreement(request, requirements),
+            SerialRequirement = Consistencies.OfSerial(request, requirements),
             Requirement = requirement,
         };
         var outcome = await services.Coordinators.ConditionalWrites.WriteAsync(conditional);
@@ -58,10 +58,10 @@ internal sealed class ConditionalExecutor(CqlServices services)
         }
 
         IReadOnlyList<PartitionRows> beside = [];
-        if (!outcome.IsApplied && write.ShownBeside is { } command)
+        if (!outcome.IsApplied && write.ReadForResult is { } command)
         {
             var read = await services.Coordinators.Reads.ReadAsync(new ReadRequest(
-                keyspace, write.Table, command, requirements[(int)ConsistencyLevel.Quorum], services.Timeouts.Read, WantVote: false));
+                keyspace, write.Table, command, requirements[(int)ConsistencyLevel.Quorum], services.Timeouts.Read, WantReport: false));
             if (!read.Outcome.IsSuccess)
             {
                 Answer.FailedRead(request, read.Outcome, null, compiled.Metadata);

@@ -32,7 +32,7 @@ internal static class Consistencies
     }
 
     /// <summary>The Paxos quorum for a conditional write, from the request's serial consistency level.</summary>
-    public static ReplicaRequirement OfAgreement(ClientRequest request, ReplicaRequirement[] requirements) =>
+    public static ReplicaRequirement OfSerial(ClientRequest request, ReplicaRequirement[] requirements) =>
         request.Parameters.SerialConsistency is var level && level is null or ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial
             ? requirements[(int)(level ?? ConsistencyLevel.Serial)]
             : throw ClientErrorException.Invalid($"Invalid consistency for conditional update: {ConsistencyLevelNames.Format(level.Value)}. Must be one of SERIAL or LOCAL_SERIAL");

@@ -30,7 +30,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
     }
 
     /// <returns>A permit, to be disposed when the request has been answered.</returns>
-    public ValueTask<Turn> TakeAsync(long bytes)
+    public ValueTask<Permit> TakeAsync(long bytes)
     {
         if (bytes < BytesMin)
         {
@@ -43,7 +43,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
             if (_waiting.Count == 0 && HasRoom(bytes))
             {
                 _bytes += bytes;
-                return new ValueTask<Turn>(new Turn(this, bytes));
+                return new ValueTask<Permit>(new Permit(this, bytes));
             }
 
             turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -54,7 +54,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
     }
 
     /// <summary>Takes a permit for a read's expected response. A large request already has one and would wait for itself.</summary>
-    public ValueTask<Turn> TakeForAnswerAsync(ClientRequest request, in StatementContext statement) => request.Body.Length >= BytesMin ? default : TakeAsync(ExpectedOf(statement));
+    public ValueTask<Permit> TakeForAnswerAsync(ClientRequest request, in StatementContext statement) => request.Body.Length >= BytesMin ? default : TakeAsync(ExpectedOf(statement));
 
     /// <summary>The statement's expected response size in bytes. 0 if it is small or not yet known.</summary>
     public int ExpectedOf(in StatementContext statement) => !_answers.IsEmpty && _answers.TryGetValue(statement.Id, out var bytes) ? bytes : 0;
@@ -74,10 +74,10 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
         }
     }
 
-    private async ValueTask<Turn> AfterAsync(Task turn, long bytes)
+    private async ValueTask<Permit> AfterAsync(Task turn, long bytes)
     {
         await turn;
-        return new Turn(this, bytes);
+        return new Permit(this, bytes);
     }
 
     private bool HasRoom(long bytes) => _bytes == 0 || _bytes + bytes <= bytesAtOnceMax;
@@ -97,7 +97,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
     }
 
     /// <summary>A permit for a large request. The default value stands for a small request, which needs none.</summary>
-    public readonly struct Turn(LargeRequests owner, long bytes) : IDisposable
+    public readonly struct Permit(LargeRequests owner, long bytes) : IDisposable
     {
         public bool IsNone => owner is null;
 

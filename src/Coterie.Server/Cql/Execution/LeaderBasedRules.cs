@@ -29,7 +29,7 @@ internal static class LeaderBasedRules
 
     /// <summary>Whether a batch needs write intents, because it spans leader-based partitions (<see cref="LeaderBatches"/>).</summary>
     /// <exception cref="ClientErrorException">It mixes keyspace kinds, or needs intents but is unlogged or too large.</exception>
-    public static bool NeedsHolds(ClusterMetadata metadata, MutationSet mutations, bool isLogged)
+    public static bool NeedsIntents(ClusterMetadata metadata, MutationSet mutations, bool isLogged)
     {
         var leaderBased = 0;
         string? name = null;
@@ -45,12 +45,12 @@ internal static class LeaderBasedRules
             throw ClientErrorException.Invalid($"A batch cannot write to leader-based keyspace {name} and to a leaderless one: it would be atomic in neither");
         }
 
-        return leaderBased > 1 && (HoldProblem(mutations, isLogged) is not { } problem
+        return leaderBased > 1 && (IntentProblem(mutations, isLogged) is not { } problem
             ? true
             : throw ClientErrorException.Invalid($"A batch in leader-based keyspace {name} can write to one partition only, {problem}"));
     }
 
-    private static string? HoldProblem(MutationSet mutations, bool isLogged)
+    private static string? IntentProblem(MutationSet mutations, bool isLogged)
     {
         var parts = Enumerable.Range(0, mutations.Count).ToList();
         return !isLogged ? "unless it is logged"

@@ -24,27 +24,27 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
     {
         var (began, attempt, failure) = (services.Time.GetTimestamp(), services.Cluster.Ids.NextGuid(), WriteType.BatchLog);
         var parts = PartsOf(mutations, attempt);
-        var patience = services.Timeouts.WriteOf(parts.Sum(static part => part.Hold.Mutation.Length));
+        var maxWait = services.Timeouts.WriteOf(parts.Sum(static part => part.Intent.Mutation.Length));
         try
         {
-            var records = await items.Tables.RecordsOfAsync(parts[0].Hold.Keyspace);
+            var records = await items.Tables.RecordsOfAsync(parts[0].Intent.Keyspace);
             var record = new TransactionRecord(
                 TransactionRecord.NameOf(attempt),
                 attempt,
                 TransactionState.Pending,
                 default,
-                items.Rows.NowSeconds + (long)Math.Ceiling(2 * patience.TotalSeconds),
+                items.Rows.NowSeconds + (long)Math.Ceiling(2 * maxWait.TotalSeconds),
                 [.. parts.Select(static part => (part.Partition.Table.StorageId, TransactionRecord.KeyOfPartition(part.Partition.Key)))]);
             await items.Writer.PutAsync(records, TransactionRecord.KeyOf(records, record.Name), record.ToItem());
-            if (!await TryHoldAsync(parts, () => services.Time.GetElapsedTime(began) < patience)
-                || await items.Holds.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
+            if (!await TryHoldAsync(parts, () => services.Time.GetElapsedTime(began) < maxWait)
+                || await items.Intents.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
             {
-                await items.Holds.FinishAsync(records, record with { State = TransactionState.Aborted });
+                await items.Intents.FinishAsync(records, record with { State = TransactionState.Aborted });
                 return failure;
             }
 
             failure = WriteType.Batch;
-            await items.Holds.FinishAsync(records, record with { State = TransactionState.Committed });
+            await items.Intents.FinishAsync(records, record with { State = TransactionState.Committed });
             return null;
         }
         catch (DynamoException e) when (e.Type is DynamoException.ValidationType or DynamoException.LimitType)
@@ -63,7 +63,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         var metadata = services.Metadata.Current;
         var parts = Enumerable.Range(0, mutations.Count).Select(i => new Part(
             new HeldPartition(ModificationExecutor.KeyspaceOf(metadata, mutations.Table(i).Keyspace), mutations.Table(i), new MutationReader(mutations.Encoded(i).Span).PartitionKey.ToArray()),
-            new PartitionHold(mutations.Table(0).Keyspace, attempt, mutations.Encoded(i)))).ToList();
+            new PartitionIntent(mutations.Table(0).Keyspace, attempt, mutations.Encoded(i)))).ToList();
         parts.Sort(static (left, right) => left.Partition.Table.StorageId.Value.CompareTo(right.Partition.Table.StorageId.Value) is var byTable and not 0
             ? byTable
             : left.Partition.Key.Span.SequenceCompareTo(right.Partition.Key.Span));
@@ -77,10 +77,10 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         {
             for (var held = 0; hasTime();)
             {
-                var holders = await Task.WhenAll(parts.Skip(held).Select(async part => (PartitionHold?)await items.Partitions.TakeAsync(part.Partition, part.Hold)));
+                var holders = await Task.WhenAll(parts.Skip(held).Select(async part => (PartitionIntent?)await items.Partitions.TakeAsync(part.Partition, part.Intent)));
                 if (Array.TrueForAll(holders, IsOwn))
                 {
-                    (held, holders) = (0, await Task.WhenAll(parts.Select(part => items.Partitions.LookAsync(part.Partition))));
+                    (held, holders) = (0, await Task.WhenAll(parts.Select(part => items.Partitions.ReadAsync(part.Partition))));
                 }
 
                 if (Array.FindIndex(holders, holder => !IsOwn(holder)) is not (>= 0 and var first))
@@ -90,7 +90,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
 
                 await Task.WhenAll(parts.Skip(held).Zip(holders).Skip(first)
                     .Where(one => IsOwn(one.Second))
-                    .Select(one => items.Partitions.ReleaseAsync(one.First.Partition, one.First.Hold.Attempt, hasCommitted: false)));
+                    .Select(one => items.Partitions.ReleaseAsync(one.First.Partition, one.First.Intent.Attempt, hasCommitted: false)));
                 held += first;
                 held += await WaitForAsync(parts[held], hasTime) ? 1 : 0;
             }
@@ -101,7 +101,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
 
         return false;
 
-        bool IsOwn(PartitionHold? holder) => holder?.Attempt == parts[0].Hold.Attempt;
+        bool IsOwn(PartitionIntent? holder) => holder?.Attempt == parts[0].Intent.Attempt;
     }
 
     /// <summary>Takes a partition's intent once its holder has finished, is decided or is overdue. Returns false on timeout.</summary>
@@ -109,8 +109,8 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
     {
         for (var pause = FirstPause; hasTime(); pause = pause < PauseMax ? 2 * pause : pause)
         {
-            var holder = await items.Partitions.TakeAsync(part.Partition, part.Hold);
-            if (holder.Attempt == part.Hold.Attempt)
+            var holder = await items.Partitions.TakeAsync(part.Partition, part.Intent);
+            if (holder.Attempt == part.Intent.Attempt)
             {
                 return true;
             }
@@ -122,11 +122,11 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
     }
 
     /// <summary>Whether the intent's transaction committed. Null if it is still in progress.</summary>
-    private async Task<bool?> OutcomeAsync(PartitionHold holder)
+    private async Task<bool?> OutcomeAsync(PartitionIntent holder)
     {
         try
         {
-            return await items.Holds.HasCommittedAsync(await items.Tables.RecordsOfAsync(holder.Keyspace), TransactionRecord.NameOf(holder.Attempt), holder.Attempt);
+            return await items.Intents.HasCommittedAsync(await items.Tables.RecordsOfAsync(holder.Keyspace), TransactionRecord.NameOf(holder.Attempt), holder.Attempt);
         }
         catch (DynamoException e) when (e.Type == DynamoException.NotFoundType)
         {
@@ -135,5 +135,5 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         }
     }
 
-    private sealed record Part(HeldPartition Partition, PartitionHold Hold);
+    private sealed record Part(HeldPartition Partition, PartitionIntent Intent);
 }

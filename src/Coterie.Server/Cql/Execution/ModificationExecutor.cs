@@ -45,7 +45,7 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
         {
             var requirement = Consistencies.OfRead(request, compiled.Requirements);
             var outcome = await services.Coordinators.Reads.ReadAsync(new ReadRequest(
-                keyspace, plan.Table, command, requirement, services.Timeouts.Read, WantVote: false));
+                keyspace, plan.Table, command, requirement, services.Timeouts.Read, WantReport: false));
             if (!outcome.Outcome.IsSuccess)
             {
                 Answer.FailedRead(request, outcome.Outcome, null, compiled.Metadata);
@@ -65,19 +65,19 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
     /// </summary>
     public StampContext StampOf(ClientRequest request, TableSchema? table, bool hasTimestamp)
     {
-        var formed = new FormationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var created = new CreationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
         if (request.Parameters.DefaultTimestamp is { } timestamp && (table is null || table.Timestamps == TimestampSource.Client))
         {
-            return new StampContext(new WriteTimestamp(timestamp), formed) { NowSeconds = services.NowSecondsOf(request.Parameters) };
+            return new StampContext(new WriteTimestamp(timestamp), created) { NowSeconds = services.NowSecondsOf(request.Parameters) };
         }
 
         if (hasTimestamp)
         {
-            return new StampContext(new WriteTimestamp(0), formed) { NowSeconds = services.NowSecondsOf(request.Parameters) };
+            return new StampContext(new WriteTimestamp(0), created) { NowSeconds = services.NowSecondsOf(request.Parameters) };
         }
 
         return services.Clock.TryNext(out var stamp)
-            ? new StampContext(stamp, formed) { IsOfClock = table?.Timestamps == TimestampSource.Server, NowSeconds = services.NowSecondsOf(request.Parameters) }
+            ? new StampContext(stamp, created) { IsOfClock = table?.Timestamps == TimestampSource.Server, NowSeconds = services.NowSecondsOf(request.Parameters) }
             : throw new ClientErrorException(ErrorCode.Overloaded, "The clock is waiting for its new ceiling to be written to disk");
     }
 
@@ -103,7 +103,7 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
     {
         try
         {
-            request.Mutations.Stamped(stamp);
+            request.Mutations.RecordTimestamp(stamp);
             plan.AppendTo(request.Mutations, values, stamp, prior);
         }
         catch (MalformedDataException e)

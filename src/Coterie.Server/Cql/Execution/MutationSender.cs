@@ -46,7 +46,7 @@ internal sealed class MutationSender(CqlServices services)
             outcome = await WriteSomeAsync(request, compiled, increments: false);
             outcome = await ExceedNewerAsync(
                 outcome, request, compiled, static (self, request, compiled) => self.WriteSomeAsync(request, compiled, increments: false));
-            outcome = hasCounted ? outcome.WithoutPromise : outcome;
+            outcome = hasCounted ? outcome.AsPossiblyApplied : outcome;
         }
 
         Finish(request, outcome, WriteType.Counter, compiled);
@@ -66,11 +66,11 @@ internal sealed class MutationSender(CqlServices services)
         var batch = await services.Batches.WriteAsync(RequestsOf(request, compiled), services.Timeouts.Write);
         return batch.Stored == false
             ? (new WriteOutcome(new RequestOutcome(RequestResult.Timeout, 1, 0, 0, DataPresent: false), null), WriteType.BatchLog)
-            : (JointOutcome.Of(batch.Outcomes), WriteType.Batch);
+            : (CombinedOutcome.Of(batch.Outcomes), WriteType.Batch);
     }
 
     private async ValueTask<WriteOutcome> WriteAllAsync(ClientRequest request, CompiledStatement compiled) =>
-        JointOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(RequestsOf(request, compiled)));
+        CombinedOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(RequestsOf(request, compiled)));
 
     /// <summary>Writes either only the counter increments or only the other mutations.</summary>
     private async ValueTask<WriteOutcome> WriteSomeAsync(ClientRequest request, CompiledStatement compiled, bool increments)
@@ -84,13 +84,13 @@ internal sealed class MutationSender(CqlServices services)
             }
         }
 
-        return some is [var only] ? await services.Coordinators.Writes.WriteAsync(only) : JointOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(some));
+        return some is [var only] ? await services.Coordinators.Writes.WriteAsync(only) : CombinedOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(some));
     }
 
     /// <summary>If a replica had a newer node-assigned timestamp, moves the mutations above it and writes them once more.</summary>
     private async ValueTask<WriteOutcome> ExceedNewerAsync(
         WriteOutcome first, ClientRequest request, CompiledStatement compiled, Func<MutationSender, ClientRequest, CompiledStatement, ValueTask<WriteOutcome>> write) =>
-        first.NewerStamp is not { } newer ? first : await StampAboveAsync(newer, first, request, compiled) ?? (await write(this, request, compiled)).WithoutPromise;
+        first.NewerStamp is not { } newer ? first : await StampAboveAsync(newer, first, request, compiled) ?? (await write(this, request, compiled)).AsPossiblyApplied;
 
     /// <summary>
     /// Raises all mutations' timestamps by the same amount, so that the request as a whole stays newer or older than any other write. The
@@ -151,7 +151,7 @@ internal sealed class MutationSender(CqlServices services)
             request.Mutations.Encoded(index),
             Consistencies.OfWrite(request, isOfStatement ? compiled.Requirements : Requirements.Of(keyspace, services.LocalDatacenter)),
             services.Timeouts.WriteOf(request.Mutations.Encoded(index).Length),
-            request.WantsVote)
+            request.WantsReport)
         {
             IsStampedByClock = request.Mutations.ClockStamp is not null,
             IsIncrement = request.Mutations.IsIncrement(index),
@@ -163,11 +163,11 @@ internal sealed class MutationSender(CqlServices services)
     {
         if (outcome.Outcome.IsSuccess)
         {
-            Answer.Void(request, outcome.Vote, compiled.Metadata);
+            Answer.Void(request, outcome.Report, compiled.Metadata);
         }
         else
         {
-            Answer.FailedWrite(request, new WriteFailure(outcome.Outcome, type, outcome.Vote), compiled.Metadata);
+            Answer.FailedWrite(request, new WriteFailure(outcome.Outcome, type, outcome.Report), compiled.Metadata);
         }
     }
 }

@@ -23,12 +23,12 @@ internal readonly record struct PagePosition(int Command, int Left, ResumePoint?
     /// <exception cref="ClientErrorException">The position is in none of the reads, or might be inside a GROUP BY group.</exception>
     public PagePosition Within(SelectPlan plan, BoundValues values, IReadOnlyList<ReadCommand> reads)
     {
-        if (!IsForeign && (After is not { } own || (Command < reads.Count && Holds(reads[Command], own))))
+        if (!IsForeign && (After is not { } own || (Command < reads.Count && Contains(reads[Command], own))))
         {
             return this;
         }
 
-        if (After is not { } after || plan.IsGrouped || reads.TakeWhile(read => !Holds(read, after)).Count() is var command && command == reads.Count)
+        if (After is not { } after || plan.IsGrouped || reads.TakeWhile(read => !Contains(read, after)).Count() is var command && command == reads.Count)
         {
             throw ClientErrorException.Invalid("Invalid value for the paging state: this statement cannot continue from its position");
         }
@@ -39,7 +39,7 @@ internal readonly record struct PagePosition(int Command, int Left, ResumePoint?
             : new PagePosition(command, left, after) { Taken = partitionLimit == int.MaxValue ? 0 : Taken };
     }
 
-    private static bool Holds(ReadCommand read, in ResumePoint point) => read.PartitionKey is { } key
+    private static bool Contains(ReadCommand read, in ResumePoint point) => read.PartitionKey is { } key
         ? key.Span.SequenceEqual(point.PartitionKey.Span)
         : point.Token.CompareTo(read.Token) > 0 && point.Token.CompareTo(read.EndToken) <= 0;
 }

@@ -48,7 +48,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         }
         catch (CqlInvalidException unknown) when (unknown.IsUnknownName)
         {
-            await AnswerAfterNewsAsync(request, unknown);
+            await RetryAfterRefreshAsync(request, unknown);
         }
         catch (Exception e)
         {
@@ -60,7 +60,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     /// Refreshes the metadata and retries once, since another node may just have created the unknown object. This is safe because
     /// statements are compiled before anything is executed.
     /// </summary>
-    private async ValueTask AnswerAfterNewsAsync(ClientRequest request, CqlInvalidException unknown)
+    private async ValueTask RetryAfterRefreshAsync(ClientRequest request, CqlInvalidException unknown)
     {
         try
         {
@@ -169,7 +169,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             $"The batch has {request.Statements.Count} statements",
             new TraceSubject("BATCH", request.Keyspace, null, null),
             TraceParameters.Of(request));
-        return _services.Access.Shares.Of(request.Session.Login) is { } turns ? RunBatchInTurnAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
+        return _services.Access.Shares.Of(request.Session.Login) is { } turns ? RunBatchLimitedAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
     }
 
     private ValueTask RunAsync(ClientRequest request, in StatementContext statement)
@@ -181,25 +181,25 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             TraceParameters.Of(request, statement));
         request.Statement = statement;
         _services.Access.Control.Check(request.Session, statement.Compiled.Plan);
-        return _services.Access.Shares.Of(request.Session.Login) is { } turns && RoleShares.Counts(statement.Compiled.Plan)
-            ? RunInTurnAsync(turns, request, statement)
+        return _services.Access.Shares.Of(request.Session.Login) is { } turns && RoleLimiters.IsLimited(statement.Compiled.Plan)
+            ? RunLimitedAsync(turns, request, statement)
             : RunPlanAsync(request, statement);
     }
 
-    private async ValueTask RunInTurnAsync(RoleTurns turns, ClientRequest request, StatementContext statement)
+    private async ValueTask RunLimitedAsync(RoleLimiter turns, ClientRequest request, StatementContext statement)
     {
-        using var turn = await TakeTurnAsync(turns, request);
+        using var turn = await AcquirePermitAsync(turns, request);
         await RunPlanAsync(request, statement);
     }
 
-    private async ValueTask RunBatchInTurnAsync(RoleTurns turns, ClientRequest request, BatchKind kind)
+    private async ValueTask RunBatchLimitedAsync(RoleLimiter turns, ClientRequest request, BatchKind kind)
     {
-        using var turn = await TakeTurnAsync(turns, request);
+        using var turn = await AcquirePermitAsync(turns, request);
         await _batches.ExecuteMessageAsync(request, kind);
     }
 
     /// <summary>Waits for the role's permit, then resets the arrival time so that throttling does not count as latency.</summary>
-    private async ValueTask<RoleTurns.Turn> TakeTurnAsync(RoleTurns turns, ClientRequest request)
+    private async ValueTask<RoleLimiter.Permit> AcquirePermitAsync(RoleLimiter turns, ClientRequest request)
     {
         try
         {
@@ -255,7 +255,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         async ValueTask NoteAsync(string text)
         {
             await change;
-            _services.Access.Audit.Note(new AuditEvent(AuditKind.Changed, request.Session.Login?.Role, request.Connection.RemoteEndPoint, text));
+            _services.Access.Audit.Record(new AuditEvent(AuditKind.Changed, request.Session.Login?.Role, request.Connection.RemoteEndPoint, text));
         }
     }
 
@@ -359,7 +359,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
 
         if (CqlErrors.CodeOf(e) == ErrorCode.Unauthorized)
         {
-            _services.Access.Audit.Note(new AuditEvent(AuditKind.Refused, request.Session.Login?.Role, request.Connection.RemoteEndPoint, e.Message));
+            _services.Access.Audit.Record(new AuditEvent(AuditKind.Refused, request.Session.Login?.Role, request.Connection.RemoteEndPoint, e.Message));
         }
 
         Answer.Error(request, e);

@@ -35,7 +35,7 @@ internal sealed class ResultPage
     /// <summary>The number of rows in the page.</summary>
     public int Count { get; private set; }
 
-    public Vote? Vote { get; set; }
+    public ReplicaReport? Report { get; set; }
 
     /// <summary>The next page's start, or null. As in Cassandra, a full page below the LIMIT always has one, maybe empty.</summary>
     public PagePosition? Rest => _restOfGroups ?? (IsFull && _limitLeft > 0 ? new PagePosition(_command, _limitLeft, _after) { Taken = _taken } : null);
@@ -68,7 +68,7 @@ internal sealed class ResultPage
         _projector = null;
         _rows = null;
         _after = null;
-        Vote = null;
+        Report = null;
     }
 
     /// <summary>The read to make next; null when the page is full or there is nothing left.</summary>
@@ -81,7 +81,7 @@ internal sealed class ResultPage
 
         var command = _reads[_command];
         var limit = _projector!.IsFiltering ? Limits.FilteredRowsAtOnceMax : Limits.PageRowsMax;
-        limit = _projector.IsFiltering && !command.TestsSuffice ? limit : Math.Min(limit, Math.Min(_pageLeft, _limitLeft));
+        limit = _projector.IsFiltering && !command.FiltersSuffice ? limit : Math.Min(limit, Math.Min(_pageLeft, _limitLeft));
         if (_taken > 0)
         {
             var left = _projector.IsFiltering ? int.MaxValue : _partitionLimit - _taken;
@@ -119,7 +119,7 @@ internal sealed class ResultPage
             }
         }
 
-        GoOn(outcome, isRest);
+        Advance(outcome, isRest);
     }
 
     /// <summary>The position after the last complete group, or null at the LIMIT. The last partition read may be unused.</summary>
@@ -130,7 +130,7 @@ internal sealed class ResultPage
     }
 
     /// <param name="isRest">Whether the read covered only the remainder of one partition.</param>
-    private void GoOn(in ReadOutcome outcome, bool isRest)
+    private void Advance(in ReadOutcome outcome, bool isRest)
     {
         if (outcome.StoppedAfter is { } stop)
         {
@@ -167,7 +167,7 @@ internal sealed class ResultPage
         var partition = partitions[index];
         EndIfLong(partition.Rows.Count);
 
-        var isWhole = _projector!.LookedAt == partition.Rows.Count || _taken == _partitionLimit;
+        var isWhole = _projector!.RowsExamined == partition.Rows.Count || _taken == _partitionLimit;
         if ((!IsFull && _limitLeft > 0) || (isWhole && index == partitions.Count - 1))
         {
             return true;
@@ -175,7 +175,7 @@ internal sealed class ResultPage
 
         _after = isWhole
             ? new ResumePoint(partition.Token, partition.PartitionKey, default)
-            : new ResumePoint(partition.Token, partition.PartitionKey, partition.Rows[_projector.LookedAt - 1].EntryKey);
+            : new ResumePoint(partition.Token, partition.PartitionKey, partition.Rows[_projector.RowsExamined - 1].EntryKey);
         _taken = isWhole ? 0 : _taken;
         return false;
     }
@@ -194,9 +194,9 @@ internal sealed class ResultPage
         {
             _pageLeft = 0;
         }
-        else if (_filtered >= Limits.FilteredRowsInVainMax)
+        else if (_filtered >= Limits.FilteredRowsWithoutMatchMax)
         {
-            throw ClientErrorException.Invalid($"Over {Limits.FilteredRowsInVainMax} rows were scanned for this page, and none matched: query a part of the table with token(), or create an index");
+            throw ClientErrorException.Invalid($"Over {Limits.FilteredRowsWithoutMatchMax} rows were scanned for this page, and none matched: query a part of the table with token(), or create an index");
         }
     }
 

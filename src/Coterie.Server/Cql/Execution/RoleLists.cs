@@ -31,7 +31,7 @@ internal static class RoleLists
         var seesAll = authority.Has(Permissions.Describe, Resource.AllRoles);
         if (list.Of is { } of)
         {
-            CheckThere(metadata, of);
+            CheckExists(metadata, of);
             if (!seesAll && !IsOwn(authority, of))
             {
                 throw AccessControl.Unauthorized($"You are not authorized to view roles granted to {of}");
@@ -61,7 +61,7 @@ internal static class RoleLists
     {
         if (list.Of is { } of)
         {
-            CheckThere(metadata, of);
+            CheckExists(metadata, of);
         }
 
         if (!authority.IsSuperuser && (list.Of is null || !IsOwn(authority, list.Of)))
@@ -119,7 +119,7 @@ internal static class RoleLists
 
     private static bool IsOwn(RoleAuthority authority, string name) => authority.Roles.Any(role => role.Name == name);
 
-    private static void CheckThere(ClusterMetadata metadata, string role)
+    private static void CheckExists(ClusterMetadata metadata, string role)
     {
         if (!metadata.Roles.ContainsKey(role))
         {

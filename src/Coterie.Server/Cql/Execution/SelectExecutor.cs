@@ -41,10 +41,10 @@ internal sealed class SelectExecutor(CqlServices services)
                     outcome = await ReadAsync(request, statement, command, requirement);
                 }
 
-                page.Vote = Vote.Join(page.Vote, outcome.Vote);
+                page.Report = ReplicaReport.Join(page.Report, outcome.Report);
                 if (!outcome.Outcome.IsSuccess)
                 {
-                    Answer.FailedRead(request, outcome.Outcome, page.Vote, statement.Compiled.Metadata);
+                    Answer.FailedRead(request, outcome.Outcome, page.Report, statement.Compiled.Metadata);
                     return;
                 }
 
@@ -116,7 +116,7 @@ internal sealed class SelectExecutor(CqlServices services)
         command,
         requirement,
         command.PartitionKey is null ? services.Timeouts.Range : services.Timeouts.Read,
-        request.WantsVote)
+        request.WantsReport)
     {
         AnyReplica = Consistencies.IsOne(request),
         IsSerial = command.PartitionKey is not null && Consistencies.IsSerial(request),
@@ -128,7 +128,7 @@ internal sealed class SelectExecutor(CqlServices services)
         var state = page.Rest is { } rest
             ? Paging().Write(rest, statement.Id, statement.Values, statement.Compiled.Table!.Id, statement.Compiled.Metadata.FormatLevel)
             : [];
-        Answer.Begin(request, page.Vote, statement.Compiled.Metadata);
+        Answer.Begin(request, page.Report, statement.Compiled.Metadata);
         RowsMessage.Write(
             request.Response,
             statement.Compiled.Columns!,

@@ -8,13 +8,13 @@ namespace Coterie.Server.Cql.Execution;
 /// <param name="after">The duration from which a request counts as slow.</param>
 internal sealed partial class SlowRequests(TimeSpan after, TimeProvider time, ServerCounters counters, ILogger log)
 {
-    private static readonly TimeSpan BetweenLines = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(1);
 
     private long _lastLine;
-    private int _untold;
+    private int _unlogged;
 
     /// <summary>Checks whether a request was slow. Called for each response, before the request returns to its pool.</summary>
-    public void Look(ClientRequest request, TimeSpan elapsed)
+    public void Observe(ClientRequest request, TimeSpan elapsed)
     {
         if (elapsed < after || request.Kind == RequestKind.Other)
         {
@@ -23,14 +23,14 @@ internal sealed partial class SlowRequests(TimeSpan after, TimeProvider time, Se
 
         counters.Slow.Increment();
         var (now, last) = (time.GetTimestamp(), Volatile.Read(ref _lastLine));
-        if ((last != 0 && time.GetElapsedTime(last, now) < BetweenLines) || Interlocked.CompareExchange(ref _lastLine, now, last) != last)
+        if ((last != 0 && time.GetElapsedTime(last, now) < LogInterval) || Interlocked.CompareExchange(ref _lastLine, now, last) != last)
         {
-            Interlocked.Increment(ref _untold);
+            Interlocked.Increment(ref _unlogged);
             return;
         }
 
         var what = request.Statement is { } statement ? TraceParameters.Describe(statement) : $"a batch of {request.Statements.Count} statements";
-        LogSlow((long)elapsed.TotalMilliseconds, request.Connection.RemoteEndPoint.ToString(), what, Interlocked.Exchange(ref _untold, 0));
+        LogSlow((long)elapsed.TotalMilliseconds, request.Connection.RemoteEndPoint.ToString(), what, Interlocked.Exchange(ref _unlogged, 0));
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "A request from {Client} took {Milliseconds} ms: {Statement}. {Others} more were slow since the last such line")]

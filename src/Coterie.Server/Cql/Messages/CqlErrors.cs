@@ -76,7 +76,7 @@ public static class CqlErrors
 
     /// <param name="isCounted">Whether the replica count came from the custom payload instead of the consistency level.</param>
     /// <param name="metadata">Supplies the addresses of the failed replicas, which protocol v5 reports.</param>
-    public static ErrorCode WriteOfWrite(
+    public static ErrorCode WriteFailedWrite(
         FrameWriter frame, in RequestOutcome outcome, ConsistencyLevel level, bool isCounted, WriteType type, byte version = ProtocolVersions.V4, ClusterMetadata? metadata = null)
     {
         var code = outcome.Result switch
@@ -97,7 +97,7 @@ public static class CqlErrors
         return code;
     }
 
-    public static ErrorCode WriteOfRead(
+    public static ErrorCode WriteFailedRead(
         FrameWriter frame, in RequestOutcome outcome, ConsistencyLevel level, bool isCounted, byte version = ProtocolVersions.V4, ClusterMetadata? metadata = null)
     {
         var code = outcome.Result switch

@@ -19,21 +19,21 @@ internal static class RowsMessage
 
     /// <param name="pagingState">Empty if there are no more pages.</param>
     /// <param name="rows">The rows as the projector wrote them.</param>
-    /// <param name="tellsId">Whether to send the new metadata id to an outdated client. Not allowed with skipped metadata.</param>
+    /// <param name="metadataChanged">Whether to send the new metadata id to an outdated client. Not allowed with skipped metadata.</param>
     public static void Write(
-        FrameWriter frame, ColumnSpecs columns, bool skipsMetadata, ReadOnlySpan<byte> pagingState, int count, ReadOnlySpan<byte> rows, bool tellsId = false)
+        FrameWriter frame, ColumnSpecs columns, bool skipsMetadata, ReadOnlySpan<byte> pagingState, int count, ReadOnlySpan<byte> rows, bool metadataChanged = false)
     {
         frame.WriteInt((int)ResultKind.Rows);
-        WriteMetadata(frame, columns, skipsMetadata, pagingState, tellsId);
+        WriteMetadata(frame, columns, skipsMetadata, pagingState, metadataChanged);
         frame.WriteInt(count);
         frame.Write(rows);
     }
 
-    public static void WriteMetadata(FrameWriter frame, ColumnSpecs columns, bool skipsMetadata, ReadOnlySpan<byte> pagingState, bool tellsId = false)
+    public static void WriteMetadata(FrameWriter frame, ColumnSpecs columns, bool skipsMetadata, ReadOnlySpan<byte> pagingState, bool metadataChanged = false)
     {
         var flags = pagingState.IsEmpty ? Flag.None : Flag.HasMorePages;
         flags |= skipsMetadata ? Flag.NoMetadata : columns.IsOfOneTable ? Flag.GlobalTableSpec : Flag.None;
-        flags |= tellsId ? Flag.MetadataChanged : Flag.None;
+        flags |= metadataChanged ? Flag.MetadataChanged : Flag.None;
         frame.WriteInt((int)flags);
         frame.WriteInt(columns.Count);
         if (!pagingState.IsEmpty)
@@ -41,7 +41,7 @@ internal static class RowsMessage
             frame.WriteBytes(pagingState);
         }
 
-        if (tellsId)
+        if (metadataChanged)
         {
             frame.WriteShortBytes(columns.Id);
         }

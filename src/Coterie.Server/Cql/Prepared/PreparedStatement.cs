@@ -14,7 +14,7 @@ namespace Coterie.Server.Cql.Prepared;
 internal sealed class PreparedStatement(PreparedId id, string? keyspace, string text, CompiledStatement compiled)
 {
     private volatile CompiledStatement _compiled = compiled;
-    private volatile ColumnSpecs _toldMarkers = compiled.Markers;
+    private volatile ColumnSpecs _sentMarkers = compiled.Markers;
     private readonly ColumnSpecs? _firstColumns = compiled.Columns;
     private volatile bool _columnsChanged;
 
@@ -37,14 +37,14 @@ internal sealed class PreparedStatement(PreparedId id, string? keyspace, string 
     public CompiledStatement? ForExecution(StatementCompiler compiler)
     {
         var current = Refresh(compiler);
-        return ReferenceEquals(current.Markers, _toldMarkers) || current.Markers.SameAs(_toldMarkers) ? current : null;
+        return ReferenceEquals(current.Markers, _sentMarkers) || current.Markers.SameAs(_sentMarkers) ? current : null;
     }
 
     /// <summary>The current plan, for a PREPARE response. Records its bind markers as sent.</summary>
     public CompiledStatement ForPreparation(StatementCompiler compiler)
     {
         var current = Refresh(compiler);
-        _toldMarkers = current.Markers;
+        _sentMarkers = current.Markers;
         return current;
     }
 

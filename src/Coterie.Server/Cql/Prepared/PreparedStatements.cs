@@ -55,7 +55,7 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
             _bytes += statement.Bytes;
             while ((_inOrder.Count > countMax || _bytes > bytesMax) && _inOrder.Count > 1)
             {
-                ForgetOne();
+                EvictOne();
             }
 
             return statement;
@@ -63,7 +63,7 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
     }
 
     /// <summary>Evicts one statement. The loop terminates because each skipped statement has its reference bit cleared.</summary>
-    private void ForgetOne()
+    private void EvictOne()
     {
         while (true)
         {

@@ -17,17 +17,17 @@ internal sealed class MemberSchemas : IDisposable
 
     private readonly IMetadataView _metadata;
     private readonly ILiveness _liveness;
-    private readonly Func<NodeId, Epoch?> _heard;
+    private readonly Func<NodeId, Epoch?> _epochOf;
 
     // Oldest first; each applies from its epoch on. Copy-on-write, and updated by one metadata change at a time.
     private volatile ClusterMetadata[] _schemas;
 
-    /// <param name="heard">Returns a member's last reported epoch, or null if it has not reported one.</param>
-    public MemberSchemas(IMetadataView metadata, ILiveness liveness, Func<NodeId, Epoch?> heard)
+    /// <param name="epochOf">Returns a member's last reported epoch, or null if it has not reported one.</param>
+    public MemberSchemas(IMetadataView metadata, ILiveness liveness, Func<NodeId, Epoch?> epochOf)
     {
         _metadata = metadata;
         _liveness = liveness;
-        _heard = heard;
+        _epochOf = epochOf;
         _schemas = [metadata.Current];
         metadata.Changed += Remember;
     }
@@ -43,7 +43,7 @@ internal sealed class MemberSchemas : IDisposable
         var schemas = _schemas;
 
         // If the member has been silent since this node started, assume that it has the schema of that time.
-        var epoch = _heard(member) ?? schemas[0].Epoch;
+        var epoch = _epochOf(member) ?? schemas[0].Epoch;
         return epoch == now.Epoch ? now.SchemaVersion
             : epoch < now.Epoch && Array.FindLast(schemas, schema => schema.Epoch <= epoch) is { } then ? then.SchemaVersion
             : Unknown(epoch);

@@ -22,13 +22,13 @@ internal static class SchemaRows
         ["replication"] = SystemValue.Map(Replication(k)),
     });
 
-    public static IEnumerable<SystemRow> Tables(SystemSource source) => All(source.Metadata).SelectMany(k => k.Shown).Select(Table);
+    public static IEnumerable<SystemRow> Tables(SystemSource source) => All(source.Metadata).SelectMany(k => k.VisibleTables).Select(Table);
 
     public static IEnumerable<SystemRow> Columns(SystemSource source) =>
-        All(source.Metadata).SelectMany(k => k.Shown).SelectMany(t => t.Columns.Select(c => Column(t, c)));
+        All(source.Metadata).SelectMany(k => k.VisibleTables).SelectMany(t => t.Columns.Select(c => Column(t, c)));
 
     public static IEnumerable<SystemRow> DroppedColumns(SystemSource source) =>
-        All(source.Metadata).SelectMany(static k => k.Shown).SelectMany(static t => t.Dropped.Values.Select(c => new SystemRow
+        All(source.Metadata).SelectMany(static k => k.VisibleTables).SelectMany(static t => t.Dropped.Values.Select(c => new SystemRow
         {
             ["keyspace_name"] = SystemValue.Text(t.Keyspace),
             ["table_name"] = SystemValue.Text(t.Name),
@@ -47,7 +47,7 @@ internal static class SchemaRows
     });
 
     public static IEnumerable<SystemRow> Indexes(SystemSource source) =>
-        source.Metadata.Keyspaces.Values.SelectMany(static k => k.Shown).SelectMany(static t => t.Indexes.Values.Select(index => new SystemRow
+        source.Metadata.Keyspaces.Values.SelectMany(static k => k.VisibleTables).SelectMany(static t => t.Indexes.Values.Select(index => new SystemRow
         {
             ["keyspace_name"] = SystemValue.Text(t.Keyspace),
             ["table_name"] = SystemValue.Text(t.Name),
@@ -66,12 +66,12 @@ internal static class SchemaRows
             return [new("class", Strategies + "LocalStrategy")];
         }
 
-        return keyspace.Asked switch
+        return keyspace.RequestedReplication switch
         {
             SimpleStrategy simple => [new("class", Strategies + nameof(SimpleStrategy)), new("replication_factor", Number(simple.ReplicationFactor))],
             NetworkTopologyStrategy network => network.ReplicationFactors.Select(p => KeyValuePair.Create(p.Key, Number(p.Value)))
                 .Prepend(new("class", Strategies + nameof(NetworkTopologyStrategy))),
-            _ => throw new InvalidOperationException($"The strategy {keyspace.Asked} has no name."),
+            _ => throw new InvalidOperationException($"The strategy {keyspace.RequestedReplication} has no name."),
         };
     }
 

@@ -39,7 +39,7 @@ internal static class VirtualRows
 
     /// <summary>Lists all indexes, of any kind. An index that is still being built is queryable, by a full scan.</summary>
     public static IEnumerable<SystemRow> Indexes(SystemSource source) =>
-        source.Metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Shown).SelectMany(table => table.Indexes.Values.Select(index => new SystemRow
+        source.Metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.VisibleTables).SelectMany(table => table.Indexes.Values.Select(index => new SystemRow
         {
             ["keyspace_name"] = SystemValue.Text(table.Keyspace),
             ["index_name"] = SystemValue.Text(index.Name),
@@ -51,7 +51,7 @@ internal static class VirtualRows
 
     /// <summary>The rows of <c>system."IndexInfo"</c>, whose <c>table_name</c> column holds the keyspace name.</summary>
     public static IEnumerable<SystemRow> BuiltIndexes(SystemSource source) => source.Metadata.Keyspaces.Values
-        .SelectMany(static keyspace => keyspace.Shown)
+        .SelectMany(static keyspace => keyspace.VisibleTables)
         .SelectMany(static table => table.Indexes.Values.Select(index => (table.Keyspace, Index: index)))
         .Where(one => !source.Tables.IsBuilding(one.Index.StorageId))
         .Select(static one => new SystemRow { ["table_name"] = SystemValue.Text(one.Keyspace), ["index_name"] = SystemValue.Text(one.Index.Name) });

@@ -64,31 +64,31 @@ public sealed class Trace(Guid id, NodeId coordinator, IPEndPoint client, long a
     }
 
     /// <summary>Adds steps from the replica report: which replicas were contacted, when they replied, and which were stale.</summary>
-    internal void Note(Vote vote, ClusterMetadata? metadata)
+    internal void Note(ReplicaReport report, ClusterMetadata? metadata)
     {
         var now = Elapsed;
-        var wasSent = vote.Replicas.Any(static replica => replica.Asked);
-        Add(_executedAt, $"{vote.Required} of {vote.Replicas.Count} replicas must answer");
-        foreach (var replica in vote.Replicas)
+        var wasSent = report.Replicas.Any(static replica => replica.Asked);
+        Add(_executedAt, $"{report.Required} of {report.Replicas.Count} replicas must answer");
+        foreach (var replica in report.Replicas)
         {
             var name = metadata is not null && metadata.Nodes.TryGetValue(replica.Node, out var node) ? node.PeerAddress.ToString() : replica.Node.ToString();
             if (replica.Asked)
             {
                 Add(_executedAt, replica.Role switch
                 {
-                    Vote.WriteRole => $"Sending the write to {name}",
-                    Vote.DataRole => $"Asking {name} for the rows",
+                    ReplicaReport.WriteRole => $"Sending the write to {name}",
+                    ReplicaReport.DataRole => $"Asking {name} for the rows",
                     _ => $"Asking {name} for a digest of the rows",
                 });
             }
-            else if (replica.Role == Vote.WriteRole && wasSent)
+            else if (replica.Role == ReplicaReport.WriteRole && wasSent)
             {
                 Add(_executedAt, $"{name} is down: a hint is kept for it");
             }
 
             if (replica.AnsweredAfter is { } after)
             {
-                _steps.Add(new TraceStep(_executedAt + after, replica.Node, replica.Role == Vote.WriteRole ? "The write is acknowledged" : "The read is answered") { AskedAt = _executedAt });
+                _steps.Add(new TraceStep(_executedAt + after, replica.Node, replica.Role == ReplicaReport.WriteRole ? "The write is acknowledged" : "The read is answered") { AskedAt = _executedAt });
             }
             else if (replica.Asked)
             {

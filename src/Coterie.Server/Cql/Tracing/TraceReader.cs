@@ -18,7 +18,7 @@ namespace Coterie.Server.Cql.Tracing;
 /// </summary>
 internal sealed class TraceReader(TraceLog log, IMetadataView metadata, IMessenger messenger, NodeId self) : IRequestHandler
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     /// <summary>The table names, indexed by their number in internode messages.</summary>
     private static readonly string[] Tables = ["sessions", "events"];
@@ -72,7 +72,7 @@ internal sealed class TraceReader(TraceLog log, IMetadataView metadata, IMesseng
         var body = new ArrayBufferWriter<byte>();
         body.WriteByte((byte)Array.IndexOf(Tables, table.Name));
         command.Encode(body);
-        var reply = await messenger.AskAsync(node, Verb.TraceRead, body.WrittenSpan, Patience, cancellationToken);
+        var reply = await messenger.AskAsync(node, Verb.TraceRead, body.WrittenSpan, MaxWait, cancellationToken);
         return reply.Status == ReplyStatus.Ok
             ? new ReadOutcome(new RequestOutcome(RequestResult.Success, 1, 1, 0, DataPresent: true), ReadResponse.Decode(reply.Body).Partitions, Exhausted: true, null)
             : new ReadOutcome(new RequestOutcome(RequestResult.Timeout, 1, 0, 0, DataPresent: false), [], Exhausted: false, null);

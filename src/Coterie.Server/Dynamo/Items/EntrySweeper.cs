@@ -50,7 +50,7 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
     private async Task<ItemRow> FenceAsync(DynamoTable table, IndexEntry entry)
     {
         await writer.ChangeAsync(table, [entry.Key], found => [found[0].Version < entry.Mark.Basis ? found[0].Stored : null]);
-        return (await rows.LookAsync(table, [entry.Key]))[0];
+        return (await rows.ReadLinearizableAsync(table, [entry.Key]))[0];
     }
 
     /// <summary>
@@ -66,7 +66,7 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
         }
 
         row = await rows.ReadEverywhereAsync(table, entry.Key);
-        if (entry.IsDead(row) || entry.IsInForce(row.Stored))
+        if (entry.IsDead(row) || entry.IsValidFor(row.Stored))
         {
             return row;
         }

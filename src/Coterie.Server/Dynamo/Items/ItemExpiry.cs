@@ -38,8 +38,8 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
             EndToken = Token.Border(place + 1, alive.Count),
             Slices = [RowSlice.All],
             Limit = RowsAtOnce,
-            Tests = [new RowTest(ColumnKind.Regular, ItemSchema.ExpiryColumn.Value, TestedPart.Value, default, [new ValueRange(BytesOf(now - PastSecondsMax), true, BytesOf(now), false)])],
-            TestsSuffice = true,
+            Filters = [new RowFilter(ColumnKind.Regular, ItemSchema.ExpiryColumn.Value, TestedPart.Value, default, [new ValueRange(BytesOf(now - PastSecondsMax), true, BytesOf(now), false)])],
+            FiltersSuffice = true,
         };
         var cursor = new RowCursor(Parts.Items.Rows, table, table.Schema, due, isConsistent: false);
         while (!cursor.IsAtEnd)
@@ -47,7 +47,7 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
             Stopping.ThrowIfCancellationRequested();
             var expired = (await cursor.NextItemsAsync(RowsAtOnce)).FindAll(row => IsExpired(table, row, now));
             await (isOfRecords
-                ? WriteAllAsync(expired, row => Parts.Items.Holds.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!))
+                ? WriteAllAsync(expired, row => Parts.Items.Intents.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!))
                 : RemoveAsync(table, expired, now));
         }
     }
@@ -62,8 +62,8 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
             return;
         }
 
-        await WriteAllAsync(seen.Where(static row => row.Stored.Hold is not null), row => items.Holds.TryClearAsync(table, row));
-        await new ItemRewriter(items.Writer, table, row => row.Stored.Hold is null && IsExpired(current, row, now) ? StoredItem.Nothing : null).ChangeAsync(seen);
+        await WriteAllAsync(seen.Where(static row => row.Stored.Intent is not null), row => items.Intents.TryClearAsync(table, row));
+        await new ItemRewriter(items.Writer, table, row => row.Stored.Intent is null && IsExpired(current, row, now) ? StoredItem.Nothing : null).ChangeAsync(seen);
     }
 
     /// <summary>Starts only a few writes per partition at once: its compare-and-sets are serialized and can time out queued.</summary>

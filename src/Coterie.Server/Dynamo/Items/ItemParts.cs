@@ -10,12 +10,12 @@ internal sealed class ItemParts
         Tables = new ItemTables(services);
         Rows = new ItemRows(services);
         Writer = new ItemWriter(services, Tables, Rows);
-        Partitions = new PartitionHolds(services);
-        Holds = new ItemHolds(services, Tables, Rows, Writer, Partitions);
+        Partitions = new PartitionIntents(services);
+        Intents = new ItemIntents(services, Tables, Rows, Writer, Partitions);
         Sweeper = new EntrySweeper(Rows, Writer, services.Time);
-        Reads = new ItemReader(Rows, Holds, Sweeper);
-        Actions = new ItemActions(Writer, Holds);
-        Transactions = new ItemTransactions(services, Tables, Rows, Writer, Holds);
+        Reads = new ItemReader(Rows, Intents, Sweeper);
+        Actions = new ItemActions(Writer, Intents);
+        Transactions = new ItemTransactions(services, Tables, Rows, Writer, Intents);
     }
 
     public ItemTables Tables { get; }
@@ -24,9 +24,9 @@ internal sealed class ItemParts
 
     public ItemWriter Writer { get; }
 
-    public PartitionHolds Partitions { get; }
+    public PartitionIntents Partitions { get; }
 
-    public ItemHolds Holds { get; }
+    public ItemIntents Intents { get; }
 
     public EntrySweeper Sweeper { get; }
 

@@ -37,18 +37,18 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
     }
 
     /// <summary>Writes batches until the item's queue is empty. Never throws: errors go to the waiters.</summary>
-    private async Task DrainAsync(DynamoTable table, ItemKey key, List<Waiter> turn, bool expectsNothing)
+    private async Task DrainAsync(DynamoTable table, ItemKey key, List<Waiter> batch, bool expectsNothing)
     {
-        for (; turn.Count > 0; turn = TakeNext(key), expectsNothing = false)
+        for (; batch.Count > 0; batch = TakeNext(key), expectsNothing = false)
         {
             try
             {
-                await compareAndSet(table, [key], rows => [Apply(turn, rows[0])], expectsNothing);
-                turn.ForEach(static waiter => waiter.Finish(null));
+                await compareAndSet(table, [key], rows => [Apply(batch, rows[0])], expectsNothing);
+                batch.ForEach(static waiter => waiter.Finish(null));
             }
             catch (Exception e)
             {
-                turn.ForEach(waiter => waiter.Finish(e));
+                batch.ForEach(waiter => waiter.Finish(e));
             }
         }
     }
@@ -67,10 +67,10 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
         }
     }
 
-    private static StoredItem? Apply(List<Waiter> turn, ItemRow row)
+    private static StoredItem? Apply(List<Waiter> batch, ItemRow row)
     {
         StoredItem? last = null;
-        foreach (var waiter in turn)
+        foreach (var waiter in batch)
         {
             last = waiter.Apply(last is null ? row : row with { Stored = last }) ?? last;
         }

@@ -19,7 +19,7 @@ internal sealed class ItemRows(ExecutionServices services)
 {
     private readonly ConditionalWeakTable<KeyspaceSchema, ReplicaRequirement[]> _requirements = [];
 
-    public FormationTime Now => new(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    public CreationTime Now => new(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
     public long NowSeconds => services.Time.GetUtcNow().ToUnixTimeSeconds();
 
@@ -36,7 +36,7 @@ internal sealed class ItemRows(ExecutionServices services)
         ItemRow.In((await ReadAsync(table, table.Schema, ItemRow.ReadOf([key], NowSeconds), ConsistencyLevel.All)).Partitions, key);
 
     /// <summary>Reads rows of one partition through a compare-and-set: linearizable, and with deletion timestamps.</summary>
-    public async Task<ItemRow[]> LookAsync(DynamoTable table, IReadOnlyList<ItemKey> keys)
+    public async Task<ItemRow[]> ReadLinearizableAsync(DynamoTable table, IReadOnlyList<ItemKey> keys)
     {
         ItemRow[] seen = [];
         await CompareAndSetAsync(table, keys, expectsNothing: false, rows =>
@@ -54,7 +54,7 @@ internal sealed class ItemRows(ExecutionServices services)
         var (read, quorum) = (ItemRow.ReadOf(keys, NowSeconds), Required(table, ConsistencyLevel.Quorum));
         var request = new ConditionalRequest(table.Keyspace, table.Schema, read, Decide, expectsNothing, services.Timeouts.WriteOf(keys.Count * DynamoLimits.ItemBytesMax / 10))
         {
-            Agreement = quorum,
+            SerialRequirement = quorum,
             Requirement = quorum,
             BeforeWrite = beforeWrite,
         };
@@ -76,7 +76,7 @@ internal sealed class ItemRows(ExecutionServices services)
     /// <returns>A newer timestamp above which the write must be sent again, or null if the write has won.</returns>
     public async ValueTask<WriteTimestamp?> WriteAsync(DynamoTable table, RowKey row, ReadOnlyMemory<byte> mutation, bool isStampedByClock = false)
     {
-        var request = new WriteRequest(table.Keyspace, row.Table, row.Token, mutation, Required(table, ConsistencyLevel.Quorum), services.Timeouts.Write, WantVote: false)
+        var request = new WriteRequest(table.Keyspace, row.Table, row.Token, mutation, Required(table, ConsistencyLevel.Quorum), services.Timeouts.Write, WantReport: false)
         {
             IsStampedByClock = isStampedByClock,
         };
@@ -87,7 +87,7 @@ internal sealed class ItemRows(ExecutionServices services)
         }
 
         // A throttling error guarantees that nothing was written, but in a leaderless table some replicas may have the write.
-        Check((table.Mode == TableMode.Eventual && written.Outcome.Result == RequestResult.Overloaded ? written.WithoutPromise : written).Outcome);
+        Check((table.Mode == TableMode.Eventual && written.Outcome.Result == RequestResult.Overloaded ? written.AsPossiblyApplied : written).Outcome);
         if (written.NewerStamp is not { } bound || !new StoredTimestamps(services.Coordinators.Reads, services.Time).IsFarAhead(bound))
         {
             return written.NewerStamp;
@@ -117,7 +117,7 @@ internal sealed class ItemRows(ExecutionServices services)
     {
         var isOfPartition = command.PartitionKey is not null;
         var read = await services.Coordinators.Reads.ReadAsync(
-            new ReadRequest(table.Keyspace, rows, command, Required(table, level), isOfPartition ? services.Timeouts.Read : services.Timeouts.Range, WantVote: false)
+            new ReadRequest(table.Keyspace, rows, command, Required(table, level), isOfPartition ? services.Timeouts.Read : services.Timeouts.Range, WantReport: false)
             {
                 AnyReplica = level == ConsistencyLevel.One,
                 IsSerial = level == ConsistencyLevel.Quorum && isOfPartition && table.Mode == TableMode.Agreed && rows == table.Schema,

@@ -11,7 +11,7 @@ namespace Coterie.Server.Dynamo.Transactions;
 /// writes a transaction record, places write intents, verifies them, commits in the record, then writes the items. See
 /// docs/decisions/0026-dynamodb.md.
 /// </summary>
-internal sealed class ItemTransactions(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer, ItemHolds holds)
+internal sealed class ItemTransactions(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer, ItemIntents intents)
 {
     public async Task WriteAsync(TransactWritePlan plan)
     {
@@ -44,13 +44,13 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         }
 
         // Other nodes finish a record as committed only after this call commits it, so a missing record means an abort.
-        if (await holds.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
+        if (await intents.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
         {
             await AbortAsync(records, record);
             throw DynamoException.Cancelled([.. plan.Actions.Select(static _ => DynamoException.Conflict())]);
         }
 
-        await holds.FinishAsync(records, record with { State = TransactionState.Committed });
+        await intents.FinishAsync(records, record with { State = TransactionState.Committed });
     }
 
     /// <summary>Reads the items twice. If no version changed, they form a consistent snapshot at a moment between the reads.</summary>
@@ -58,16 +58,16 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     {
         var partitions = Partition.AllOf([.. plan.Reads.Select(static read => (read.Table, read.Key))]);
         var first = new ItemRow[plan.Reads.Length];
-        await Task.WhenAll(partitions.Select(async partition => partition.CopyTo(first, await WithoutHoldsAsync(partition, () => rows.LookAsync(partition.Table, partition.Keys)))));
-        var second = partitions.Count == 1 ? first : await LookAsync(partitions, first.Length);
-        CancelIfAny([.. first.Zip(second, static (one, other) => one.Stored.Hold is null && one.Version == other.Version ? null : DynamoException.Conflict())]);
+        await Task.WhenAll(partitions.Select(async partition => partition.CopyTo(first, await WithoutIntentsAsync(partition, () => rows.ReadLinearizableAsync(partition.Table, partition.Keys)))));
+        var second = partitions.Count == 1 ? first : await ReadAllAsync(partitions, first.Length);
+        CancelIfAny([.. first.Zip(second, static (one, other) => one.Stored.Intent is null && one.Version == other.Version ? null : DynamoException.Conflict())]);
         return Array.ConvertAll(first, static row => row.Stored.Item);
     }
 
     /// <summary>Writes the transaction record. Returns false if the same request has already committed under this token.</summary>
     private async Task<bool> BeginAsync(DynamoTable records, TransactionRecord record)
     {
-        for (var attempt = 0; attempt < ItemHolds.MeetingsMax; attempt++)
+        for (var attempt = 0; attempt < ItemIntents.ConflictsMax; attempt++)
         {
             var (now, earlier) = (rows.NowSeconds, (TransactionRecord?)null);
             await writer.ChangeAsync(
@@ -83,7 +83,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
             var isOver = earlier.State == TransactionState.Aborted || (earlier.State != TransactionState.Committed && earlier.Due < now);
             if (isOver)
             {
-                await holds.EndAsync(records, earlier);
+                await intents.EndAsync(records, earlier);
                 continue;
             }
 
@@ -97,7 +97,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
                 break;
             }
 
-            await (earlier.State == TransactionState.Committed ? holds.FinishAsync(records, earlier) : Task.CompletedTask);
+            await (earlier.State == TransactionState.Committed ? intents.FinishAsync(records, earlier) : Task.CompletedTask);
             return false;
         }
 
@@ -109,7 +109,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     private async Task ApplyAsync(TransactWritePlan plan, List<Partition> partitions, TransactionRecord? record)
     {
         var reasons = new DynamoException?[plan.Actions.Length];
-        await Task.WhenAll(partitions.Select(partition => WithoutHoldsAsync(partition, async () =>
+        await Task.WhenAll(partitions.Select(partition => WithoutIntentsAsync(partition, async () =>
         {
             ItemRow[] seen = [];
             var expectsNothing = partition.Places.TrueForAll(place => plan.Actions[place].ExpectsNothing);
@@ -135,8 +135,8 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         try
         {
             var writes = action.Kind != ActionKind.Check;
-            var after = there.Hold is null ? action.Apply(there.Item) : throw DynamoException.Conflict();
-            return (record is not null ? there with { Hold = new ItemHold(record.Name, record.Attempt, writes, writes ? after : null) } : writes ? new StoredItem(after) : null, null);
+            var after = there.Intent is null ? action.Apply(there.Item) : throw DynamoException.Conflict();
+            return (record is not null ? there with { Intent = new ItemIntent(record.Name, record.Attempt, writes, writes ? after : null) } : writes ? new StoredItem(after) : null, null);
         }
         catch (DynamoException reason)
         {
@@ -152,7 +152,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     {
         if (partitions.Count > 1)
         {
-            CancelIfAny(Array.ConvertAll(await LookAsync(partitions, count), row => row.Stored.Hold?.Attempt == attempt ? null : DynamoException.Conflict()));
+            CancelIfAny(Array.ConvertAll(await ReadAllAsync(partitions, count), row => row.Stored.Intent?.Attempt == attempt ? null : DynamoException.Conflict()));
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     {
         try
         {
-            await holds.FinishAsync(records, record with { State = TransactionState.Aborted });
+            await intents.FinishAsync(records, record with { State = TransactionState.Aborted });
         }
         catch (DynamoException e) when (e.IsTransient)
         {
@@ -173,23 +173,23 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
 
     /// <summary>Runs a step, and repeats it if all the write intents that it found could be resolved.</summary>
     /// <returns>The rows that the last run found.</returns>
-    private async Task<ItemRow[]> WithoutHoldsAsync(Partition partition, Func<Task<ItemRow[]>> step)
+    private async Task<ItemRow[]> WithoutIntentsAsync(Partition partition, Func<Task<ItemRow[]>> step)
     {
         for (var attempt = 1; ; attempt++)
         {
             var seen = await step();
-            var held = Array.FindAll(seen, static row => row.Stored.Hold is not null);
-            if (held.Length == 0 || attempt == ItemHolds.MeetingsMax || (await Task.WhenAll(held.Select(row => holds.TryClearAsync(partition.Table, row)))).Contains(false))
+            var held = Array.FindAll(seen, static row => row.Stored.Intent is not null);
+            if (held.Length == 0 || attempt == ItemIntents.ConflictsMax || (await Task.WhenAll(held.Select(row => intents.TryClearAsync(partition.Table, row)))).Contains(false))
             {
                 return seen;
             }
         }
     }
 
-    private async Task<ItemRow[]> LookAsync(List<Partition> partitions, int count)
+    private async Task<ItemRow[]> ReadAllAsync(List<Partition> partitions, int count)
     {
         var all = new ItemRow[count];
-        await Task.WhenAll(partitions.Select(async partition => partition.CopyTo(all, await rows.LookAsync(partition.Table, partition.Keys))));
+        await Task.WhenAll(partitions.Select(async partition => partition.CopyTo(all, await rows.ReadLinearizableAsync(partition.Table, partition.Keys))));
         return all;
     }
 

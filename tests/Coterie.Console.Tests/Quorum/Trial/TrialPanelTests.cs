@@ -11,13 +11,13 @@ namespace Coterie.WebConsole.Tests.Quorum.Trial;
 public sealed class TrialPanelTests : BunitContext
 {
     private readonly FakeTimeProvider _time = new();
-    private readonly FakeTrialDesk _desk = new();
+    private readonly FakeTrialService _service = new();
 
     public TrialPanelTests()
     {
         Services.AddSingleton<Predictions>();
         Services.AddSingleton<TimeProvider>(_time);
-        Services.AddSingleton<ITrialDesk>(_desk);
+        Services.AddSingleton<ITrialService>(_service);
         SetRendererInfo(new RendererInfo("Server", isInteractive: true));
     }
 
@@ -28,16 +28,16 @@ public sealed class TrialPanelTests : BunitContext
         page.Find("#trials").Change("300");
         page.Find("#trial-start").Click();
         page.Find("#trial-measure").Click();
-        Assert.Equal(["1 QUORUM 300", "1 QUORUM 0"], _desk.Asked);
+        Assert.Equal(["1 QUORUM 300", "1 QUORUM 0"], _service.Asked);
     }
 
     [Fact]
     public void What_cannot_be_tried_is_told_and_the_page_lives()
     {
-        _desk.Refusal = "N is 5 in dc1, which has 3 nodes.";
+        _service.Refusal = "N is 5 in dc1, which has 3 nodes.";
         var page = Open("?n=5");
         page.Find("#trial-start").Click();
-        Assert.Equal(_desk.Refusal, page.Find("#trial-problem").TextContent);
+        Assert.Equal(_service.Refusal, page.Find("#trial-problem").TextContent);
         page.Find("#r-count").Input("1");
         Assert.Equal("Eventual", page.Find(".promise").TextContent);
     }
@@ -45,7 +45,7 @@ public sealed class TrialPanelTests : BunitContext
     [Fact]
     public void What_was_measured_is_drawn_over_what_was_predicted()
     {
-        _desk.Shown = Trials.Look(TrialPhase.Done);
+        _service.Shown = Trials.Look(TrialPhase.Done);
         var page = Open("?r=1&w=1");
         var charts = page.FindAll(".trial-charts .chart");
         Assert.Equal(3, charts.Count);
@@ -60,14 +60,14 @@ public sealed class TrialPanelTests : BunitContext
     [Fact]
     public void A_trial_that_runs_is_followed_until_it_ends_and_can_be_stopped()
     {
-        _desk.Shown = Trials.Look(TrialPhase.Trying);
+        _service.Shown = Trials.Look(TrialPhase.Trying);
         var page = Open();
         Assert.Equal(("50", "100"), (page.Find("#trial-progress").GetAttribute("value"), page.Find("#trial-progress").GetAttribute("max")));
         page.Find("#trial-stop").Click();
-        Assert.Equal(["stop"], _desk.Asked);
+        Assert.Equal(["stop"], _service.Asked);
 
-        _desk.Measured = Trials.Delays;
-        _desk.Shown = Trials.Look(TrialPhase.Done);
+        _service.Measured = Trials.Delays;
+        _service.Shown = Trials.Look(TrialPhase.Done);
         page.WaitForAssertion(() =>
         {
             _time.Advance(TimeSpan.FromMilliseconds(250));
@@ -79,8 +79,8 @@ public sealed class TrialPanelTests : BunitContext
     [Fact]
     public void The_delays_of_the_cluster_become_the_model_and_a_link_has_it()
     {
-        _desk.Measured = Trials.Delays;
-        _desk.Shown = Trials.Look(TrialPhase.Done);
+        _service.Measured = Trials.Delays;
+        _service.Shown = Trials.Look(TrialPhase.Done);
         var page = Open();
         page.Find("#trial-predict").Click();
         Assert.Equal("cluster", page.Find("#model").GetAttribute("value"));

@@ -62,7 +62,7 @@ public sealed class TrialTallyTests
         Assert.Equal((3, 4), (tally.Reads().AtCoordinator.At(.5), tally.Reads().AtConsole.At(.5)));
 
         // If no replica replied, only the console's latency is known.
-        Assert.Equal((7, 0), (new TrialAnswer(7, [], false).AtCoordinator, new TrialAnswer(7, [], false).OwnWay));
+        Assert.Equal((7, 0), (new TrialAnswer(7, [], false).AtCoordinator, new TrialAnswer(7, [], false).OneWayDelay));
     }
 
     [Fact]

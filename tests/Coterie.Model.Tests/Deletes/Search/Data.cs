@@ -51,20 +51,20 @@ internal sealed class DataTable
         Value = [value],
     })));
 
-    public Data Delete(DeleteShape shape, FormationTime formed) => shape switch
+    public Data Delete(DeleteShape shape, CreationTime created) => shape switch
     {
-        DeleteShape.Partition => Of(Row((ref RowWriter writer) => writer.RowDeletion(new Deletion(new WriteTimestamp(DeleteTimestamp), formed))), []),
+        DeleteShape.Partition => Of(Row((ref RowWriter writer) => writer.RowDeletion(new Deletion(new WriteTimestamp(DeleteTimestamp), created))), []),
         DeleteShape.Row => Of([], Row((ref RowWriter writer) => writer.SimpleColumn(new ColumnId(0), new Cell
         {
             Kind = CellKind.Tombstone,
             Timestamp = new WriteTimestamp(DeleteTimestamp),
-            Formed = formed,
+            Created = created,
         }))),
         _ => Of([], Row((ref RowWriter writer) => writer.SimpleColumn(new ColumnId(0), new Cell
         {
             Kind = CellKind.Expiring,
             Timestamp = new WriteTimestamp(DeleteTimestamp),
-            ExpiresAtSeconds = (formed.Milliseconds / 1000) + 1,
+            ExpiresAtSeconds = (created.Milliseconds / 1000) + 1,
             TtlSeconds = 1,
             Value = [ExpiringValue],
         }))),
@@ -81,7 +81,7 @@ internal sealed class DataTable
     }
 
     /// <summary>What is left at the horizon. What leaves a replica, and after a whole sweep what it holds.</summary>
-    public Data At(Data data, FormationTime horizon, bool shadow = true, bool purge = true)
+    public Data At(Data data, CreationTime horizon, bool shadow = true, bool purge = true)
     {
         var key = (data, horizon.Milliseconds, shadow, purge);
         if (!_sent.TryGetValue(key, out var left))
@@ -93,11 +93,11 @@ internal sealed class DataTable
         return left;
     }
 
-    public Data WithoutHeader(Data data, FormationTime horizon) => Of(SweptHeader(data, horizon), data.Row);
+    public Data WithoutHeader(Data data, CreationTime horizon) => Of(SweptHeader(data, horizon), data.Row);
 
-    public Data WithRowSwept(Data data, FormationTime horizon) => Of(data.Header, SweptRow(data, horizon));
+    public Data WithRowSwept(Data data, CreationTime horizon) => Of(data.Header, SweptRow(data, horizon));
 
-    private static byte[] SweptRow(Data data, FormationTime horizon)
+    private static byte[] SweptRow(Data data, CreationTime horizon)
     {
         if (data.Row.Length == 0)
         {
@@ -113,12 +113,12 @@ internal sealed class DataTable
         };
     }
 
-    private static byte[] SweptHeader(Data data, FormationTime horizon) =>
+    private static byte[] SweptHeader(Data data, CreationTime horizon) =>
         data.Header.Length == 0 || Purge(data, horizon).LastHeader(data.Header, anyRangeLeft: false, new ArrayBufferWriter<byte>()) == PurgeAction.Remove
             ? []
             : data.Header;
 
-    private static PartitionPurge Purge(Data data, FormationTime horizon)
+    private static PartitionPurge Purge(Data data, CreationTime horizon)
     {
         var purge = new PartitionPurge();
         purge.Begin(horizon);

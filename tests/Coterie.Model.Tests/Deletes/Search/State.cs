@@ -10,11 +10,11 @@ internal sealed record Replica(Data Data, GroupDeletes Group, long Floor, int Ex
 
 /// <summary>Data on its way to a replica, in the name of one that had it under a horizon.</summary>
 /// <param name="Target">Of a read repair: where the first half of it was read; -1 when it is whole, for whoever it meets.</param>
-internal sealed record Carried(Data Data, FormationTime Horizon, int Target, long Incarnation);
+internal sealed record Carried(Data Data, CreationTime Horizon, int Target, long Incarnation);
 
 /// <summary>An exchange under way. What is read is null until it is read.</summary>
 /// <param name="Cuts">As they were when it began: their incarnations are those that it is of.</param>
-internal sealed record Session(int Driver, int Peer, FormationTime Begun, FormationTime Horizon, PairCuts Cuts)
+internal sealed record Session(int Driver, int Peer, CreationTime Begun, CreationTime Horizon, PairCuts Cuts)
 {
     /// <summary>It began after the driver had waited, and so may make it complete.</summary>
     public bool CountsForDriver { get; init; }

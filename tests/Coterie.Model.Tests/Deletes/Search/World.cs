@@ -118,7 +118,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         Third = state.Third with { Waits = false },
     };
 
-    private static FormationTime Time(long hours) => new(hours * Hour);
+    private static CreationTime Time(long hours) => new(hours * Hour);
 
     private int Clock(State state, int replica) =>
         replica != DeleteCoordinator && scene.FastClock ? state.Hour + 1 : replica == Replicas - 1 && scene.StoppedClock ? 0 : state.Hour;
@@ -257,10 +257,10 @@ internal sealed class World(Scene scene, Rule leftOut)
         };
     }
 
-    private FormationTime CutOf(FormationTime begun) =>
+    private CreationTime CutOf(CreationTime begun) =>
         leftOut == Rule.SecondSkew ? new(Math.Max(0, Rules.CutOf(begun).Milliseconds + (begun.Milliseconds >= 4 * Hour ? Hour : 0))) : Rules.CutOf(begun);
 
-    private static State RaiseFloor(State state, int replica, FormationTime begun) =>
+    private static State RaiseFloor(State state, int replica, CreationTime begun) =>
         state.With(replica, state[replica] with { Floor = Math.Max(state[replica].Floor, Rules.FloorOf(begun).Milliseconds / Hour) });
 
     private static long Incarnation(State state, int replica) => state[replica].Group.Cuts.Incarnations()[replica];

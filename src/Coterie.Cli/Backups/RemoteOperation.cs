@@ -1,0 +1,59 @@
+using System.Net;
+using System.Text.Json.Serialization.Metadata;
+using Coterie.Host.Admin;
+using Coterie.Host.Backups;
+
+namespace Coterie.Cli.Backups;
+
+/// <summary>Starts an operation on a node and polls it until it ends. A busy node may miss a poll; after several, it is gone.</summary>
+internal sealed class RemoteOperation(AdminClient client, IPEndPoint contact)
+{
+    private const int MissedPollsMax = 5;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Starts the operation on the node.</summary>
+    /// <returns>The id to poll with, or null if the node refused; the reason has then been printed.</returns>
+    /// <exception cref="IOException">The node does not respond, or denies access.</exception>
+    public async Task<string?> BeginAsync<T>(string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await client.PostAsync(contact, path, request, type, BackupJson.Default.RunBegun, cancellationToken)).Id;
+        }
+        catch (AdminRefusedException refused) when (!refused.IsOfAccess)
+        {
+            var reason = refused.Status == (int)HttpStatusCode.RequestEntityTooLarge
+                ? "so many names do not fit into one request: name fewer at once"
+                : refused.Reason;
+            await Console.Error.WriteLineAsync($"coterie: {reason}");
+            return null;
+        }
+    }
+
+    /// <param name="cancellationToken">Stops the polling, but not the operation.</param>
+    /// <exception cref="IOException">The node has stopped responding.</exception>
+    public async Task<T> FollowAsync<T>(string path, JsonTypeInfo<T> type, Func<T, bool> isDone, Action<T> onProgress, CancellationToken cancellationToken)
+    {
+        var silences = 0;
+        while (true)
+        {
+            try
+            {
+                var progress = await client.GetAsync(contact, path, type, cancellationToken);
+                silences = 0;
+                onProgress(progress);
+                if (isDone(progress))
+                {
+                    return progress;
+                }
+            }
+            catch (IOException exception) when (exception is not AdminRefusedException && ++silences < MissedPollsMax)
+            {
+                // Retry at the next poll.
+            }
+
+            await Task.Delay(Pause, TimeProvider.System, cancellationToken);
+        }
+    }
+}

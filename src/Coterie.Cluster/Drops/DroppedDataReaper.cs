@@ -1,0 +1,68 @@
+using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Ring;
+using Coterie.Model;
+using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Time;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Cluster.Drops;
+
+/// <summary>
+/// Permanently deletes dropped or truncated data when its retention ends, or all of it when a disk is nearly full. The first live member
+/// checks retention; every node checks its own disk.
+/// </summary>
+/// <param name="isRunningFull">Whether this node's disk has little room left.</param>
+public sealed partial class DroppedDataReaper(
+    ClusterContext cluster, IMetadataChanger changer, Func<bool> isRunningFull, DropOptions options, ILogger<DroppedDataReaper> logger) : BackgroundLoop
+{
+    protected override async Task RunAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(cluster.Time.UntilNext(options.LookInterval), cluster.Time, Stopping);
+            var dropped = DroppedThing.AllOf(cluster.Metadata.Current);
+            if (dropped.Count == 0)
+            {
+                continue;
+            }
+
+            if (isRunningFull())
+            {
+                LogRunningFull();
+                await TryForgetAsync(dropped);
+            }
+            else if (ActingMember.Is(cluster.Self, cluster.Metadata.Current, cluster.Liveness))
+            {
+                var until = cluster.Time.GetUtcNow() - options.KeepFor;
+                await TryForgetAsync([.. dropped.TakeWhile(thing => thing.DroppedAt <= until)]);
+            }
+        }
+    }
+
+    private async Task TryForgetAsync(IReadOnlyList<DroppedThing> things)
+    {
+        if (things.Count == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            await changer.ChangeAsync(new ForgetDropped([.. things.Select(static thing => thing.Name)]), Stopping);
+            LogForgotten(string.Join(", ", things.Select(static thing => thing.Name.ToString())));
+        }
+        catch (MetadataUnavailableException problem)
+        {
+            LogNotForgotten(problem.Message);
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "The disk is almost full: dropped and truncated data is being deleted now and cannot be brought back")]
+    private partial void LogRunningFull();
+
+    [LoggerMessage(LogLevel.Information, "Dropped earlier and now deleted for good: {Names}")]
+    private partial void LogForgotten(string names);
+
+    [LoggerMessage(LogLevel.Information, "Dropped data could not be deleted, trying again: {Problem}")]
+    private partial void LogNotForgotten(string problem);
+}

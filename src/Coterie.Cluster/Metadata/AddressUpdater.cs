@@ -1,0 +1,207 @@
+using System.Net;
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Cluster.Metadata;
+
+/// <summary>
+/// Updates this node's addresses in the metadata. A member is identified by its id and may restart at new addresses. Before serving
+/// clients, it checks that no other node replies under that id, and commits the change. See <c>docs/decisions/0015-addresses.md</c>.
+/// </summary>
+public sealed class AddressUpdater : IAsyncDisposable
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>How long a refusal is retried: the address's old owner may be about to move, or this node may be behind.</summary>
+    private static readonly TimeSpan RefusedMax = TimeSpan.FromSeconds(15);
+
+    private readonly BootstrapSettings _settings;
+    private readonly MetadataService _metadata;
+    private readonly MemberSearch _search;
+    private readonly Func<ValueTask> _catchUp;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Action<Exception> _fail;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly TrackedLock _gate = new();
+    private Task _following = Task.CompletedTask;
+
+    /// <param name="catchUp">Fetches newer metadata that a peer is known to have.</param>
+    /// <param name="fail">Stops the node if another node takes its place while it runs.</param>
+    public AddressUpdater(
+        BootstrapSettings settings,
+        MetadataService metadata,
+        MemberSearch search,
+        Func<ValueTask> catchUp,
+        TimeProvider time,
+        Action<Exception> fail,
+        ILogger<AddressUpdater> logger)
+    {
+        _settings = settings;
+        _metadata = metadata;
+        _search = search;
+        _catchUp = catchUp;
+        _time = time;
+        _fail = fail;
+        _logger = logger;
+    }
+
+    /// <summary>Whether the metadata has this node's current addresses, or does not list the node at all.</summary>
+    public bool IsUpToDate => Known is not { } known || Self(known).Equals(known);
+
+    private NodeInfo? Known => _metadata.Current.Nodes.GetValueOrDefault(_settings.Self.Id);
+
+    /// <summary>Completes when the metadata has this node's addresses. Waits indefinitely for a majority of the voters.</summary>
+    /// <exception cref="BootstrapException">Another node replies under this member's id, or the cluster refuses the addresses.</exception>
+    public async Task UpdateAsync(CancellationToken cancellationToken)
+    {
+        long? refusedSince = null;
+        var told = "";
+        while (!IsUpToDate)
+        {
+            var reached = await CheckAloneAsync(cancellationToken);
+            await _catchUp();
+            if (IsUpToDate)
+            {
+                return;
+            }
+
+            var (problem, isRefusal) = await TryChangeAsync(reached, cancellationToken);
+            if (problem is null)
+            {
+                continue;
+            }
+
+            if (problem != told)
+            {
+                _logger.AddressesWait(problem);
+                told = problem;
+            }
+
+            refusedSince = isRefusal ? refusedSince ?? _time.GetTimestamp() : null;
+            if (refusedSince is { } since && _time.GetElapsedTime(since) > RefusedMax)
+            {
+                throw new BootstrapException(problem);
+            }
+
+            await Task.Delay(Pause, _time, cancellationToken);
+        }
+    }
+
+    /// <summary>Starts correcting this node's addresses whenever a change, such as a pre-restart proposal, overwrites them.</summary>
+    public void Start()
+    {
+        _metadata.Changed += OnChanged;
+        Follow();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _metadata.Changed -= OnChanged;
+        _stopping.Cancel();
+        Task following;
+        using (_gate.Enter())
+        {
+            following = _following;
+        }
+
+        await following;
+        _stopping.Dispose();
+    }
+
+    private void OnChanged(ClusterMetadata before, ClusterMetadata after)
+    {
+        if (!ReferenceEquals(before.Nodes, after.Nodes))
+        {
+            Follow();
+        }
+    }
+
+    private void Follow()
+    {
+        using (_gate.Enter())
+        {
+            if (!IsUpToDate && _following.IsCompleted && !_stopping.IsCancellationRequested)
+            {
+                _following = FollowAsync();
+            }
+        }
+    }
+
+    private async Task FollowAsync()
+    {
+        // Leave the metadata change callback and the lock first.
+        await Task.Yield();
+        try
+        {
+            await UpdateAsync(_stopping.Token);
+        }
+        catch (BootstrapException problem)
+        {
+            _fail(problem);
+        }
+        catch (OperationCanceledException)
+        {
+            // The node is stopping.
+        }
+    }
+
+    /// <returns>The number of other nodes reached.</returns>
+    private async Task<int> CheckAloneAsync(CancellationToken cancellationToken)
+    {
+        var self = _settings.Self;
+        var others = _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id).Select(static node => node.PeerAddress);
+        var (there, reached) = await _search.FindElsewhereAsync(self.Id, _settings.InitialNodes.Concat(others), cancellationToken);
+        return there is null ? reached : throw new BootstrapException(DuplicateMemberMessage(self.Id, there, self.PeerAddress));
+    }
+
+    /// <returns>Why the update failed (null on success), and whether that was a refusal and not a lack of replies.</returns>
+    private async Task<(string? Problem, bool IsRefusal)> TryChangeAsync(int reached, CancellationToken cancellationToken)
+    {
+        var metadata = _metadata.Current;
+        var self = _settings.Self;
+        if (reached == 0 && metadata.Nodes.Count > 1)
+        {
+            return ("This node's addresses have changed, and it will serve clients once the cluster has agreed on them: no other member has been reached.", false);
+        }
+
+        if (metadata.FormatLevel < ChangeAddresses.Since)
+        {
+            return (
+                $"This node is known at {metadata.Nodes[self.Id].PeerAddress}, and the cluster's format level is {metadata.FormatLevel}: addresses can be changed from level "
+                + $"{ChangeAddresses.Since} on. Start it with the addresses that it had, until all nodes run {ChangeAddresses.Since.FirstVersion} or later and the level has risen.",
+                true);
+        }
+
+        try
+        {
+            var change = new ChangeAddresses(self.Id, self.PeerAddress, self.CqlAddress, self.AdminAddress);
+            var result = await _metadata.ChangeAsync(change, cancellationToken);
+            if (result.Outcome.Refusal != ChangeRefusal.None)
+            {
+                return ($"The addresses of this node, {self.Id}, cannot be changed: {result.Outcome.Message}.", true);
+            }
+
+            _logger.AddressesChanged(self.Id.ToString(), self.PeerAddress, self.CqlAddress, self.AdminAddress);
+            return (null, false);
+        }
+        catch (MetadataUnavailableException problem)
+        {
+            return ($"This node's addresses have changed, and it will serve clients once the cluster has agreed on them: {problem.Message}.", false);
+        }
+    }
+
+    /// <summary>Returns this node's metadata record with its current addresses.</summary>
+    private NodeInfo Self(NodeInfo known) => known with
+    {
+        PeerAddress = _settings.Self.PeerAddress,
+        CqlAddress = _settings.Self.CqlAddress,
+        AdminAddress = _settings.Self.AdminAddress,
+    };
+
+    internal static string DuplicateMemberMessage(NodeId member, IPEndPoint there, IPEndPoint here) =>
+        $"The member {member} answers at {there}, and the node at {here} would be the same one: two nodes with one identity would count as one replica. Stop one of them; "
+        + "if this one runs on a copy of the other's data, or is meant to be a new node, it needs its own data and its own address.";
+}

@@ -1,0 +1,21 @@
+using Coterie.Tools.Lab;
+using Coterie.Tools.Workloads;
+
+namespace Coterie.WebConsole.Lab;
+
+/// <summary>The lab as the page and the API use it. Each command returns the reason why it was refused, or null on success.</summary>
+public interface ILabService
+{
+    /// <summary>Returns the current state. The writes stop if the state is not requested for a minute.</summary>
+    LabSnapshot Look();
+
+    /// <summary>Like <see cref="Look"/>, but first waits for a poll of the nodes, because an unwatched lab does not poll them.</summary>
+    Task<LabSnapshot> LookAsync();
+
+    Task<string?> StartAsync(WorkloadKind workload);
+
+    Task<string?> StopAsync();
+
+    /// <param name="node">The name of one of <see cref="LabSnapshot.Nodes"/>.</param>
+    Task<string?> DoAsync(string node, LabAction action);
+}

@@ -1,0 +1,367 @@
+using System.Threading.Channels;
+using Coterie.Clients.Cql;
+using Coterie.Model.Threading;
+using Coterie.Tools.Lab;
+using Coterie.Tools.Workloads;
+
+namespace Coterie.WebConsole.Lab;
+
+/// <summary>
+/// The interactive lab, with at most one run at a time. One loop executes the commands in order, and a second polls the nodes while the lab
+/// is watched. Both start with the console, so that they never wait for a page's dispatcher.
+/// </summary>
+internal sealed class LabService : ILabService, IAsyncDisposable
+{
+    private const int CommandsMax = 16;
+
+    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>A node that answers more slowly counts as not ready until the next poll.</summary>
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>The writes stop when the state has not been requested for this long.</summary>
+    private static readonly TimeSpan Unwatched = TimeSpan.FromMinutes(1);
+
+    /// <summary>A run keeps all of its writes in memory, so its length is limited.</summary>
+    private static readonly TimeSpan RunMax = TimeSpan.FromMinutes(30);
+
+    private readonly ILabNodes _nodes;
+    private readonly TimeProvider _time;
+    private readonly LabLeaders _leaders;
+    private readonly CancellationTokenSource _ending = new();
+    private readonly Channel<(Func<Task<string?>> What, TaskCompletionSource<string?> Done)> _commands =
+        Channel.CreateBounded<(Func<Task<string?>>, TaskCompletionSource<string?>)>(CommandsMax);
+    private readonly TrackedLock _gate = new();
+    private readonly Dictionary<string, LabProcess> _seen = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _changing = new(StringComparer.Ordinal);
+    private readonly Task _loops;
+    private Dictionary<string, LabHealth> _health = new(StringComparer.Ordinal);
+    private int _groups;
+    private LabRun? _run;
+    private string? _problem;
+    private TaskCompletionSource _someoneLooks = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _looked;
+
+    public LabService(ILabNodes nodes, TimeProvider time)
+    {
+        _nodes = nodes;
+        _time = time;
+        _leaders = new LabLeaders(StatusTimeout, time);
+        _looked = time.GetTimestamp();
+        _loops = Task.WhenAll(RunCommandsAsync(), WatchAsync());
+    }
+
+    public LabSnapshot Look()
+    {
+        using (_gate.Enter())
+        {
+            NoteLook();
+            var nodes = _nodes.Places.Select(Report).ToList();
+            var faults = _run is { } run ? Faults(run) : [];
+            var snapshot = new LabSnapshot(
+                _run?.Phase ?? LabPhase.Idle,
+                _run?.Workload.ToString().ToLowerInvariant(),
+                _run?.Now.TotalSeconds ?? 0,
+                "",
+                _problem,
+                nodes,
+                _run?.Streams.Leaderless.Report(_run.Now) ?? LabStreamReport.Nothing,
+                _run?.Streams.LeaderBased.Report(_run.Now) ?? LabStreamReport.Nothing,
+                faults)
+            {
+                Conditional = _run?.Streams.Conditional.Report(_run.Now) ?? LabStreamReport.Nothing,
+            };
+            return snapshot with { Sentence = LabSentence.Of(snapshot) };
+        }
+    }
+
+    public async Task<LabSnapshot> LookAsync()
+    {
+        Task asked;
+        using (_gate.Enter())
+        {
+            NoteLook();
+            asked = _asked.Task;
+        }
+
+        await asked.WaitAsync(LookTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return Look();
+    }
+
+    public Task<string?> StartAsync(WorkloadKind workload) => AskAsync(async () =>
+    {
+        if (_run?.Phase == LabPhase.Writing)
+        {
+            return "The writes are already running.";
+        }
+
+        if (_run is { } last)
+        {
+            SetRun(null, null);
+            await last.DisposeAsync();
+        }
+
+        using var maxWait = new CancellationTokenSource(StartTimeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(maxWait.Token, _ending.Token);
+        try
+        {
+            SetRun(await LabRun.StartAsync(workload, _nodes, _time, either.Token), null);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
+        {
+            return $"The writes cannot start: {(e is OperationCanceledException ? "the cluster does not answer" : e.Message)}.";
+        }
+    });
+
+    public Task<string?> StopAsync() => AskAsync(() =>
+    {
+        if (_run?.Phase != LabPhase.Writing)
+        {
+            return Task.FromResult<string?>("No writes are running.");
+        }
+
+        Stop(null);
+        return Task.FromResult<string?>(null);
+    });
+
+    public Task<string?> DoAsync(string node, LabAction action) => AskAsync(async () =>
+    {
+        var state = _nodes.StateOf(node);
+        if (WhyNot(action, state) is { } why)
+        {
+            return $"{node} {why}.";
+        }
+
+        Begin(node, action);
+        try
+        {
+            await _nodes.DoAsync(node, action, CancellationToken.None);
+            return null;
+        }
+        catch (IOException e)
+        {
+            return $"That could not be done: {e.Message}.";
+        }
+        finally
+        {
+            End(node);
+        }
+    });
+
+    public async ValueTask DisposeAsync()
+    {
+        _commands.Writer.TryComplete();
+        _ending.Cancel();
+        _someoneLooks.TrySetResult();
+        await _loops;
+        if (_run is { } run)
+        {
+            await run.DisposeAsync();
+        }
+
+        _leaders.Dispose();
+        _ending.Dispose();
+    }
+
+    private static string? WhyNot(LabAction action, LabProcess state) => (action, state) switch
+    {
+        (LabAction.Kill, LabProcess.Dead) => "is already dead",
+        (LabAction.Pause or LabAction.CutOff, LabProcess.Dead) => "is dead",
+        (LabAction.Pause, LabProcess.CutOff) => "is cut off",
+        (LabAction.CutOff, LabProcess.CutOff) => "is already cut off",
+        (LabAction.CutOff, LabProcess.Paused) => "is paused",
+        (LabAction.Join, not LabProcess.CutOff) => "is not cut off",
+        (LabAction.Pause, LabProcess.Paused) => "is already paused",
+        (LabAction.Resume, not LabProcess.Paused) => "is not paused",
+        (LabAction.Start, not LabProcess.Dead) => "is not dead",
+        _ => null,
+    };
+
+    private void NoteLook()
+    {
+        _looked = _time.GetTimestamp();
+        _someoneLooks.TrySetResult();
+    }
+
+    private Task<string?> AskAsync(Func<Task<string?>> what)
+    {
+        var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        return _commands.Writer.TryWrite((what, done))
+            ? done.Task
+            : Task.FromResult<string?>("The lab is busy. Try again in a moment.");
+    }
+
+    private async Task RunCommandsAsync()
+    {
+        await foreach (var (what, done) in _commands.Reader.ReadAllAsync())
+        {
+            try
+            {
+                done.SetResult(_ending.IsCancellationRequested ? "The console is shutting down." : await what());
+            }
+            catch (Exception e)
+            {
+                // The caller gets the exception, and the loop continues with the next command.
+                done.SetException(e);
+            }
+        }
+    }
+
+    private async Task WatchAsync()
+    {
+        using var timer = new PeriodicTimer(Pace, _time);
+        while (!_ending.IsCancellationRequested)
+        {
+            await _someoneLooks.Task;
+            try
+            {
+                var places = _nodes.Places.Where(place => _nodes.StateOf(place.Name) == LabProcess.Running).ToList();
+                var asked = _run?.Now;
+                var (health, groups) = await _leaders.AskAsync(places, _ending.Token);
+                Note(health, groups, asked);
+                await timer.WaitForNextTickAsync(_ending.Token);
+            }
+            catch (OperationCanceledException) when (_ending.IsCancellationRequested)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <param name="asked">When the poll began, on the run's clock.</param>
+    private void Note(Dictionary<string, LabHealth> health, int groups, TimeSpan? asked)
+    {
+        using (_gate.Enter())
+        {
+            foreach (var place in _nodes.Places)
+            {
+                var state = _nodes.StateOf(place.Name);
+                if (!_changing.Contains(place.Name) && _run is { Phase: LabPhase.Writing } run)
+                {
+                    NoteOf(place.Name, state, health, asked, run);
+                }
+
+                _seen[place.Name] = state;
+            }
+
+            (_health, _groups) = (health, groups == 0 ? _groups : groups);
+            var unwatched = _time.GetElapsedTime(_looked) > Unwatched;
+            if (_run is { Phase: LabPhase.Writing } writing && (unwatched || writing.Now > RunMax))
+            {
+                Stop(unwatched
+                    ? "The writes stopped because nobody was watching for a minute."
+                    : $"The writes stopped after {RunMax.TotalMinutes:0} minutes.");
+            }
+
+            _asked.TrySetResult();
+            if (unwatched)
+            {
+                _someoneLooks = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                _asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            }
+        }
+    }
+
+    private void NoteOf(string node, LabProcess state, Dictionary<string, LabHealth> health, TimeSpan? asked, LabRun run)
+    {
+        if (run.Open(node) is { } open)
+        {
+            // A poll that began before the fault cannot show that the node has recovered.
+            if (state == LabProcess.Running && asked > open.From && health.TryGetValue(node, out var now) && now.IsReady)
+            {
+                run.Close(node);
+            }
+        }
+        else if (state != LabProcess.Running && _seen.GetValueOrDefault(node) == LabProcess.Running)
+        {
+            run.Begin(node, "died", Leads(node) > 0);
+        }
+    }
+
+    private void Begin(string node, LabAction action)
+    {
+        using (_gate.Enter())
+        {
+            _changing.Add(node);
+            if (action is LabAction.Kill or LabAction.Pause or LabAction.CutOff && _run is { Phase: LabPhase.Writing } run)
+            {
+                var what = action switch { LabAction.Kill => "killed", LabAction.Pause => "paused", _ => "cut off" };
+
+                // A node that was already down does not count as a leader.
+                run.Begin(node, what, _nodes.StateOf(node) == LabProcess.Running && Leads(node) > 0);
+            }
+        }
+    }
+
+    private void End(string node)
+    {
+        using (_gate.Enter())
+        {
+            _changing.Remove(node);
+            _seen[node] = _nodes.StateOf(node);
+
+            // The node's last status is out of date now.
+            _health = _health.Where(one => one.Key != node).ToDictionary(StringComparer.Ordinal);
+        }
+    }
+
+    private void SetRun(LabRun? run, string? problem)
+    {
+        using (_gate.Enter())
+        {
+            (_run, _problem) = (run, problem);
+        }
+    }
+
+    private void Stop(string? problem)
+    {
+        using (_gate.Enter())
+        {
+            _problem = problem;
+            _run?.Stop();
+        }
+    }
+
+    private int Leads(string node) => _health.TryGetValue(node, out var health) ? health.Leads : 0;
+
+    private LabNodeReport Report(ConsoleNode place)
+    {
+        var state = _nodes.StateOf(place.Name) switch
+        {
+            LabProcess.Dead => LabNodeState.Dead,
+            LabProcess.Paused => LabNodeState.Paused,
+            LabProcess.CutOff => LabNodeState.CutOff,
+            _ => _health.GetValueOrDefault(place.Name) switch
+            {
+                { IsReady: true } => LabNodeState.Up,
+                { IsAlone: true } => LabNodeState.Alone,
+                _ => LabNodeState.Starting,
+            },
+        };
+        return new LabNodeReport(place.Name, place.Cql.ToString(), state, state == LabNodeState.Up ? Leads(place.Name) : 0, _groups);
+    }
+
+    private static List<LabFaultReport> Faults(LabRun run)
+    {
+        var leaderless = run.Streams.Leaderless.Timeline.CostsOf(run.Faults, run.Now);
+        var leaderBased = run.Streams.LeaderBased.Timeline.CostsOf(run.Faults, run.Now);
+        var conditional = run.Streams.Conditional.Timeline.CostsOf(run.Faults, run.Now);
+        return [.. run.Faults.Select((fault, place) => new LabFaultReport(
+            fault.Node,
+            fault.What,
+            fault.Led,
+            fault.From.TotalSeconds,
+            fault.To?.TotalSeconds,
+            leaderless[place].LongestGap.TotalMilliseconds,
+            leaderBased[place].LongestGap.TotalMilliseconds,
+            leaderless[place].IsInOutage,
+            leaderBased[place].IsInOutage,
+            fault.Next,
+            conditional[place].LongestGap.TotalMilliseconds,
+            conditional[place].IsInOutage))];
+    }
+}

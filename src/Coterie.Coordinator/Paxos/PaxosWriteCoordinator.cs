@@ -1,0 +1,396 @@
+using System.Buffers;
+using Coterie.Cluster;
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Consensus.Paxos;
+using Coterie.Cluster.Ring;
+using Coterie.Coordinator.Contention;
+using Coterie.Coordinator.RaftGroups;
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Model;
+using Coterie.Model.Consistency;
+using Coterie.Model.Keys;
+using Coterie.Model.Mutations;
+using Coterie.Model.Reads;
+using Coterie.Model.Rows;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Model.Wire;
+
+namespace Coterie.Coordinator.Paxos;
+
+/// <summary>
+/// Coordinates conditional writes in leaderless keyspaces with Paxos. Prepare: a majority promises and returns the rows, on which the
+/// condition is evaluated. Accept: a majority accepts the proposal. Commit: it is sent as an ordinary write, at the client's consistency
+/// level. Other proposers' pending proposals are finished first. Without contention, a fast path skips the prepare phase.
+/// </summary>
+public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
+{
+    private readonly ClusterContext _cluster;
+    private readonly PartitionProposer _proposer;
+    private readonly IReadCoordinator _reads;
+    private readonly IWriteCoordinator _writes;
+    private readonly StoredTimestamps _stored;
+    private readonly WaitQueues _queues;
+    private readonly CoordinatorCounters _counters;
+
+    internal PaxosWriteCoordinator(
+        ClusterContext cluster, PartitionProposer proposer, IReadCoordinator reads, IWriteCoordinator writes, WaitQueues queues, CoordinatorCounters counters)
+    {
+        _cluster = cluster;
+        _proposer = proposer;
+        _reads = reads;
+        _writes = writes;
+        _stored = new StoredTimestamps(reads, cluster.Time);
+        _queues = queues;
+        _counters = counters;
+    }
+
+    public async ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request)
+    {
+        var began = _cluster.Time.GetTimestamp();
+        using var place = await _queues.EnterPartitionAsync(request.Read);
+        try
+        {
+            return await new Attempts(this, request, place, began).RunAsync();
+        }
+        catch (Exception e) when (e is MalformedDataException or TooMuchToCompareException)
+        {
+            return Ended(Find(request).Replicas, RequestResult.Failure) with { IsTooLarge = e is TooMuchToCompareException };
+        }
+    }
+
+    private (ReplicaSet Replicas, Voters Voters) Find(in ConditionalRequest request) =>
+        Voters.Find(_cluster.Maps, request.Keyspace.Name, request.Read.Token, request.SerialRequirement.Scope == RequirementScope.LocalDatacenter);
+
+    private ConditionalOutcome Ended(ReplicaSet replicas, RequestResult result)
+    {
+        _counters.WriteEnded(result);
+        return new ConditionalOutcome(replicas.OutcomeOf(result), IsApplied: false, []);
+    }
+
+    /// <summary>Runs the Paxos rounds of one request until it is applied, its condition fails, or it times out.</summary>
+    private sealed class Attempts
+    {
+        private readonly PaxosWriteCoordinator _owner;
+        private readonly ConditionalRequest _request;
+        private readonly WaitQueues.Place _place;
+        private readonly long _began;
+        private readonly byte[] _read;
+        private ReplicaSet _replicas;
+        private Voters _voters;
+
+        /// <summary>
+        /// This request's proposals, each with the rows it was based on. All follow the same committed proposal, and any of them may have
+        /// been decided or may still be.
+        /// </summary>
+        private readonly List<(Proposal Proposal, IReadOnlyList<PartitionRows> Rows)> _tried = [];
+
+        public Attempts(PaxosWriteCoordinator owner, in ConditionalRequest request, WaitQueues.Place place, long began)
+        {
+            (_owner, _request, _place, _began) = (owner, request, place, began);
+            (_replicas, _voters) = owner.Find(request);
+            _read = Voters.Encode(request.Read);
+        }
+
+        private TimeSpan Left => _request.Timeout - _owner._cluster.Time.GetElapsedTime(_began);
+
+        /// <summary>
+        /// Whether the prepare phase may be skipped. Never while the range moves: a new replica cannot tell what was accepted without it.
+        /// </summary>
+        private bool MayUseFastPath =>
+            _tried.Count == 0 && _owner._cluster.Maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true
+                && _owner._proposer.CountAlive(_voters) == _voters.Count;
+
+        public async Task<ConditionalOutcome> RunAsync()
+        {
+            var proposer = _owner._proposer;
+            if (MayUseFastPath && await TryFastPathAsync() is { } ended)
+            {
+                return ended;
+            }
+
+            for (var attempt = 0; Left > TimeSpan.Zero; attempt++)
+            {
+                var takesTurn = _place.MustWait;
+                if (takesTurn)
+                {
+                    await _place.WaitAsync(_voters.Nodes, Left);
+                }
+
+                // The range may have moved since.
+                (_replicas, _voters) = _owner.Find(_request);
+                if (proposer.CountAlive(_voters) < _voters.Majority)
+                {
+                    return _owner.Ended(_replicas, _tried.Count == 0 ? RequestResult.Unavailable : RequestResult.Timeout);
+                }
+
+                if (takesTurn && MayUseFastPath && await TryFastPathAsync() is { } inTurn)
+                {
+                    return inTurn;
+                }
+
+                var ballot = proposer.NextBallot();
+                var (outcome, tally) = await proposer.PrepareAsync(_voters, ballot, _read, withRows: true, Left);
+                switch (outcome)
+                {
+                    case PromiseOutcome.Behind:
+                        await proposer.CommitAsync(_voters, tally.Newest!, Left);
+                        break;
+                    case PromiseOutcome.InDoubt when _tried.Exists(one => one.Proposal.Id == tally.Pending!.Id):
+                        if (await proposer.AcceptAsync(_voters, ballot, null, tally.Pending!, Left))
+                        {
+                            return await CommitEarlierAsync(tally.Pending!);
+                        }
+
+                        break;
+                    case PromiseOutcome.InDoubt:
+                        _place.NoteContention();
+                        await proposer.FinishAsync(_voters, ballot, tally.Pending!, Left);
+                        break;
+                    case PromiseOutcome.Clear when await DecideAsync(ballot, tally) is { } decided:
+                        return decided;
+                    case PromiseOutcome.Refused when tally.HighestRound > ballot.Round:
+                        _place.NoteContention();
+                        await proposer.PauseAsync(attempt);
+                        break;
+                    default:
+                        await proposer.PauseAsync(attempt);
+                        break;
+                }
+            }
+
+            return _owner.Ended(_replicas, RequestResult.Timeout);
+        }
+
+        /// <summary>The Paxos fast path: reads one replica, then asks all to accept if their rows match. Null if undecided.</summary>
+        private async Task<ConditionalOutcome?> TryFastPathAsync()
+        {
+            var proposer = _owner._proposer;
+            var (outcome, tally) = await proposer.QueryOneReplicaAsync(_voters, _read, Left);
+            if (outcome != PromiseOutcome.Clear)
+            {
+                return null;
+            }
+
+            var (rows, hash, newest) = RowsOf(tally);
+            ReadOnlyMemory<byte>? decided;
+            try
+            {
+                decided = _request.Decide(rows!);
+            }
+            catch (Exception)
+            {
+                // The update is invalid for these rows, but one replica may be stale. Let the slow path check against a majority.
+                return null;
+            }
+
+            if (decided is not { IsEmpty: false } mutation)
+            {
+                return await TryConfirmNoWriteAsync();
+            }
+
+            if (_place.MustWait)
+            {
+                return null;
+            }
+
+            // Replicas refuse a fast accept that is older than any of the rows that were read.
+            if (await StampAsync(mutation, newest, tally) is not { } stamped || NewestTimestamp.OfMutation(stamped.Span).CompareTo(newest) <= 0)
+            {
+                return null;
+            }
+
+            var proposal = await CreateProposalAsync(stamped, rows!, tally);
+            return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), proposal, Left, _place.NoteContention)
+                ? TryCommitAccepted(proposal) ?? await CommitAsync(proposal)
+                : null;
+        }
+
+        /// <summary>Confirms with a majority that there is nothing to write, as one replica suggested. Null if not confirmed.</summary>
+        private async Task<ConditionalOutcome?> TryConfirmNoWriteAsync()
+        {
+            var (outcome, tally) = await _owner._proposer.PrepareAsync(_voters, Ballot.None, _read, withRows: true, Left);
+            if (outcome != PromiseOutcome.Clear || RowsOf(tally).Rows is not { } rows)
+            {
+                return null;
+            }
+
+            var mutation = _request.Decide(rows);
+            return mutation is { IsEmpty: false } ? null : _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = mutation is not null, Rows = rows };
+        }
+
+        /// <summary>
+        /// After a majority has promised: evaluates the condition, then runs the accept and commit phases. Null if the round must be
+        /// retried, because a contending write won or replicas did not reply.
+        /// </summary>
+        private async Task<ConditionalOutcome?> DecideAsync(Ballot ballot, PromiseTally tally)
+        {
+            var after = tally.Newest?.Stamp ?? 0;
+            if (_tried.Count > 0 && _tried[0].Proposal.After != after)
+            {
+                var fates = _tried.ConvertAll(tried => tally.Granted
+                    .Select(one => one.Reply.State.HasDecided(tried.Proposal.Id, tried.Proposal.After))
+                    .FirstOrDefault(static known => known is not null));
+                if (fates.IndexOf(true) is >= 0 and var decided)
+                {
+                    // Another proposer has already committed this request's proposal.
+                    return await CommitEarlierAsync(_tried[decided].Proposal);
+                }
+
+                if (fates.Contains(null))
+                {
+                    // So many proposals were committed since that the replicas no longer remember this one's outcome.
+                    return _owner.Ended(_replicas, RequestResult.Timeout);
+                }
+
+                _tried.Clear();
+            }
+
+            var (rows, _, newest) = RowsOf(tally);
+            if (rows is null && tally.Leftover is { } leftover)
+            {
+                // Acceptors block reads until they learn that the proposal was abandoned.
+                await _owner._proposer.AbandonAsync(_voters, ballot, leftover, Left);
+                return null;
+            }
+
+            if (rows is null)
+            {
+                // The digests differ, so do a quorum read. It includes deletion times, as the rows in promises do.
+                var read = await _owner._reads.ReadAsync(
+                    new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.SerialRequirement, Left, WantReport: false) { WithDeletions = true });
+                if (!read.Outcome.IsSuccess)
+                {
+                    return null;
+                }
+
+                rows = read.Partitions;
+                newest = NewestTimestamp.Later(newest, new ReadResponse(rows, null).Newest());
+            }
+
+            if (_request.Decide(rows) is not { } mutation)
+            {
+                // Another proposer could still commit this request's earlier proposal. Replace it with a no-op before reporting failure.
+                return _tried.Count == 0 || await _owner._proposer.AbandonAsync(_voters, ballot, _tried[0].Proposal, Left)
+                    ? _owner.Ended(_replicas, RequestResult.Success) with { Rows = rows }
+                    : null;
+            }
+
+            if (mutation.IsEmpty)
+            {
+                return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
+            }
+
+            if (await StampAsync(mutation, newest, tally) is not { } stamped)
+            {
+                return null;
+            }
+
+            var proposal = await CreateProposalAsync(stamped, rows, tally);
+            return await _owner._proposer.AcceptAsync(_voters, ballot, null, proposal, Left, _place.NoteContention) ? await CommitAsync(proposal) : null;
+        }
+
+        private async ValueTask<Proposal> CreateProposalAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, PromiseTally tally)
+        {
+            await (_request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
+            var proposal = _owner._proposer.CreateProposal(tally.Newest?.Stamp ?? 0, mutation, _request.SerialRequirement.Scope == RequirementScope.LocalDatacenter);
+            _tried.Add((proposal, rows));
+            return proposal;
+        }
+
+        /// <summary>
+        /// The fast path's commit, sent without waiting: all replicas have accepted, and they block reads until the commit arrives. Null if
+        /// some replicas are not Paxos participants, and so need the full write.
+        /// </summary>
+        private ConditionalOutcome? TryCommitAccepted(Proposal proposal)
+        {
+            if (_voters.Count < _replicas.Count)
+            {
+                return null;
+            }
+
+            var partition = new ArrayBufferWriter<byte>();
+            DataKey.WritePartition(_request.Table.StorageId, _request.Read.Token, _request.Read.PartitionKey!.Value.Span, partition);
+            _owner._proposer.CommitAccepted(_voters, new AcceptedProposal(proposal.Id, partition.WrittenMemory));
+            return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
+        }
+
+        /// <summary>
+        /// Commits an earlier proposal of this request. The caller relies on the last evaluation of its condition, which may have seen
+        /// other rows, even this proposal's own write. So the condition is evaluated again on the proposal's original rows.
+        /// </summary>
+        private Task<ConditionalOutcome> CommitEarlierAsync(Proposal proposal)
+        {
+            _request.Decide(_tried.First(one => one.Proposal.Id == proposal.Id).Rows);
+            return CommitAsync(proposal);
+        }
+
+        /// <summary>The Paxos commit phase: sends the decided proposal as an ordinary write.</summary>
+        private async Task<ConditionalOutcome> CommitAsync(Proposal proposal)
+        {
+            var written = await _owner._writes.WriteAsync(new WriteRequest(
+                _request.Keyspace, _request.Table, _request.Read.Token, proposal.Mutation, _request.Requirement,
+                Left > TimeSpan.Zero ? Left : TimeSpan.FromMilliseconds(1), WantReport: false)
+            {
+                Proposal = proposal.ToBytes(),
+            });
+            return new ConditionalOutcome(written.AsPossiblyApplied.Outcome, IsApplied: written.Outcome.IsSuccess, []);
+        }
+
+        /// <summary>Returns the rows from the promises (null if the digests differ), their hash, and their newest timestamp.</summary>
+        private static (IReadOnlyList<PartitionRows>? Rows, UInt128 Hash, WriteTimestamp Newest) RowsOf(PromiseTally tally)
+        {
+            ReadResponse? rows = null;
+            UInt128? hash = null;
+            var (newest, areEqual) = (WriteTimestamp.None, true);
+            foreach (var (slot, reply) in tally.Granted)
+            {
+                UInt128 own;
+                if (slot != tally.SlotOfRows)
+                {
+                    (own, var stamp) = ReadDigest.Decode(reply.Rows.Span);
+                    newest = NewestTimestamp.Later(newest, stamp);
+                }
+                else
+                {
+                    rows = ReadReply.Decode(reply.Rows);
+                    own = ReadDigest.HashOf(ReadReply.ResponseOf(reply.Rows.Span), DigestForm.Meaning);
+                    newest = NewestTimestamp.Later(newest, rows.Newest());
+                }
+
+                areEqual &= (hash ??= own) == own;
+            }
+
+            return rows is { StoppedAfter: not null } ? throw new TooMuchToCompareException() : (areEqual ? rows?.Partitions : null, hash ?? 0, newest);
+        }
+
+        /// <summary>
+        /// Gives the mutation a timestamp above everything that it overwrites, including deletions. Otherwise an earlier write from a fast
+        /// clock would hide it.
+        /// </summary>
+        /// <param name="newest">The newest timestamp in the rows that were read.</param>
+        /// <returns>Null if the overwritten rows cannot be read.</returns>
+        private async ValueTask<ReadOnlyMemory<byte>?> StampAsync(ReadOnlyMemory<byte> mutation, WriteTimestamp newest, PromiseTally tally)
+        {
+            if (_request.KeepsTimestamps)
+            {
+                return mutation.ToArray();
+            }
+
+            var write = new WriteRequest(_request.Keyspace, _request.Table, _request.Read.Token, mutation, _request.SerialRequirement, Left, WantReport: false);
+            var bound = NewestTimestamp.Later(newest, new WriteTimestamp(tally.Written));
+            var isFarAhead = _owner._stored.IsFarAhead(bound, _request.Table.Options.Timestamps == TimestampSource.Server);
+            if ((isFarAhead ? await _owner._stored.NewestUnderAsync(write, bound) : bound) is not { } overwritten)
+            {
+                return null;
+            }
+
+            var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
+            MutationShift.Write(
+                mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._cluster.Time.Microseconds()), overwritten.Next()),
+                _request.Table.Lists, stamped);
+            return stamped.WrittenMemory;
+        }
+    }
+}

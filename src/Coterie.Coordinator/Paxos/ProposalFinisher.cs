@@ -1,0 +1,92 @@
+using Coterie.Cluster;
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Hints;
+using Coterie.Model;
+using Coterie.Model.Keys;
+using Coterie.Model.Time;
+
+namespace Coterie.Coordinator.Paxos;
+
+/// <summary>A background loop that finishes pending Paxos proposals which their proposers have abandoned.</summary>
+public sealed class ProposalFinisher : BackgroundLoop
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PendingAge = TimeSpan.FromSeconds(2);
+
+    /// <summary>The number of partitions that are finished concurrently.</summary>
+    private const int Concurrency = 32;
+
+    private readonly ClusterContext _cluster;
+    private readonly PaxosReadCoordinator _paxos;
+    private readonly TableIndex _tables;
+
+    public ProposalFinisher(ClusterContext cluster, PaxosCoordinators paxos)
+    {
+        _cluster = cluster;
+        _paxos = paxos.Serial;
+        _tables = new TableIndex(cluster.Metadata);
+    }
+
+    protected override async Task RunAsync()
+    {
+        while (!Stopping.IsCancellationRequested)
+        {
+            await CheckPendingAsync();
+            await WaitAsync(_cluster.Time.UntilNext(CheckInterval));
+        }
+    }
+
+    private async Task CheckPendingAsync()
+    {
+        if (_cluster.Maps.Metadata.FormatLevel < PartitionState.Since)
+        {
+            return;
+        }
+
+        var (_, status, body) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.PartitionReview, [], ReplyTimeout, CancellationToken.None);
+        if (status != ReplyStatus.Ok)
+        {
+            return;
+        }
+
+        foreach (var some in PartitionReview.Read(body).Partitions.Chunk(Concurrency))
+        {
+            await Task.WhenAll(some.Select(FinishAsync));
+        }
+    }
+
+    private async Task FinishAsync(PendingPartition pending)
+    {
+        // Live replicas start at staggered times, in replica order, so that their ballots do not collide. A blocked request skips the
+        // delay.
+        if (!Stopping.IsCancellationRequested && ReplicasOf(pending.Key.Span) is { } replicas && pending.Age > PendingAge * (1 + PlaceAmongAlive(replicas)))
+        {
+            await _paxos.TryFinishAsync(pending.Key, pending.IsLocal, ReplyTimeout);
+        }
+    }
+
+    /// <summary>The partition's replicas; null if this node is no longer one of them.</summary>
+    private ReplicaSet? ReplicasOf(ReadOnlySpan<byte> key) =>
+        _tables.KeyspaceOf(DataKey.TableOf(key)) is { } keyspace
+            && _cluster.Maps.For(keyspace.Name)?.Lookup(DataKey.TokenOf(key)) is { } replicas
+            && replicas.Contains(_cluster.Self) ? replicas : null;
+
+    private int PlaceAmongAlive(ReplicaSet replicas)
+    {
+        var place = 0;
+        foreach (var node in replicas.Nodes)
+        {
+            if (node == _cluster.Self)
+            {
+                break;
+            }
+
+            place += _cluster.Liveness.IsAlive(node) ? 1 : 0;
+        }
+
+        return place;
+    }
+}

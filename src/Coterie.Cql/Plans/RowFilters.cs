@@ -1,0 +1,59 @@
+using Coterie.Model;
+using Coterie.Model.Reads;
+using Coterie.Model.Types;
+
+namespace Coterie.Cql.Plans;
+
+/// <summary>Collects the row filters for replicas. Filters on one value are merged, so that an index scan has both bounds.</summary>
+internal sealed class RowFilters
+{
+    private readonly List<RowFilter> _tests = [];
+
+    public IReadOnlyList<RowFilter> Tests => _tests;
+
+    /// <summary>Whether the filters express all the restrictions.</summary>
+    public bool Suffice { get; private set; } = true;
+
+    /// <summary>True if two restrictions contradict each other, so that no row can match.</summary>
+    public bool AreContradictory { get; private set; }
+
+    public void Add(BoundFilter filter)
+    {
+        if (filter.ToRowFilter() is not { } test)
+        {
+            Suffice = false;
+            return;
+        }
+
+        var same = _tests.FindIndex(test.RestrictsSameValue);
+        if (same >= 0)
+        {
+            Narrow(same, test, filter.Type);
+        }
+        else if (_tests.Count < Limits.RowFiltersMax)
+        {
+            _tests.Add(test);
+        }
+        else
+        {
+            Suffice = false;
+        }
+    }
+
+    private void Narrow(int at, RowFilter by, CqlType type)
+    {
+        if (_tests[at].Ranges is not [var one] || by.Ranges is not [var other])
+        {
+            throw new InvalidOperationException("a column with several values was restricted again");
+        }
+
+        if (one.Intersect(other, type) is { } both)
+        {
+            _tests[at] = _tests[at] with { Ranges = [both] };
+        }
+        else
+        {
+            AreContradictory = true;
+        }
+    }
+}

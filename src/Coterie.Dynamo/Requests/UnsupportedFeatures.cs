@@ -1,0 +1,68 @@
+using Coterie.Dynamo.Tables;
+using Coterie.Model;
+
+namespace Coterie.Dynamo.Requests;
+
+/// <summary>Rejects, by name, DynamoDB features that Coterie or one of its table modes does not support.</summary>
+internal static class UnsupportedFeatures
+{
+    private const string NoStreams = "there is no change feed";
+    private const string Backups = "use coterie backup and coterie restore";
+    private const string Replicas = "set the replication of the keyspace in CQL";
+    private const string Roles = "grant permissions to roles in CQL";
+    private const string NoThrottling = "capacity is never enforced";
+    private const string NoVectors = "there is no vector search";
+
+    /// <summary>Advice for unsupported operations, keyed by a substring of the operation name. The first match wins.</summary>
+    private static readonly (string Word, string Instead)[] Operations =
+    [
+        ("ExecuteStatement", "read with CQL in place of PartiQL"), ("ExecuteTransaction", "use TransactWriteItems in place of PartiQL"),
+        ("Stream", NoStreams), ("GetRecords", NoStreams), ("GetShardIterator", NoStreams),
+        ("Backup", Backups), ("Restore", Backups), ("Export", Backups), ("Import", Backups),
+        ("AutoScaling", NoThrottling), ("GlobalTable", Replicas), ("ResourcePolicy", Roles),
+        ("ContributorInsights", "the node's /api/partitions shows hot partitions"), ("Vector", NoVectors),
+    ];
+
+    private static readonly (string Parameter, string Instead)[] TableParameters =
+        [("ReplicaUpdates", Replicas), ("MultiRegionConsistency", Replicas), ("GlobalTableWitnessUpdates", Replicas),
+            ("ResourcePolicy", Roles), ("VectorIndexes", NoVectors), ("VectorIndexUpdates", NoVectors)];
+
+    public static DynamoException Operation(string name) => new(
+        "UnknownOperationException",
+        Array.Find(Operations, one => name.Contains(one.Word, StringComparison.Ordinal)) is (not null, var instead)
+            ? $"Coterie does not support {Quoted.Of(name)}: {instead}"
+            : $"The operation '{Quoted.Of(name)}' is not known");
+
+    /// <summary>Rejects unsupported parameters of CreateTable and UpdateTable.</summary>
+    public static void CheckTable(Fields request)
+    {
+        if (request["StreamSpecification"]?.Required("StreamEnabled").AsBoolean() == true)
+        {
+            throw DynamoException.NotSupported("StreamSpecification", NoStreams);
+        }
+
+        if (request["StreamSpecification"]?.Has("StreamViewType") == true)
+        {
+            throw ItemParser.Invalid("StreamViewType must not be specified when StreamEnabled is false");
+        }
+
+        if (request["SSESpecification"]?["Enabled"]?.AsBoolean() == true)
+        {
+            throw DynamoException.NotSupported("SSESpecification", "encrypt the file system of the data directory");
+        }
+
+        if (Array.Find(TableParameters, one => request.Has(one.Parameter)) is ({ } parameter, var instead))
+        {
+            throw DynamoException.NotSupported(parameter, instead);
+        }
+    }
+
+    /// <param name="what">The name of the feature that needs to read the current item, for the error message.</param>
+    public static void CheckNotEventual(DynamoTable table, string what)
+    {
+        if (table.Mode == TableMode.Eventual)
+        {
+            throw DynamoException.NotSupported($"{what} on the eventual table {table.Name}", "it takes whole puts and deletes only; a global or an agreed table takes everything");
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using System.Text.Json;
+using Coterie.Host.Network;
+
+namespace Coterie.Host.Admin;
+
+/// <summary>Disconnects this node from its peers and reconnects it. Disabled unless the node was started in lab mode.</summary>
+/// <param name="faults">Null if this node is not in lab mode.</param>
+internal sealed class LabFaults(PeerCable? faults)
+{
+    public ValueTask<AdminAnswer> SetAsync(ReadOnlyMemory<byte> body)
+    {
+        if (faults is null)
+        {
+            return new(Text(403, "this node is not part of a lab (Lab:Enabled): it cannot be cut off from the others"));
+        }
+
+        var wanted = AdminBody.Parse(body, RepairJson.Default.CableState);
+
+        if (wanted is not { Out: { } isOut })
+        {
+            return new(Text(400, "not a state of the cable: expected a JSON object with out, true or false"));
+        }
+
+        faults.Set(isOut);
+        return new(new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new CableState(faults.IsOut), RepairJson.Default.CableState)));
+    }
+
+    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
+}
+
+/// <summary>The request and response body of a POST to <c>/lab/cable</c>.</summary>
+/// <param name="Out">True if the node is cut off from its peers in both directions.</param>
+public sealed record CableState(bool? Out = null);

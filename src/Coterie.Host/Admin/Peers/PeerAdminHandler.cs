@@ -1,0 +1,95 @@
+using System.Buffers;
+using Coterie.Cluster.Transport;
+using Coterie.Host.Backups;
+using Coterie.Model;
+using Coterie.Model.Messages;
+using Microsoft.AspNetCore.Http;
+
+namespace Coterie.Host.Admin.Peers;
+
+/// <summary>Handles admin requests forwarded by peers, using the same endpoints as the local admin address.</summary>
+/// <remarks>Created before the node, which routes requests to it, and opened afterwards, as the endpoints need the node.</remarks>
+internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
+{
+    private const int AtOnceMax = 16;
+
+    /// <summary>
+    /// The paths that peers may call: only those needed by cluster-wide commands and console pages. Lab actions, and actions that any node
+    /// can perform for the whole cluster, must be requested at an admin address.
+    /// </summary>
+    private static readonly string[] Allowed =
+    [
+        "/accept-loss", "/api/history", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
+        PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, "/metrics", "/repair", "/snapshot", "/snapshot/clear",
+    ];
+
+    private readonly SemaphoreSlim _permits = new(AtOnceMax);
+    private volatile AdminEndpoints? _service;
+
+    public static string AllowedText { get; } = string.Join(' ', Allowed);
+
+    public static bool Allows(string path) => Allowed.Contains(path, StringComparer.Ordinal)
+        || path.StartsWith("/repair/", StringComparison.Ordinal) || path.StartsWith(PartJobs.PartPath + "/", StringComparison.Ordinal);
+
+    public void Open(AdminEndpoints service) => _service = service;
+
+    public void Handle(in Request request)
+    {
+        var question = NodeQuestion.Read(request.Body);
+        if (_service is not { } service || !_permits.Wait(0))
+        {
+            request.Reply.Send(ReplyStatus.Overloaded, []);
+            return;
+        }
+
+        // Run on the thread pool: some handlers are slow, and this thread must keep receiving. Disposal waits for them.
+        var reply = request.Reply;
+        _ = Task.Run(() => AnswerAsync(service, question, reply));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        for (var i = 0; i < AtOnceMax; i++)
+        {
+            await _permits.WaitAsync();
+        }
+
+        _permits.Dispose();
+    }
+
+    private async Task AnswerAsync(AdminEndpoints service, NodeQuestion question, ReplyTo reply)
+    {
+        var answer = new ArrayBufferWriter<byte>();
+        var status = ReplyStatus.Ok;
+        try
+        {
+            (await AnswerAsync(service, question)).Write(answer);
+        }
+        catch (Exception)
+        {
+            // Request boundary: report the failure to the sender and keep serving.
+            status = ReplyStatus.Overloaded;
+            answer.ResetWrittenCount();
+        }
+
+        reply.Send(status, answer.WrittenSpan);
+        _permits.Release();
+    }
+
+    private static async Task<NodeQuestionReply> AnswerAsync(AdminEndpoints service, NodeQuestion question)
+    {
+        if (!Allows(question.Path))
+        {
+            return Text(StatusCodes.Status403Forbidden, $"other nodes can only query {AllowedText}");
+        }
+
+        var answer = service.FindGetHandler(question.Path) is { } route ? await route(QueryCollection.Empty, CancellationToken.None)
+            : service.FindPostHandler(question.Path) is { } begin ? await begin(question.Body)
+            : new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, $"there is nothing at {question.Path}\n");
+        return answer.Body.Length > Limits.NodeAnswerBytesMax / 3 && System.Text.Encoding.UTF8.GetByteCount(answer.Body) > Limits.NodeAnswerBytesMax
+            ? Text(StatusCodes.Status507InsufficientStorage, $"the answer exceeds the limit of {Limits.NodeAnswerBytesMax} bytes for answers between nodes")
+            : new NodeQuestionReply(answer.Status, answer.ContentType, answer.Body);
+    }
+
+    private static NodeQuestionReply Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
+}

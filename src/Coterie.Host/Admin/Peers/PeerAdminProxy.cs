@@ -1,0 +1,78 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using Coterie.Cluster.Transport;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
+using Microsoft.AspNetCore.Http;
+
+namespace Coterie.Host.Admin.Peers;
+
+/// <summary>
+/// Forwards admin requests under <c>/nodes/ID</c> to that node over the peer connection. Any node can therefore answer for the whole
+/// cluster, and admin addresses need not be reachable from other machines.
+/// </summary>
+internal sealed class PeerAdminProxy(Func<ClusterMetadata> metadata, Func<IMessenger?> messenger)
+{
+    public static string PathOf(string id) => $"/nodes/{id}";
+
+    /// <summary>Splits a path that starts with <see cref="PathOf"/> into the node id and the rest.</summary>
+    public static bool TryRead(string path, out NodeId peer, [NotNullWhen(true)] out string? rest)
+    {
+        var start = PathOf("").Length;
+        var end = path.StartsWith(PathOf(""), StringComparison.Ordinal) ? path.IndexOf('/', start) : -1;
+        if (end < 0 || !Guid.TryParseExact(path[start..end], "D", out var id))
+        {
+            (peer, rest) = (default, null);
+            return false;
+        }
+
+        (peer, rest) = (new NodeId(id), path[end..]);
+        return true;
+    }
+
+    /// <param name="maxWait">How long to wait for the peer's reply.</param>
+    public async ValueTask<AdminAnswer> AskAsync(NodeId peer, string path, ReadOnlyMemory<byte> body, TimeSpan maxWait, CancellationToken cancellationToken)
+    {
+        if (!PeerAdminHandler.Allows(path))
+        {
+            return Text(StatusCodes.Status403Forbidden, $"other nodes can only be queried at {PeerAdminHandler.AllowedText}");
+        }
+
+        if (!metadata().Nodes.TryGetValue(peer, out var known) || messenger() is not { } peers)
+        {
+            return Text(StatusCodes.Status404NotFound, $"the cluster has no node {peer}");
+        }
+
+        var question = new ArrayBufferWriter<byte>();
+        new NodeQuestion(path, body).Write(question);
+        var reply = await peers.AskAsync(peer, Verb.Question, question.WrittenSpan, maxWait, cancellationToken);
+        return reply.Status switch
+        {
+            ReplyStatus.Ok => Answer(peer, reply.Body),
+            ReplyStatus.Failed => Text(
+                StatusCodes.Status501NotImplemented,
+                $"{known.CqlAddress} runs an earlier version, which other nodes cannot query: "
+                + $"it answers at its admin address {known.AdminAddress} only"),
+            ReplyStatus.Overloaded => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} is too busy to answer"),
+            ReplyStatus.Unreachable or ReplyStatus.Lost => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} cannot be reached at {known.PeerAddress}"),
+            _ => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} did not answer in time"),
+        };
+    }
+
+    private static AdminAnswer Answer(NodeId peer, byte[] body)
+    {
+        try
+        {
+            var reply = NodeQuestionReply.Read(body);
+            return new AdminAnswer(reply.Status, reply.ContentType, reply.Text) { By = peer };
+        }
+        catch (MalformedDataException malformed)
+        {
+            return Text(StatusCodes.Status502BadGateway, $"the answer cannot be read: {malformed.Message}");
+        }
+    }
+
+    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
+}

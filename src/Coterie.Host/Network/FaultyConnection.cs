@@ -1,0 +1,121 @@
+using System.IO.Pipelines;
+using System.Net;
+using System.Runtime.CompilerServices;
+using Coterie.Cluster.Transport;
+
+namespace Coterie.Host.Network;
+
+/// <summary>A connection whose data and close are held back while the network is disconnected, unless it is aborted locally.</summary>
+internal sealed class FaultyConnection : INetworkConnection
+{
+    private readonly INetworkConnection _connection;
+    private readonly CancellationTokenSource _broken = new();
+
+    public FaultyConnection(Cable faults, INetworkConnection connection)
+    {
+        _connection = connection;
+        Input = new FaultyReader(connection.Input, faults, _broken.Token);
+        Output = new FaultyWriter(connection.Output, faults, _broken.Token);
+    }
+
+    public IPEndPoint LocalEndPoint => _connection.LocalEndPoint;
+
+    public IPEndPoint RemoteEndPoint => _connection.RemoteEndPoint;
+
+    public bool IsEncrypted => _connection.IsEncrypted;
+
+    public string? Refusal => _connection.Refusal;
+
+    public PipeReader Input { get; }
+
+    public PipeWriter Output { get; }
+
+    public void Abort()
+    {
+        _connection.Abort();
+        _broken.Cancel();
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _broken.Cancel();
+        return _connection.DisposeAsync();
+    }
+
+    /// <returns>A task that completes when the delay is over and the network is connected, or the connection is aborted.</returns>
+    private static async ValueTask WaitAsync(Cable faults, bool isDelayed, CancellationToken broken, CancellationToken cancellationToken)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(broken, cancellationToken);
+        try
+        {
+            if (isDelayed)
+            {
+                await faults.DelayAsync(either.Token);
+            }
+
+            await faults.WaitUntilConnectedAsync(either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The next read or write reports that the connection was aborted.
+        }
+    }
+
+    private sealed class FaultyReader(PipeReader inner, Cable faults, CancellationToken broken) : PipeReader
+    {
+        public override void AdvanceTo(SequencePosition consumed) => inner.AdvanceTo(consumed);
+
+        public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) => inner.AdvanceTo(consumed, examined);
+
+        public override void CancelPendingRead() => inner.CancelPendingRead();
+
+        public override void Complete(Exception? exception = null) => inner.Complete(exception);
+
+        // Pooled, because every message of a development cluster passes through here and fault injection must add no allocations.
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+        public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
+        {
+            // Data received while disconnected is withheld until the network is reconnected.
+            var result = await inner.ReadAsync(cancellationToken);
+            if (faults.IsOut || faults.Delay > TimeSpan.Zero)
+            {
+                // Only bytes are delayed, not the end of a connection.
+                await WaitAsync(faults, isDelayed: !result.IsCompleted && !result.IsCanceled, broken, cancellationToken);
+            }
+
+            return result;
+        }
+
+        public override bool TryRead(out ReadResult result)
+        {
+            result = default;
+            return !faults.IsOut && faults.Delay == TimeSpan.Zero && inner.TryRead(out result);
+        }
+    }
+
+    private sealed class FaultyWriter(PipeWriter inner, Cable faults, CancellationToken broken) : PipeWriter
+    {
+        public override bool CanGetUnflushedBytes => inner.CanGetUnflushedBytes;
+
+        public override long UnflushedBytes => inner.UnflushedBytes;
+
+        public override void Advance(int bytes) => inner.Advance(bytes);
+
+        public override Memory<byte> GetMemory(int sizeHint = 0) => inner.GetMemory(sizeHint);
+
+        public override Span<byte> GetSpan(int sizeHint = 0) => inner.GetSpan(sizeHint);
+
+        public override void CancelPendingFlush() => inner.CancelPendingFlush();
+
+        public override void Complete(Exception? exception = null) => inner.Complete(exception);
+
+        public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) =>
+            faults.IsOut ? FlushLaterAsync(cancellationToken) : inner.FlushAsync(cancellationToken);
+
+        private async ValueTask<FlushResult> FlushLaterAsync(CancellationToken cancellationToken)
+        {
+            await WaitAsync(faults, isDelayed: false, broken, cancellationToken);
+            return await inner.FlushAsync(cancellationToken);
+        }
+    }
+}

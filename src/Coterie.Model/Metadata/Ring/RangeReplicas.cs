@@ -1,0 +1,49 @@
+using System.Collections.Immutable;
+using Coterie.Model.Consistency;
+using Coterie.Model.Ids;
+
+namespace Coterie.Model.Metadata.Ring;
+
+/// <summary>The current and pending replicas of a range, sorted by id.</summary>
+/// <param name="Present">The replicas in the current ring.</param>
+/// <param name="ToCome">The replicas in the pending ring; empty if they do not change.</param>
+/// <param name="Step">The progress of the move; null if the range is not moving.</param>
+public sealed record RangeReplicas(ImmutableArray<NodeId> Present, ImmutableArray<NodeId> ToCome, RingStep? Step)
+{
+    /// <summary>The union of the current and pending replicas.</summary>
+    public ImmutableArray<NodeId> All { get; } = ToCome.IsEmpty ? Present : [.. Present.Union(ToCome).Order()];
+
+    /// <summary>
+    /// The replicas that need all data before the move's next step: the new ones and, if the replication factor falls, also the remaining
+    /// ones, since quorums get smaller.
+    /// </summary>
+    public IEnumerable<NodeId> Receiving => ToCome.Length < Present.Length ? ToCome : ToCome.Except(Present);
+
+    public static RangeReplicas Of(PlacedRange range) => new(
+        Sorted(range.Present), range.ToCome is { } toCome ? Sorted(toCome) : [], range.Step);
+
+    /// <summary>
+    /// Whether absent nodes block the move's next step. It needs the outgoing replicas, the receiving ones, and a majority of the current
+    /// ones, which know what was acknowledged.
+    /// </summary>
+    /// <param name="gone">Permanently dead nodes, which are not waited for.</param>
+    /// <param name="late">
+    /// Long-absent nodes. If the replication factor rises and does not fall below the current one without them, they are filled when they
+    /// return. Until then they serve no reads, as if they had lost their disks.
+    /// </param>
+    public bool IsBlockedBy(ImmutableSortedSet<NodeId> absent, ImmutableSortedSet<NodeId> gone, ImmutableSortedSet<NodeId> late)
+    {
+        var canBeLate = ToCome.Count(node => !late.Contains(node)) >= Present.Length;
+        var receiving = Receiving.Where(node => !canBeLate || Present.Contains(node) || !late.Contains(node));
+        var sources = Present.Count(node => !gone.Contains(node));
+        return receiving.Concat(Present.Except(ToCome).Except(gone)).Any(absent.Contains)
+            || Present.Count(node => !gone.Contains(node) && !absent.Contains(node)) < Math.Min(sources, ReplicaCounts.Majority(Present.Length));
+    }
+
+    public bool Equals(RangeReplicas? other) => other is not null && Step == other.Step
+        && Present.AsSpan().SequenceEqual(other.Present.AsSpan()) && ToCome.AsSpan().SequenceEqual(other.ToCome.AsSpan());
+
+    public override int GetHashCode() => Present.Concat(ToCome).Aggregate((int)(Step ?? 0), HashCode.Combine);
+
+    private static ImmutableArray<NodeId> Sorted(IReadOnlyList<Metadata.NodeInfo> nodes) => [.. nodes.Select(static node => node.Id).Order()];
+}

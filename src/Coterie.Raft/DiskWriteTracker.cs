@@ -1,0 +1,40 @@
+using Coterie.Model;
+
+namespace Coterie.Raft;
+
+/// <summary>Tracks Raft's persistent state on disk (Raft figure 2). One write is in flight at a time, with all changes so far.</summary>
+internal sealed class DiskWriteTracker(RaftLog log, HardState state)
+{
+    private LogPosition? _writing;
+
+    /// <summary>The term and vote on disk, including the write in flight.</summary>
+    public HardState State { get; private set; } = state;
+
+    public bool IsWriting { get; private set; }
+
+    /// <summary>Returns the next disk write, or null if nothing has changed.</summary>
+    public RaftWrite? TakeWrite(HardState state)
+    {
+        if (state == State && log.Stable == log.LastIndex)
+        {
+            return null;
+        }
+
+        var write = new RaftWrite(state == State ? null : state, log.Unstable());
+        State = state;
+        _writing = write.Last;
+        IsWriting = true;
+        return write;
+    }
+
+    public void Written()
+    {
+        Check.That(IsWriting);
+        IsWriting = false;
+        if (_writing is { } last)
+        {
+            log.SetStable(last);
+            _writing = null;
+        }
+    }
+}

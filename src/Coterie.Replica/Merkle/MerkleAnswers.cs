@@ -1,0 +1,237 @@
+using System.Buffers;
+using Coterie.Model;
+using Coterie.Model.Deletes;
+using Coterie.Model.Keys;
+using Coterie.Model.Messages;
+using Coterie.Model.Reads;
+using Coterie.Model.Rows;
+using Coterie.Storage;
+using Coterie.Storage.Merkle;
+
+namespace Coterie.Replica.Merkle;
+
+/// <summary>Computes replies to Merkle tree requests: range hashes, split points, row digests and rows. May block on the disk.</summary>
+/// <remarks>Recent writes are flagged, since two replicas may differ in them while they are in flight. A clean leaf has none.</remarks>
+internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
+{
+    /// <summary>The most entries that one reply may read to compute hashes: a few leaves' worth.</summary>
+    private const long HashedEntriesMax = 8_192;
+
+    private const int EntryListBytesMax = 512 * 1024;
+
+    public RangeHashes Hash(in TreeRequestHead head, IReadOnlyList<KeyRange> ranges)
+    {
+        var hashes = new RangeHash[ranges.Count];
+        var rowsRead = 0L;
+        var unread = new List<LeafView>();
+        for (var i = 0; i < hashes.Length; i++)
+        {
+            unread.Clear();
+            if (rowsRead >= HashedEntriesMax
+                || !leaves.Survey.TrySummarize(head.Form, ranges[i].Lower, ranges[i].Upper, HashedEntriesMax - rowsRead, out var hash, out var count, unread))
+            {
+                continue;
+            }
+
+            var hasRecent = false;
+            if (TryRead(head, ranges[i], unread, ref hash, ref count, ref hasRecent, ref rowsRead))
+            {
+                hashes[i] = new RangeHash(true, hash, count, hasRecent);
+            }
+        }
+
+        return new RangeHashes(hashes, rowsRead);
+    }
+
+    /// <summary>Hashes the unread leaves' rows. Returns false if they are more than expected and exceed one reply's limit.</summary>
+    private bool TryRead(
+        in TreeRequestHead head, KeyRange range, List<LeafView> unread, ref UInt128 hash, ref long count, ref bool hasRecent, ref long rowsRead)
+    {
+        foreach (var view in unread)
+        {
+            if (!TryHash(head, range.Within(view.Start, view.End), HashedEntriesMax, ref hash, ref count, ref hasRecent, ref rowsRead))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Like <see cref="Summaries"/>, but computes only the sum of the hashes and keeps no keys.</summary>
+    private bool TryHash(
+        in TreeRequestHead head, KeyRange range, long rowsMax, ref UInt128 hash, ref long count, ref bool hasRecent, ref long rowsRead)
+    {
+        var keyHashes = new List<ulong>();
+        using var cursor = StoredRows.Scan(engine, range.Lower, range.Upper);
+        while (cursor.MoveNext())
+        {
+            if (rowsRead >= rowsMax)
+            {
+                return false;
+            }
+
+            rowsRead++;
+            if (!EntryHash.TryOf(head.Form, cursor.Key, cursor.Row, out var entry))
+            {
+                continue;
+            }
+
+            hash += entry;
+            count++;
+            if (!head.WithRecent && !hasRecent)
+            {
+                keyHashes.Add(EntryHash.OfKey(cursor.Key));
+            }
+        }
+
+        // Check after reading, so that every write seen that is still in flight to other replicas is flagged as recent.
+        var recent = new bool[keyHashes.Count];
+        leaves.AreRecent(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(keyHashes), recent);
+        hasRecent |= recent.AsSpan().Contains(true);
+        return true;
+    }
+
+    public List<byte[]> Cut(KeyRange range) => leaves.Survey.Cut(range.Lower, range.Upper, Limits.TreePartsMax - 1);
+
+    public RowSummaries Digests(in TreeRequestHead head, KeyRange range)
+    {
+        var rowsRead = 0L;
+        var rows = Summaries(head, range, Limits.TreeRowsMax, out var cutAt, ref rowsRead);
+        return cutAt is null
+            ? new RowSummaries(null, rows.ConvertAll(static row => row.Summary), rowsRead)
+            : new RowSummaries(cutAt, [], rowsRead);
+    }
+
+    public RowDifference Difference(RowDifferenceRequest request)
+    {
+        var rowsRead = 0L;
+        var digests = request.Digests;
+        var rows = Summaries(request.Head, request.Range, Limits.TreeRowsMax, out var cutAt, ref rowsRead);
+        if (cutAt is not null)
+        {
+            return new RowDifference([], new RowSummaries(cutAt, [], rowsRead));
+        }
+
+        var theirs = new HashSet<ulong>(digests);
+        var others = new List<RowSummary>();
+        foreach (var row in rows)
+        {
+            if (!theirs.Remove(row.Summary.Digest))
+            {
+                others.Add(row.Summary);
+            }
+        }
+
+        var unknown = new List<int>();
+        for (var i = 0; i < digests.Length; i++)
+        {
+            if (theirs.Contains(digests[i]))
+            {
+                unknown.Add(i);
+            }
+        }
+
+        return new RowDifference(unknown, new RowSummaries(null, others, rowsRead));
+    }
+
+    /// <summary>Writes the rows with these keys, up to the size limit of a reply. Missing rows are skipped.</summary>
+    /// <returns>The number of keys that the reply covers.</returns>
+    public int Fetch(IReadOnlyList<byte[]> keys, IBufferWriter<byte> destination, out int bytes)
+    {
+        bytes = 0;
+        var value = new ArrayBufferWriter<byte>();
+        for (var i = 0; i < keys.Count; i++)
+        {
+            if (bytes >= EntryListBytesMax)
+            {
+                return i;
+            }
+
+            value.ResetWrittenCount();
+            if (StoredRows.TryGet(engine, keys[i], value))
+            {
+                EntryList.Write(destination, keys[i], value.WrittenSpan);
+                bytes += keys[i].Length + value.WrittenCount;
+            }
+        }
+
+        return keys.Count;
+    }
+
+    /// <summary>Writes a range's first rows, up to a reply's size limit. Returns the key to continue from; null at the end.</summary>
+    public byte[]? Scan(KeyRange range, IBufferWriter<byte> destination, out long rowsRead)
+    {
+        rowsRead = 0;
+        var bytes = 0;
+        using var cursor = StoredRows.Scan(engine, range.Lower, range.Upper);
+        while (cursor.MoveNext())
+        {
+            if (bytes >= EntryListBytesMax)
+            {
+                return cursor.Key.ToArray();
+            }
+
+            EntryList.Write(destination, cursor.Key, cursor.Row);
+            bytes += cursor.Key.Length + cursor.Row.Length;
+            rowsRead++;
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Summarizes a range's entries. If there are more than <paramref name="max"/>, or their keys exceed a reply's limit,
+    /// <paramref name="cutAt"/> is the middle key of those read.
+    /// </summary>
+    private List<(RowSummary Summary, UInt128 Hash)> Summaries(in TreeRequestHead head, KeyRange range, long max, out byte[]? cutAt, ref long rowsRead)
+    {
+        var rows = new List<(RowSummary Summary, UInt128 Hash)>();
+        var keyHashes = new List<ulong>();
+        var keyBytes = 0;
+        cutAt = null;
+        using var cursor = StoredRows.Scan(engine, range.Lower, range.Upper);
+        while (cursor.MoveNext())
+        {
+            if (rows.Count == max || keyBytes >= Limits.TreeKeyBytesMax)
+            {
+                cutAt = max > 0 ? rows[rows.Count / 2].Summary.Key : range.Lower;
+                return rows;
+            }
+
+            rowsRead++;
+            if (!EntryHash.TryOf(head.Form, cursor.Key, cursor.Row, out var hash))
+            {
+                continue;
+            }
+
+            keyBytes += cursor.Key.Length;
+            var summary = new RowSummary(
+                cursor.Key.ToArray(),
+                EntryHash.Short(hash, head.Salt),
+                NewestTimestamp.Of(cursor.Row).Microseconds,
+                IsRecent: false,
+                RowPurge.OldestPurgeable(cursor.Row) < head.Cut);
+            rows.Add((summary, hash));
+            keyHashes.Add(EntryHash.OfKey(cursor.Key));
+        }
+
+        // Check after reading, so that every write seen that is still in flight to other replicas is flagged as recent.
+        if (head.WithRecent)
+        {
+            return rows;
+        }
+
+        var recent = new bool[rows.Count];
+        leaves.AreRecent(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(keyHashes), recent);
+        for (var i = 0; i < recent.Length; i++)
+        {
+            if (recent[i])
+            {
+                rows[i] = rows[i] with { Summary = rows[i].Summary with { IsRecent = true } };
+            }
+        }
+
+        return rows;
+    }
+}

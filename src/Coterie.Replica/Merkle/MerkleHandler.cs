@@ -1,0 +1,150 @@
+using System.Buffers;
+using Coterie.Cluster.Transport;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Messages;
+using Coterie.Model.Wire;
+using Coterie.Storage;
+using Coterie.Storage.Merkle;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Replica.Merkle;
+
+/// <summary>Handles the Merkle tree requests by which replicas compare their data. Reads use the I/O pool and yield to clients.</summary>
+public sealed class MerkleHandler : IRequestHandler
+{
+    private readonly IStorageEngine _engine;
+    private readonly LiveTables _tables;
+    private readonly TimeProvider _time;
+    private readonly ClientsFirst _clientsFirst;
+    private readonly MerkleCounters _counters;
+    private readonly ILogger _logger;
+    private readonly MerkleAnswers _answers;
+
+    public MerkleHandler(
+        IStorageEngine engine, MerkleLeaves leaves, LiveTables tables, TimeProvider time, ClientsFirst clientsFirst, MerkleCounters counters, ILogger<MerkleHandler> logger)
+    {
+        _engine = engine;
+        _tables = tables;
+        _time = time;
+        _clientsFirst = clientsFirst;
+        _counters = counters;
+        _logger = logger;
+        _answers = new MerkleAnswers(engine, leaves);
+    }
+
+    public void Handle(in Request request)
+    {
+        var head = new ByteReader(request.Body);
+        if (request.Body.Length < sizeof(uint) || !_tables.Keeps(new StorageId(head.ReadUInt32())))
+        {
+            request.Reply.Send(ReplyStatus.Stale, []);
+            return;
+        }
+
+        if (!_engine.TrySchedule(new TreeWork(this, request.From, request.Verb, request.Body.ToArray(), request.Deadline, request.Reply)))
+        {
+            request.Reply.Send(ReplyStatus.Overloaded, []);
+        }
+    }
+
+    private void Answer(NodeId from, Verb verb, byte[] body, long deadline, ReplyTo reply)
+    {
+        if (_time.GetTimestamp() > deadline)
+        {
+            reply.Send(ReplyStatus.Overloaded, []);
+            return;
+        }
+
+        var work = _clientsFirst.Begin();
+        var status = ReplyStatus.Ok;
+        var destination = new ArrayBufferWriter<byte>();
+        try
+        {
+            Write(verb, body, destination);
+        }
+        catch (MalformedDataException exception)
+        {
+            _counters.Malformed.Increment();
+            ReplicaLog.Malformed(_logger, "request about a tree", from, exception.Message);
+            status = ReplyStatus.Failed;
+        }
+        catch (Exception exception)
+        {
+            // No exception may escape into the I/O pool.
+            if (exception is StorageCorruptException)
+            {
+                _counters.Corrupt.Increment();
+            }
+
+            ReplicaLog.TreeNotAnswered(_logger, verb, exception);
+            status = ReplyStatus.Failed;
+        }
+
+        _ = ReplyAsync(reply, status, status == ReplyStatus.Ok ? destination.WrittenMemory : default, _clientsFirst.End(work));
+    }
+
+    private async Task ReplyAsync(ReplyTo reply, ReplyStatus status, ReadOnlyMemory<byte> body, TimeSpan rest)
+    {
+        await Task.Delay(rest, _time);
+        reply.Send(status, body.Span);
+    }
+
+    private void Write(Verb verb, byte[] body, ArrayBufferWriter<byte> destination)
+    {
+        switch (verb)
+        {
+            case Verb.TreeHash:
+                var hashed = TreeHashRequest.Read(body);
+                var hashes = _answers.Hash(hashed.Head, hashed.Ranges);
+                _counters.RowsRead.Add(hashes.RowsRead);
+                hashes.Write(destination);
+                break;
+            case Verb.TreeSplit:
+                new RangeBounds(_answers.Cut(TreeRangeRequest.Read(body).Range)).Write(destination);
+                break;
+            case Verb.RowDigests:
+                var told = TreeRangeRequest.Read(body);
+                var digests = _answers.Digests(told.Head, told.Range);
+                _counters.RowsRead.Add(digests.RowsRead);
+                digests.Write(destination);
+                break;
+            case Verb.RowDifference:
+                _answers.Difference(RowDifferenceRequest.Read(body)).Write(destination);
+                break;
+            case Verb.RowFetch:
+                Fetch(RowFetchRequest.Read(body).Keys, destination);
+                break;
+            case Verb.RowScan:
+                Scan(TreeRangeRequest.Read(body).Range, destination);
+                break;
+            default:
+                throw new BrokenInvariantException($"verb {verb} is not about trees");
+        }
+    }
+
+    private void Fetch(IReadOnlyList<byte[]> keys, ArrayBufferWriter<byte> destination)
+    {
+        var entries = new ArrayBufferWriter<byte>();
+        var count = _answers.Fetch(keys, entries, out _);
+        _counters.RowsRead.Add(count);
+        destination.WriteVariable((uint)count);
+        destination.Write(entries.WrittenSpan);
+    }
+
+    private void Scan(KeyRange range, ArrayBufferWriter<byte> destination)
+    {
+        var entries = new ArrayBufferWriter<byte>();
+        var next = _answers.Scan(range, entries, out var rowsRead);
+        _counters.RowsRead.Add(rowsRead);
+        destination.WriteBlock(next ?? []);
+        destination.WriteInt64(rowsRead);
+        destination.Write(entries.WrittenSpan);
+    }
+
+    private sealed class TreeWork(MerkleHandler owner, NodeId from, Verb verb, byte[] body, long deadline, ReplyTo reply) : IStorageWork
+    {
+        public void Run() => owner.Answer(from, verb, body, deadline, reply);
+    }
+}

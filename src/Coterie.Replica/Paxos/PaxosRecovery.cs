@@ -1,0 +1,102 @@
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Storage;
+
+namespace Coterie.Replica.Paxos;
+
+/// <summary>
+/// Recovers the Paxos state of a replica that lost its store. It lists the partitions for which any other node has state, and fetches each
+/// one's state from all other replicas. Afterwards the replica knows all that it may have promised or accepted together with another, and
+/// takes part without their help. It begins once the rows are recovered, which also needs all other replicas.
+/// </summary>
+/// <param name="others">Returns all other members, except those that were permanently removed.</param>
+/// <param name="lastLoss">The incarnation that this node took when it last lost writes.</param>
+public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<IEnumerable<NodeId>> others, long lastLoss) : BackgroundLoop
+{
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
+
+    protected override async Task RunAsync()
+    {
+        for (var pause = ShortestPause; parts.Memory.IsLost;)
+        {
+            await Task.Delay(pause, parts.Time, Stopping);
+            if (parts.Horizons.Incomplete == 0 && parts.Engine.Format >= StorageAreas.PaxosSince)
+            {
+                await RecoverOnceAsync();
+                pause = pause < LongestPause ? 2 * pause : LongestPause;
+            }
+        }
+    }
+
+    private async Task RecoverOnceAsync()
+    {
+        try
+        {
+            if (await TryRecallAsync())
+            {
+                await parts.Memory.MarkRecoveredAsync(lastLoss);
+            }
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            // Local or received data may be corrupt. It may have been repaired by the next attempt.
+            ReplicaLog.AgreementFailed(parts.Logger, exception);
+        }
+    }
+
+    private async Task<bool> TryRecallAsync()
+    {
+        foreach (var other in others())
+        {
+            if (!await RememberedPartitions.TryVisitAsync(parts.Messenger, other, static _ => true, TryRecallAsync, Stopping))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private async Task<bool> TryRecallAsync(ReadOnlyMemory<byte> name)
+    {
+        if (!parts.Tables.Contains(DataKey.TableOf(name.Span)))
+        {
+            // The other node already knows a table that this node does not. Retry later.
+            return false;
+        }
+
+        var partition = handler.States.Rent(PartitionStates.KeyOf(name.Span));
+        try
+        {
+            var loading = new Loading(handler.States, partition);
+            return parts.Engine.TrySchedule(loading) && await loading.Done && (!handler.MustRecall(partition) || await handler.TryRecallAsync(partition));
+        }
+        finally
+        {
+            handler.States.Return(partition);
+        }
+    }
+
+    private sealed class Loading(PartitionStates states, Partition partition) : IStorageWork
+    {
+        private readonly TaskCompletionSource<bool> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<bool> Done => _done.Task;
+
+        public void Run()
+        {
+            try
+            {
+                _done.SetResult(states.TryLoad(partition, cachedOnly: false));
+            }
+            catch (Exception exception)
+            {
+                // No exception may escape into the I/O pool.
+                _done.SetException(exception);
+            }
+        }
+    }
+}

@@ -1,0 +1,14 @@
+using Coterie.Storage;
+using Coterie.Storage.Writer;
+
+namespace Coterie.Replica.Paxos;
+
+/// <summary>Discards the pending proposals of dropped tables. It is not awaited: the next startup finds any that remain.</summary>
+internal sealed class PendingProposalRemoval(PartitionStates states, List<Partition> partitions) : IPendingWrite
+{
+    public int Bytes => 0;
+
+    public void AppendTo(StorageBatch batch) => partitions.ForEach(states.Drop);
+
+    public void Completed(WriteResult result) => partitions.ForEach(states.Return);
+}

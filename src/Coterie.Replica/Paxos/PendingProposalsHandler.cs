@@ -1,0 +1,29 @@
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Transport;
+using Coterie.Model;
+using Coterie.Model.Wire;
+
+namespace Coterie.Replica.Paxos;
+
+/// <summary>Reports to this node's coordinator which partitions have Paxos proposals that were left pending.</summary>
+public sealed class PendingProposalsHandler(PaxosHandler handler, PaxosParts parts) : IRequestHandler
+{
+    private static readonly TimeSpan PendingAge = TimeSpan.FromSeconds(2);
+
+    private readonly PartitionStates _states = handler.States;
+
+    public void Handle(in Request request)
+    {
+        if (request.From != parts.Self)
+        {
+            throw new MalformedDataException("what is in doubt is asked for by this node alone");
+        }
+
+        if (parts.PendingProposals.Forget((table, token) => parts.Tables.Keeps(table) && parts.Horizons.Keeps(table, token)) is { Count: > 0 } forgotten)
+        {
+            parts.Writer.TryEnqueue(new PendingProposalRemoval(_states, forgotten.ConvertAll(partition => _states.Rent(PartitionStates.KeyOf(partition.Span)))));
+        }
+
+        request.Reply.Send(ReplyStatus.Ok, new PartitionReview(parts.PendingProposals.Overdue(PendingAge, PartitionReview.PartitionsMax)).ToBytes());
+    }
+}

@@ -1,0 +1,108 @@
+using Coterie.Cluster.Metadata;
+using Coterie.Model;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Metadata;
+using Coterie.Model.Time;
+using Coterie.Replica.Deletes;
+using Coterie.Replica.Paxos;
+using Coterie.Storage;
+using Coterie.Storage.Writer;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Replica.Ranges;
+
+/// <summary>
+/// Cleans up when ranges of leaderless tables move: deletes the ranges that this node has given up, and clears a new range before the node
+/// accepts writes for it. Rows left from an earlier tenure would resurrect data that was deleted meanwhile.
+/// </summary>
+public sealed class RangeCleaner(
+    IMetadataView metadata, Horizons horizons, IStorageEngine engine, IStorageWriter writer, TimeProvider time, ILogger<RangeCleaner> logger) : BackgroundLoop
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    protected override async Task RunAsync()
+    {
+        var followed = ClusterMetadata.Empty;
+        while (true)
+        {
+            // Also compare the nodes: adding one during a cleanup rebuilds the ranges' entries in the horizon index.
+            var current = metadata.Current;
+            var isFollowed = ReferenceEquals(current.Ring, followed.Ring) && ReferenceEquals(current.Nodes, followed.Nodes);
+            if (!isFollowed && current.Ring.Epoch > Epoch.Zero && await TryFollowAsync())
+            {
+                followed = current;
+            }
+
+            await Task.Delay(time.UntilNext(Interval), time, Stopping);
+        }
+    }
+
+    /// <summary>Runs one cleanup. Returns false if work remains.</summary>
+    private async Task<bool> TryFollowAsync()
+    {
+        try
+        {
+            foreach (var entry in horizons.Index.All())
+            {
+                Stopping.ThrowIfCancellationRequested();
+                if (!entry.IsMember || !entry.IsOpen)
+                {
+                    foreach (var span in entry.Group.Ranges)
+                    {
+                        await ClearAsync(entry, KeyRange.OfTokens(entry.Table, span.Start, span.End));
+                    }
+                }
+
+                if (entry is { IsMember: true, IsOpen: false })
+                {
+                    await horizons.Index.OpenAsync(entry);
+                }
+            }
+
+            await horizons.SettleAsync();
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or StorageCorruptException or StorageFailedException)
+        {
+            // Usually a full disk. Until the retry, ranges that are not open accept no writes.
+            ReplicaLog.RangesNotFollowed(logger, exception);
+            return false;
+        }
+    }
+
+    private async Task ClearAsync(GroupEntry entry, KeyRange range)
+    {
+        if (IsEmpty(range))
+        {
+            return;
+        }
+
+        var removal = new RangeRemoval(range, engine.Format);
+        if (!writer.TryEnqueue(removal) || await removal.Done != WriteResult.Durable)
+        {
+            throw new IOException("Rows of a range that this node no longer owns could not be removed.");
+        }
+
+        ReplicaLog.RangeRemoved(logger, entry.Table);
+    }
+
+    private bool IsEmpty(KeyRange range) => engine.HasNoRows(range) && (engine.Format < StorageAreas.PaxosSince || PartitionStates.IsEmpty(engine, range));
+
+    /// <summary>Deletes a range's rows and Paxos state. The writer updates the Merkle trees; index entries are swept later.</summary>
+    private sealed class RangeRemoval(KeyRange range, Model.Formats.FormatLevel format) : AwaitedWrite
+    {
+        public override int Bytes => range.Lower.Length + range.Upper.Length;
+
+        public override bool MayUseReserve => true;
+
+        public override void AppendTo(StorageBatch batch)
+        {
+            batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper);
+            if (format >= StorageAreas.PaxosSince)
+            {
+                PartitionStates.Remove(range, batch);
+            }
+        }
+    }
+}

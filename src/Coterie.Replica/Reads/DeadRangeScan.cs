@@ -1,0 +1,124 @@
+using Coterie.Model.Reads;
+using Coterie.Storage;
+
+namespace Coterie.Replica.Reads;
+
+/// <summary>Tracks ranges of dead rows during one scan of a partition: skips the cached ones, and caches new ones.</summary>
+/// <remarks>Create it before the cursor and open it afterwards, so that skipped ranges are valid in the cursor's snapshot.</remarks>
+internal ref struct DeadRangeScan : IDisposable
+{
+    /// <summary>The fewest dead rows that are worth caching.</summary>
+    private const int RowsMin = 64;
+
+    private readonly TombstoneCache _notes;
+    private readonly WriteWatch _watch;
+    private readonly DeadRangeView _view;
+    private readonly bool _isReversed;
+    private DeadRange[] _known = [];
+    private ReadOnlySpan<byte> _lower;
+    private ReadOnlySpan<byte> _upper;
+
+    /// <summary>Where the current run of dead rows began; null if the last row was live.</summary>
+    private byte[]? _began;
+    private DeadRows _dead;
+    private int _rows;
+
+    /// <param name="prefix">The partition's data key prefix.</param>
+    public DeadRangeScan(TombstoneCache notes, ReadOnlySpan<byte> prefix, in DeadRangeView view, bool isReversed)
+    {
+        _notes = notes;
+        _view = view;
+        _isReversed = isReversed;
+        _watch = notes.Watch(prefix);
+    }
+
+    /// <summary>Starts a scan of the rows with <c>lower ≤ entry key &lt; upper</c>.</summary>
+    public void Open(ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
+    {
+        _known = _notes.DeadRangesOf(_watch);
+        _lower = lower;
+        _upper = upper;
+        _began = (_isReversed ? upper : lower).ToArray();
+    }
+
+    /// <summary>If the row is in a cached range of dead rows, moves the cursor past that range and returns true.</summary>
+    public bool TrySkip(ReadOnlySpan<byte> entryKey, IStorageCursor cursor, out DeadRows skipped)
+    {
+        skipped = default;
+        var at = _known.Length == 0 ? -1 : TombstoneCache.FirstAfter(_known, entryKey) - 1;
+        if (at < 0 || !_known[at].Contains(entryKey) || !IsUsable(at))
+        {
+            return false;
+        }
+
+        EndAt(_isReversed ? _known[at].To : _known[at].From);
+        skipped = _known[at].Dead;
+        for (var next = Next(at); next >= 0 && next < _known.Length && IsUsable(next) && Touch(at, next); next = Next(at))
+        {
+            skipped += _known[next].Dead;
+            at = next;
+        }
+
+        _began = _isReversed ? _known[at].From : _known[at].To;
+        cursor.SkipTo([.. _watch.Prefix, .. _began]);
+        return true;
+    }
+
+    /// <summary>Records a scanned row.</summary>
+    /// <param name="leftOut">What the reply omitted of the row as dead; null if the row is not known to be dead.</param>
+    public void Row(ReadOnlySpan<byte> entryKey, in DeadRows? leftOut)
+    {
+        if (leftOut is not { } dead)
+        {
+            EndAt(Bound(entryKey, after: _isReversed));
+            return;
+        }
+
+        // End a long silent run here, so that it stays a silent range, which a write only splits.
+        if (dead.Count > 0 && _dead.Count == 0 && _rows >= RowsMin)
+        {
+            EndAt(Bound(entryKey, after: _isReversed));
+            _began = Bound(entryKey, after: _isReversed);
+        }
+
+        _began ??= Bound(entryKey, after: _isReversed);
+        _rows++;
+        _dead += dead;
+        if (_dead.Count > 0 && _rows == DeadRange.RowsMax)
+        {
+            var end = Bound(entryKey, after: !_isReversed);
+            EndAt(end);
+            _began = end;
+        }
+    }
+
+    /// <summary>Ends the scan after this row, because the page is full.</summary>
+    public void EndAfter(ReadOnlySpan<byte> entryKey) => EndAt(Bound(entryKey, after: !_isReversed));
+
+    /// <summary>Ends the scan at the end of the slice.</summary>
+    public void End() => EndAt((_isReversed ? _lower : _upper).ToArray());
+
+    public readonly void Dispose() => _notes.End(_watch);
+
+    private static byte[] Bound(ReadOnlySpan<byte> entryKey, bool after) => after ? [.. entryKey, 0] : entryKey.ToArray();
+
+    /// <summary>Whether a cached range is valid for this scan. Unless silent, it must not include rows outside the scan.</summary>
+    private readonly bool IsUsable(int at) => _known[at].HoldsFor(_view)
+        && (_known[at].IsSilent || (_known[at].From.AsSpan().SequenceCompareTo(_lower) >= 0 && _known[at].To.AsSpan().SequenceCompareTo(_upper) <= 0));
+
+    private readonly int Next(int at) => _isReversed ? at - 1 : at + 1;
+
+    private readonly bool Touch(int at, int next) => _isReversed ? _known[next].Touches(_known[at]) : _known[at].Touches(_known[next]);
+
+    private void EndAt(byte[] end)
+    {
+        if (_rows >= RowsMin && _began is { } began)
+        {
+            _notes.Add(_watch, _isReversed ? new DeadRange(end, began, _view.Horizon, _rows, _dead) : new DeadRange(began, end, _view.Horizon, _rows, _dead));
+        }
+
+        _dead = default;
+        _rows = 0;
+        _began = null;
+    }
+}

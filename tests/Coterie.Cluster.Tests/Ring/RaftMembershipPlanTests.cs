@@ -1,0 +1,149 @@
+using System.Collections.Immutable;
+using Coterie.Cluster.Ring;
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Schema;
+using Coterie.Model.Types;
+
+namespace Coterie.Cluster.Tests.Ring;
+
+/// <summary>Who takes whose place in the groups of leader-based keyspaces.</summary>
+public sealed class RaftMembershipPlanTests
+{
+    [Fact]
+    public void Nothing_moves_where_all_keep_the_same() => Assert.Null(Next(Cluster(3, 3)));
+
+    [Fact]
+    public void One_group_is_divided_when_there_are_more_nodes_and_then_all_keep_nearly_the_same()
+    {
+        var cluster = Cluster(3, 6);
+        Assert.IsType<DivideGroup>(Next(cluster));
+        var settled = Settle(cluster);
+        var loads = Loads(settled);
+        Assert.Equal(6, loads.Count);
+        Assert.InRange(loads.Values.Max() - loads.Values.Min(), 0, 0.1 * loads.Values.Average());
+    }
+
+    [Fact]
+    public void Those_that_leave_are_replaced_first_and_by_nodes_of_their_data_centre()
+    {
+        var cluster = Settle(Cluster(3, 6));
+        cluster = cluster with { Ring = cluster.Ring with { Leaving = [Id(1), Id(2)] } };
+        var moves = Assert.IsType<MoveRaftMembers>(Next(cluster)).Moves;
+        Assert.All(moves, move => Assert.Contains(move.From!.Value, cluster.Ring.Leaving));
+        Assert.All(moves, move => Assert.DoesNotContain(move.To!.Value, cluster.Ring.Leaving));
+        Assert.Equal(4, Loads(Settle(cluster)).Count);
+    }
+
+    [Fact]
+    public void Who_is_dead_gets_no_place()
+    {
+        var cluster = Settle(Cluster(3, 6));
+        cluster = cluster with { Ring = cluster.Ring with { Leaving = [Id(1)] } };
+        var change = Assert.IsType<MoveRaftMembers>(RaftMembershipPlan.Next(cluster, static node => node != Id(4)));
+        Assert.All(change.Moves, static move => Assert.NotEqual(Id(4), move.To));
+    }
+
+    [Fact]
+    public void Groups_get_the_copies_that_were_asked_for()
+    {
+        var more = Settle(Asked(Cluster(5, 5), "bank", new SimpleStrategy(5)));
+        Assert.All(more.Ring.Leaders!.Groups.Values, static roster => Assert.Equal(5, roster.In(roster.Present).Count()));
+        Assert.Equal((new SimpleStrategy(5), null), (more.Keyspaces["bank"].Replication, more.Keyspaces["bank"].PendingReplication));
+
+        var fewer = Settle(Asked(more, "bank", new SimpleStrategy(2)));
+        Assert.All(fewer.Ring.Leaders!.Groups.Values, static roster => Assert.Equal(2, roster.In(roster.Present).Count()));
+        Assert.Equal(5, Loads(fewer).Count);
+    }
+
+    [Fact]
+    public void Two_who_work_out_the_same_take_away_one_copy()
+    {
+        var asked = Asked(Cluster(3, 3), "bank", new SimpleStrategy(2));
+        var first = Assert.IsType<MoveRaftMembers>(Next(asked));
+        var roster = asked.Ring.Leaders!.Groups[first.Moves[0].Group];
+        var other = roster.In(roster.Present).First(node => node != first.Moves[0].From);
+        Assert.False(MetadataTransition.Apply(Apply(asked, first), new MoveRaftMembers([first.Moves[0] with { From = other }])).Changed);
+    }
+
+    [Fact]
+    public void A_keyspace_gets_other_copies_than_one_that_it_shared_its_group_with()
+    {
+        var two = Apply(Apply(Cluster(4, 4), new CreateKeyspace(new KeyspaceSchema("shop", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global }, false)), new CreateTable(Table("shop", "carts"), false));
+        var asked = Settle(Asked(two, "shop", new SimpleStrategy(4)));
+        var layout = asked.Ring.Leaders!;
+        Assert.All(layout.Keyspaces["shop"], span => Assert.Equal(4, layout.Groups[span.Group].In(layout.Groups[span.Group].Present).Count()));
+        Assert.All(layout.Keyspaces["bank"], span => Assert.Equal(3, layout.Groups[span.Group].In(layout.Groups[span.Group].Present).Count()));
+    }
+
+    /// <summary>As after a first day with one node.</summary>
+    [Fact]
+    public void Copies_for_which_there_were_no_nodes_are_made_when_there_are()
+    {
+        var settled = Settle(Cluster(1, 3));
+        Assert.All(settled.Ring.Leaders!.Groups.Values, static roster => Assert.Equal(3, roster.In(roster.Present).Count()));
+    }
+
+    private static ClusterMetadata Asked(ClusterMetadata cluster, string keyspace, ReplicationStrategy copies) => Apply(cluster, new AlterKeyspace(keyspace, false, copies, null, null));
+
+    private static TableSchema Table(string keyspace, string name) => new(keyspace, name, Guid.Empty, new StorageId(1), [new ColumnSchema("k", ColumnKind.PartitionKey, CqlTypeParser.Parse("int"), 0, false, default)], TableOptions.Default);
+
+    /// <summary>Does what is planned until nothing is.</summary>
+    private static ClusterMetadata Settle(ClusterMetadata cluster)
+    {
+        for (var step = 0; step < 100; step++)
+        {
+            if (Next(cluster) is not { } change)
+            {
+                return cluster;
+            }
+
+            cluster = Apply(cluster, change);
+            var open = cluster.Ring.Leaders!.Groups.Where(static one => !one.Value.IsAtRest).ToImmutableSortedDictionary(static one => one.Key, static one => one.Value.Wanted);
+            cluster = Apply(cluster, new ConfirmRaftMembers(open));
+        }
+
+        Assert.Fail("it never comes to an end");
+        return cluster;
+    }
+
+    private static ClusterMetadata Apply(ClusterMetadata cluster, MetadataChange change)
+    {
+        var outcome = MetadataTransition.Apply(cluster, change);
+        Assert.True(outcome.Changed, outcome.Message);
+        return outcome.Metadata;
+    }
+
+    private static SortedDictionary<NodeId, double> Loads(ClusterMetadata cluster)
+    {
+        var layout = cluster.Ring.Leaders!;
+        var weights = layout.Weights();
+        var loads = new SortedDictionary<NodeId, double>();
+        foreach (var (group, roster) in layout.Groups)
+        {
+            foreach (var node in roster.In(roster.Present))
+            {
+                loads[node] = loads.GetValueOrDefault(node) + weights[group];
+            }
+        }
+
+        return loads;
+    }
+
+    private static MembershipChange? Next(ClusterMetadata cluster) => RaftMembershipPlan.Next(cluster, static _ => true);
+
+    /// <summary>A leader-based keyspace that was made when there were fewer nodes.</summary>
+    private static ClusterMetadata Cluster(int first, int now)
+    {
+        var keyspace = new KeyspaceSchema("bank", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global };
+        keyspace = keyspace with { Tables = keyspace.Tables.Add("accounts", new TableSchema("bank", "accounts", Guid.Empty, new StorageId(1), [], TableOptions.Default)) };
+        var before = ClusterMetadata.Empty with { FormatLevel = MembershipChange.Since, Nodes = Nodes(first), Keyspaces = ClusterMetadata.Empty.Keyspaces.Add("bank", keyspace) };
+        return before with { Nodes = Nodes(now), Ring = before.Ring with { Leaders = LeaderLayout.Of(before) } };
+    }
+
+    private static ImmutableSortedDictionary<NodeId, NodeInfo> Nodes(int count) =>
+        TokenAllocation.Even([.. Enumerable.Range(1, count).Select(static number => TestNodes.Node(number))]).ToImmutableSortedDictionary(static node => node.Id, static node => node);
+
+    private static NodeId Id(int number) => TestNodes.Node(number).Id;
+}

@@ -1,0 +1,264 @@
+using System.Buffers;
+using System.Net;
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Consensus.Paxos;
+using Coterie.Cluster.Membership;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Formats;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Reads;
+using Coterie.Model.Time;
+using Coterie.Model.Wire;
+using Coterie.Replica.Merkle;
+using Coterie.Replica.Paxos;
+using Coterie.Replica.Reads;
+using Coterie.Storage;
+using Coterie.Storage.Writer;
+using Microsoft.Extensions.Logging.Abstractions;
+using static Coterie.Replica.Tests.TestData;
+
+namespace Coterie.Replica.Tests.Paxos;
+
+/// <summary>A replica that agrees on conditional writes of one partition, and is read meanwhile.</summary>
+public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, IDisposable
+{
+    private static readonly Ballot Fast = new(11, ReplicaFixture.Second);
+    private static readonly ReadCommand Rows = ReplicaFixture.Single("a", RowSlice.All);
+
+    private readonly ReplicaFixture _replica = new(rowCacheBytes: 0) { IsBootstrapped = true };
+    private readonly Dictionary<ulong, (ReplyStatus Status, byte[] Body)> _replies = [];
+    private PendingProposals _pendingProposals = null!;
+    private PaxosParts _parts = null!;
+    private PaxosHandler _paxos = null!;
+    private ReadHandler _reads = null!;
+    private ulong _requests;
+    private bool _isAlone;
+
+    public PaxosHandlerTests()
+    {
+        Assert.True(_replica.Engine.RaiseFormatAsync(FormatLevel.Newest).AsTask().IsCompletedSuccessfully);
+        Start();
+    }
+
+    public void Dispose() => _pendingProposals.Dispose();
+
+    [Fact]
+    public void A_plain_read_waits_for_the_end_of_what_was_accepted()
+    {
+        var proposal = Proposal(1, "new");
+        Assert.True(Accept(proposal).IsGranted);
+        var read = Ask(Verb.Read, ReplicaFixture.Request(Rows, ReadRequestHead.Data));
+        Assert.Null(Answer(read));
+
+        Assert.Equal(ReplyStatus.Ok, Answer(Settle(proposal))!.Value.Status);
+        Assert.Single(ReadReply.Decode(Answer(read)!.Value.Body).Partitions);
+        Assert.True(_pendingProposals.IsEmpty);
+    }
+
+    [Fact]
+    public void A_scan_waits_too_and_other_partitions_do_not()
+    {
+        var proposal = Proposal(1, "new");
+        Accept(proposal);
+        var token = Partitioner.TokenOf(ReplicaFixture.Key("a"));
+        var all = new ReadCommand { Table = ReplicaFixture.Table, NowSeconds = 1_000, Token = new Token(long.MinValue), EndToken = token, Slices = [RowSlice.All], Limit = 10 };
+        var scan = Ask(Verb.Read, ReplicaFixture.Request(all, ReadRequestHead.Data));
+        Assert.Null(Answer(scan));
+        Assert.NotNull(Answer(Ask(Verb.Read, ReplicaFixture.Request(ReplicaFixture.Single("b", RowSlice.All), ReadRequestHead.Data))));
+        Settle(proposal);
+        Assert.Single(ReadReply.Decode(Answer(scan)!.Value.Body).Partitions);
+    }
+
+    [Fact]
+    public void What_was_accepted_is_in_doubt_after_a_start_too()
+    {
+        var proposal = Proposal(1, "new");
+        Accept(proposal);
+        _pendingProposals.Dispose();
+        Start();
+        var read = Ask(Verb.Read, ReplicaFixture.Request(Rows, ReadRequestHead.Data));
+        Assert.Null(Answer(read));
+        Settle(proposal);
+        Assert.Single(ReadReply.Decode(Answer(read)!.Value.Body).Partitions);
+    }
+
+    [Fact]
+    public void Somebody_is_asked_to_find_out_what_a_read_waits_for_and_without_an_answer_it_fails()
+    {
+        var awaited = 0;
+        _pendingProposals.Awaited += () => awaited++;
+        Accept(Proposal(1, "new"));
+        var read = Ask(Verb.Read, ReplicaFixture.Request(Rows, ReadRequestHead.Data));
+        _replica.Time.Advance(TimeSpan.FromMilliseconds(20));
+        Assert.Equal(1, awaited);
+        Assert.Equal(TimeSpan.MaxValue, Assert.Single(_pendingProposals.Overdue(TimeSpan.FromSeconds(2), 10)).Age);
+
+        _replica.Time.Advance(TimeSpan.FromSeconds(6));
+        Assert.Equal(ReplyStatus.Failed, Answer(read)!.Value.Status);
+    }
+
+    /// <summary>A read at ONE must go on when all others are down.</summary>
+    [Fact]
+    public void Where_nobody_can_find_out_a_read_gets_what_there_is()
+    {
+        Accept(Proposal(1, "new"));
+        _isAlone = true;
+        var read = Ask(Verb.Read, ReplicaFixture.Request(Rows, ReadRequestHead.Data));
+        _replica.Time.Advance(TimeSpan.FromMilliseconds(20));
+        Assert.Empty(ReadReply.Decode(Answer(read)!.Value.Body).Partitions);
+    }
+
+    [Fact]
+    public void Only_the_rows_on_which_it_was_decided_let_a_decree_in()
+    {
+        Assert.False(Accept(Proposal(1, "new"), new ExpectedRows(5, Command())).IsGranted);
+        var none = ReadDigest.Decode(_replica.ReadRaw(ReplicaFixture.Request(Rows, ReadRequestHead.Digest | ReadRequestHead.ByMeaning)).Body);
+        _replica.Apply("a", (RowKey(1), Value(10, "meanwhile")));
+        Assert.False(Accept(Proposal(1, "new"), new ExpectedRows(none.Hash, Command())).IsGranted);
+        var some = ReadDigest.Decode(_replica.ReadRaw(ReplicaFixture.Request(Rows, ReadRequestHead.Digest | ReadRequestHead.ByMeaning)).Body);
+        Assert.False(Accept(Proposal(1, "older than what is there", timestamp: 9), new ExpectedRows(some.Hash, Command())).IsGranted);
+        Assert.True(Accept(Proposal(1, "new"), new ExpectedRows(some.Hash, Command())).IsGranted);
+    }
+
+    /// <summary>Else the next decree would follow one whose rows are not there.</summary>
+    [Fact]
+    public void What_did_not_fit_the_disk_is_not_remembered_as_applied()
+    {
+        var proposal = Proposal(1, "new");
+        Accept(proposal);
+        _replica.Hold = true;
+        var settle = Settle(proposal);
+        var write = _replica.Held.Dequeue();
+        write.AppendTo(new StorageBatch());
+        write.Completed(WriteResult.Full);
+        Assert.Equal(ReplyStatus.Failed, Answer(settle)!.Value.Status);
+
+        _replica.Hold = false;
+        Assert.False(Accept(Proposal(2, "next", after: 1)).IsGranted);
+        Assert.False(_pendingProposals.IsEmpty);
+        Assert.Equal(ReplyStatus.Ok, Answer(Settle(proposal))!.Value.Status);
+        Assert.True(Accept(Proposal(2, "next", after: 1)).IsGranted);
+    }
+
+    [Fact]
+    public void Nothing_is_left_of_a_table_that_was_dropped()
+    {
+        var settled = Proposal(1, "new");
+        Accept(settled);
+        Settle(settled);
+        Accept(Proposal(2, "next", after: 1));
+        Assert.NotEmpty(Remembered());
+        _replica.Truncate();
+        _replica.Complete(new TableRemoval(ReplicaFixture.Table.Value, _replica.Engine.Format));
+        new PendingProposalsHandler(_paxos, _parts).Handle(new Request(ReplicaFixture.Self, Verb.PartitionReview, [], long.MaxValue, new ReplyTo(this, ++_requests)));
+        Assert.Empty(Remembered());
+    }
+
+    /// <summary>A cluster may be off for longer than a table keeps deletions: its client was told all the same.</summary>
+    [Fact]
+    public async Task What_was_accepted_is_written_however_late_its_end_is_known()
+    {
+        var proposal = Proposal(1, "new");
+        Assert.True(Accept(proposal).IsGranted);
+        _pendingProposals.Dispose();
+        _replica.Time.Advance(TimeSpan.FromDays(11));
+        Start();
+
+        // Until then no deletion is forgotten that came later.
+        _replica.Horizons.Exchanges.OldestPendingProposal = _pendingProposals.OldestOf;
+        Assert.True(await IsTooSoonAsync());
+        Assert.Equal(ReplyStatus.Ok, Answer(Settle(proposal))!.Value.Status);
+        Assert.Single(ReadReply.Decode(Answer(Ask(Verb.Read, ReplicaFixture.Request(Rows, ReadRequestHead.Data)))!.Value.Body).Partitions);
+        Assert.False(await IsTooSoonAsync());
+    }
+
+    private async Task<bool> IsTooSoonAsync()
+    {
+        var (group, state) = _replica.Horizons.Index.StatesOf(ReplicaFixture.Table)[0];
+        await _replica.Horizons.Exchanges.BeginAsync(ReplicaFixture.Table, group, ReplicaFixture.Second, new CreationTime(_replica.Time.GetUtcNow().ToUnixTimeMilliseconds()), state.Deletes.Cuts, default);
+        return _replica.Horizons.Exchanges.IsTooSoon(ReplicaFixture.Table, group, ReplicaFixture.Second);
+    }
+
+    event Action<NodeId, bool>? ILiveness.Changed
+    {
+        add { }
+        remove { }
+    }
+
+    bool ILiveness.IsAlive(NodeId node) => !_isAlone || node == ReplicaFixture.Self;
+
+    void IReplyChannel.Reply(ulong requestId, ReplyStatus status, ReadOnlySpan<byte> body) => _replies.Add(requestId, (status, body.ToArray()));
+
+    void IMessenger.Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) => throw new InvalidOperationException("nobody is asked");
+
+    void IMessenger.SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) => throw new InvalidOperationException("nobody is asked");
+
+    private static Proposal Proposal(long stamp, string value, long after = 0, long timestamp = 20) =>
+        new(after, stamp, new Guid((int)stamp, 0, 0, new byte[8]), ReplicaFixture.Mutation("a", (RowKey(1), Value(timestamp, value))));
+
+    private static byte[] Command()
+    {
+        var command = new ArrayBufferWriter<byte>();
+        Rows.Encode(command);
+        return command.WrittenSpan.ToArray();
+    }
+
+    private List<string> Remembered()
+    {
+        var keys = new List<string>();
+        using var cursor = _replica.Engine.Scan(StorageArea.Agreements, [0], [0xFF], reverse: false);
+        while (cursor.MoveNext())
+        {
+            keys.Add(Convert.ToHexString(cursor.Key));
+        }
+
+        return keys;
+    }
+
+    private void Start()
+    {
+        var tables = new LiveTables(_replica);
+        _pendingProposals = new PendingProposals(_replica.Time);
+        _reads = new ReadHandler(
+            _replica.Context, _replica.Guards with { PendingProposals = _pendingProposals }, _replica.Engine, _replica.Rows, _replica.Notes, NullLogger<ReadHandler>.Instance);
+        _parts = new PaxosParts
+        {
+            Self = ReplicaFixture.Self,
+            Engine = _replica.Engine,
+            Writer = _replica,
+            Reads = _reads,
+            Stamps = _replica.Stamps,
+            PendingProposals = _pendingProposals,
+            Messenger = this,
+            Liveness = this,
+            Tables = tables,
+            Horizons = _replica.Horizons.Index,
+            Memory = new PaxosAmnesia(_replica.Engine, _replica, lastLoss: 0),
+            Time = _replica.Time,
+            Counters = _replica.Counters,
+            Logger = NullLogger<PaxosHandler>.Instance,
+        };
+        _paxos = new PaxosHandler(_parts);
+        _replica.Follower = _paxos.Accepted;
+    }
+
+    private PartitionReply Accept(Proposal proposal, ExpectedRows? expected = null) =>
+        PartitionReply.Read(Answer(Ask(Verb.PartitionAccept, new PartitionAccept(new Ballot(Fast.Round + (2 * (long)_requests), Fast.Proposer), expected, proposal).ToBytes()))!.Value.Body);
+
+    private ulong Settle(Proposal proposal)
+    {
+        var partition = new ArrayBufferWriter<byte>();
+        DataKey.WritePartition(ReplicaFixture.Table, Rows.Token, ReplicaFixture.Key("a"), partition);
+        return Ask(Verb.PartitionSettleAccepted, new AcceptedProposal(proposal.Id, partition.WrittenMemory).ToBytes());
+    }
+
+    private ulong Ask(Verb verb, byte[] body)
+    {
+        IRequestHandler handler = verb == Verb.Read ? _reads : _paxos;
+        handler.Handle(new Request(ReplicaFixture.Second, verb, body, long.MaxValue, new ReplyTo(this, ++_requests)));
+        return _requests;
+    }
+
+    private (ReplyStatus Status, byte[] Body)? Answer(ulong request) => _replies.TryGetValue(request, out var reply) ? reply : null;
+}

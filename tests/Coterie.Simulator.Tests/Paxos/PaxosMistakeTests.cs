@@ -1,0 +1,79 @@
+using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
+using Coterie.Storage;
+
+namespace Coterie.Simulator.Tests.Paxos;
+
+/// <summary>Proves that the Paxos simulation can fail: the expected check must find each planted mistake.</summary>
+public sealed class PaxosMistakeTests
+{
+    /// <summary>The expected violations: a stale read, a write applied over an unexpected value, or a lost acknowledged write.</summary>
+    private static readonly string[] Broken =
+        ["which had taken effect before", "was to be written where", "is gone", "tells another timestamp", "stamped", "a value that nobody wrote", "that nobody wrote"];
+
+    /// <summary>Many clients contend for few registers while nodes crash and restart.</summary>
+    private static readonly PaxosRun Contended = new PaxosRun().Racing() with
+    {
+        Faults = new() { Kill = 8, KillAll = 4, Cut = 6, Pause = 2, NoSpace = 0, FailSync = 0, Damage = 0, PauseMax = TimeSpan.FromSeconds(1) },
+        Workload = new PaxosRun().Workload with { Keys = 2, Clients = 8 },
+    };
+
+    [Fact]
+    public void A_decree_that_is_accepted_and_not_kept_is_found() => WithEngine(static engine => new ForgottenProposals(engine)).MustBeFound(Contended, 40, Broken);
+
+    [Fact]
+    public void A_refused_decree_that_counts_is_found() => With(PaxosMistakes.RefusedProposalsCount).MustBeFound(Contended, 40, Broken);
+
+    [Fact]
+    public void A_proposer_that_does_not_finish_what_it_finds_is_found() => With(PaxosMistakes.AcceptedProposalsAreIgnored).MustBeFound(Contended, 40, Broken);
+
+    [Fact]
+    public void A_decree_after_one_that_a_majority_lacks_is_found() => With(PaxosMistakes.LaggingReplicasAreIgnored).MustBeFound(Contended, 40, Broken);
+
+    [Fact]
+    public void A_decree_that_its_request_does_not_know_again_is_found() => With(PaxosMistakes.ProposalsLoseTheirNames).MustBeFound(Contended, 40, Broken);
+
+    [Fact]
+    public void A_promise_that_is_told_before_it_is_kept_is_found() =>
+        WithEngine(static engine => new EarlyAcknowledgement(engine)).MustBeFound(Contended, 40, Broken);
+
+    [Fact]
+    public void A_decision_on_what_a_row_once_was_is_found() => WithEngine(static engine => new StaleCache(engine)).MustBeFound(Contended, 40, Broken);
+
+    [Fact]
+    public void A_serial_read_that_any_replica_answers_is_found() =>
+        (Contended with { Workload = Contended.Workload with { ReadConsistency = RegisterWorkloadOptions.One } }).MustBeFound(Contended, 40, Broken);
+
+    /// <summary>The replica never learns that it lost its disk, so it makes promises as if it had all its Paxos state.</summary>
+    [Fact]
+    public void A_replica_that_counts_although_it_lost_its_disk_is_found()
+    {
+        var run = PaxosRun.LostDisks.Racing() with
+        {
+            Workload = Contended.Workload,
+            Faults = PaxosRun.LostDisks.Faults with { Kill = 8, Cut = 6, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0 },
+        };
+        (run with { Cluster = run.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } }).MustBeFound(run, 40, Broken);
+    }
+
+    /// <summary>With this mistake, a plain read does not wait for the outcome of a proposal that the replica has accepted.</summary>
+    [Fact]
+    public void A_doubt_that_a_start_does_not_find_is_found_by_plain_reads()
+    {
+        var run = Contended with { Faults = Contended.Faults with { KillAll = 30 }, Workload = Contended.Workload with { ReadConsistency = RegisterWorkloadOptions.Quorum } };
+        (run with { Cluster = run.Cluster with { Engine = static engine => new OverlookedProposals(engine) } }).MustBeFound(run, 40, Broken);
+    }
+
+    [Fact]
+    public void A_decree_that_is_accepted_by_replicas_with_other_rows_is_found()
+    {
+        var run = new MixedWriteRun();
+        (run with { Cluster = run.Cluster with { Tampering = static _ => PaxosMistakes.RowsAreNotCompared() } }).MustBeFound(run, 40, "IF v = ");
+    }
+
+    private static PaxosRun With(Func<FrameTampering> mistake) => Contended with { Cluster = Contended.Cluster with { Tampering = _ => mistake() } };
+
+    private static PaxosRun WithEngine(Func<IStorageEngine, IStorageEngine> mistake) => Contended with { Cluster = Contended.Cluster with { Engine = mistake } };
+}

@@ -1,0 +1,46 @@
+using Coterie.Model.Items;
+using Coterie.Model.Keys;
+using Coterie.Model.Mutations;
+using Coterie.Model.Rows;
+using Coterie.Simulator.Cluster;
+using Coterie.Storage;
+
+namespace Coterie.Simulator.Checkers;
+
+/// <summary>Finds leftover records and write intents of leader-based logged batches. Skips handed-over ranges, removed later.</summary>
+public static class BatchLeftovers
+{
+    /// <returns>A description of one leftover, or null if there is none.</returns>
+    public static string? In(SimulatedCluster cluster)
+    {
+        var tables = cluster.Newest.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).ToDictionary(static table => table.StorageId);
+        foreach (var node in cluster.Nodes)
+        {
+            using var cursor = node.Engine!.Scan(StorageArea.Data, [], [0xFF, 0xFF, 0xFF, 0xFF, 0xFF], reverse: false);
+            while (cursor.MoveNext())
+            {
+                if (tables.TryGetValue(DataKey.TableOf(cursor.Key), out var table) && ItemSchema.IsInternal(table) is var isRecord
+                    && Has(cursor.Value, isRecord ? ItemSchema.ItemColumn.Value : PartitionIntent.Column.Value)
+                    && node.Node!.Maps!.For(table.Keyspace)!.Lookup(DataKey.TokenOf(cursor.Key)).Contains(node.Node.Id))
+                {
+                    return $"{node.Machine.Name} still has a {(isRecord ? "record" : "hold")} in {table.Name} at {Convert.ToHexString(cursor.Key)}";
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static bool Has(ReadOnlySpan<byte> row, int column)
+    {
+        for (var cells = new RowReader(row); cells.MoveNext();)
+        {
+            if (cells.Part == RowPart.SimpleColumn && cells.Column.Value == column && cells.Cell.Kind == CellKind.Plain)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

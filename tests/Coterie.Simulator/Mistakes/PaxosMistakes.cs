@@ -1,0 +1,58 @@
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Consensus.Paxos;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Wire;
+using Coterie.Storage;
+
+namespace Coterie.Simulator.Mistakes;
+
+/// <summary>Planted Paxos mistakes, simulated by tampering with messages between nodes.</summary>
+public static class PaxosMistakes
+{
+    /// <summary>A replica that rejected a proposal is counted as having accepted it.</summary>
+    public static FrameTampering RefusedProposalsCount() => Replies(Verb.PartitionAccept, static reply => reply with { IsGranted = true });
+
+    /// <summary>Proposers ignore previously accepted proposals instead of completing them.</summary>
+    public static FrameTampering AcceptedProposalsAreIgnored() =>
+        Replies(Verb.PartitionPrepare, static reply => reply with { State = reply.State with { Next = new AcceptorState(reply.State.Next.Promised, Ballot.None, default) } });
+
+    /// <summary>Proposers do not ensure that a majority has the last decision before they start the next.</summary>
+    public static FrameTampering LaggingReplicasAreIgnored() =>
+        Replies(Verb.PartitionPrepare, static reply => reply with { State = PartitionState.Initial with { Next = new AcceptorState(reply.State.Next.Promised, Ballot.None, default) } });
+
+    /// <summary>A preempted proposer does not recognize its own proposal after another proposer has completed it.</summary>
+    public static FrameTampering ProposalsLoseTheirNames() =>
+        Replies(Verb.PartitionPrepare, static reply => reply with { State = reply.State with { Earlier = [.. reply.State.Earlier.Select(static name => name with { Id = Guid.Empty })] } });
+
+    /// <summary>Replicas accept a proposal without checking that they have the rows on which it was decided.</summary>
+    public static FrameTampering RowsAreNotCompared() => new(static (verb, header, body) =>
+        verb == Verb.PartitionAccept && header.Kind == PeerFrameKind.Request ? (header, (PartitionAccept.Decode(body) with { Expected = null }).ToBytes()) : (header, body));
+
+    private static FrameTampering Replies(Verb changed, Func<PartitionReply, PartitionReply> change) => new((verb, header, body) =>
+        verb == changed && header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Ok ? (header, change(PartitionReply.Read(body)).ToBytes()) : (header, body));
+}
+
+/// <summary>Planted mistake: a restarted node does not find its pending (accepted, uncommitted) proposals.</summary>
+public sealed class OverlookedProposals(IStorageEngine inner) : WrappedEngine(inner)
+{
+    public override IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
+        Inner.Scan(area, lower, area == StorageArea.Agreements ? lower : upper, reverse);
+}
+
+/// <summary>Planted mistake: accepted Paxos proposals are not persisted, as if never synced. See docs/formats.md.</summary>
+public sealed class ForgottenProposals(IStorageEngine inner) : WrappedEngine(inner)
+{
+    public override ValueTask CommitAsync(StorageBatch batch)
+    {
+        var kept = new StorageBatch();
+        foreach (var item in batch)
+        {
+            if (item.Area != StorageArea.Agreements || !item.Key.StartsWith("d"u8))
+            {
+                Append(kept, item);
+            }
+        }
+
+        return Inner.CommitAsync(kept);
+    }
+}
