@@ -8,7 +8,7 @@ using Coterie.Protocol;
 
 namespace Coterie.Answers;
 
-/// <summary>Asks one statement at a time in native protocol v4, and gives the answer as the lines that the files have.</summary>
+/// <summary>Sends one statement at a time in native protocol v4, and formats the answer as in the answer files.</summary>
 internal sealed class AnswerClient : IDisposable
 {
     public const string NextPage = "-- page";
@@ -38,8 +38,8 @@ internal sealed class AnswerClient : IDisposable
         Timestamp = 0x20,
     }
 
-    /// <param name="user">NAME:PASSWORD; null: nobody asks.</param>
-    /// <exception cref="AnswerErrorException">The user is refused.</exception>
+    /// <param name="user">NAME:PASSWORD, or null if authentication is off.</param>
+    /// <exception cref="AnswerErrorException">The server rejected the credentials.</exception>
     public static async Task<AnswerClient> ConnectAsync(IPEndPoint node, string? user = null)
     {
         var client = new AnswerClient();
@@ -57,7 +57,7 @@ internal sealed class AnswerClient : IDisposable
         return client;
     }
 
-    /// <summary>The answer to a statement; an error as its kind.</summary>
+    /// <summary>Runs a statement and returns its answer as lines. An error becomes one line with its kind.</summary>
     public async Task<IReadOnlyList<string>> AskAsync(Exchange exchange)
     {
         try
@@ -211,8 +211,8 @@ internal sealed class AnswerClient : IDisposable
         return new Prepared(id, markers, [$"markers {string.Join(", ", markers)}", $"keys {string.Join(", ", keys)}", $"columns {string.Join(", ", columns)}"]);
     }
 
-    /// <param name="reader">At the metadata of a result or, where <paramref name="keys"/> are wanted, of markers.</param>
-    /// <param name="keys">Takes which markers make the partition key.</param>
+    /// <param name="reader">Positioned at the metadata of a result or, if <paramref name="keys"/> is given, of bind markers.</param>
+    /// <param name="keys">Receives the indexes of the bind markers that form the partition key.</param>
     private static (List<Column> Columns, byte[]? State) ReadColumns(ref BodyReader reader, List<int>? keys)
     {
         var flags = reader.ReadInt();
@@ -303,5 +303,5 @@ internal sealed class AnswerClient : IDisposable
     private sealed record Prepared(byte[] Id, IReadOnlyList<Column> Markers, IReadOnlyList<string> Lines);
 }
 
-/// <summary>The server answered with an error: its message is the kind, as the files write it.</summary>
+/// <summary>The server answered with an error. The message is the error kind, as written in the answer files.</summary>
 internal sealed class AnswerErrorException(string kind) : Exception(kind);

@@ -6,12 +6,12 @@ using System.Text;
 
 namespace Coterie.Answers;
 
-/// <summary>Values as the files write them: near to CQL, and so that different bytes are different texts.</summary>
+/// <summary>Formats values as in the answer files: close to CQL literals, with distinct text for distinct bytes.</summary>
 internal static class AnswerText
 {
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
-    /// <summary>Reads a value from the front of the bytes, with its length before it.</summary>
+    /// <summary>Reads and formats a length-prefixed value from the start of the bytes.</summary>
     public static string Take(AnswerType type, ref ReadOnlySpan<byte> bytes)
     {
         var length = BinaryPrimitives.ReadInt32BigEndian(bytes);
@@ -81,7 +81,7 @@ internal static class AnswerText
         return $"{{{string.Join(", ", texts)}}}";
     }
 
-    /// <summary>To clients a field that is not sent is null.</summary>
+    /// <summary>Formats the fields of a tuple or UDT. Missing trailing fields count as null, as they do in clients.</summary>
     private static List<string> Fields(AnswerType type, ReadOnlySpan<byte> value)
     {
         var texts = new List<string>();
@@ -113,7 +113,7 @@ internal static class AnswerText
         return $"[{string.Join(", ", texts)}]";
     }
 
-    /// <summary>The fewest digits that give the number back as a double; with an exponent from 10^16 on and below 10^-4.</summary>
+    /// <summary>Formats a double with the fewest digits that round-trip. Uses an exponent from 10^16 up and below 10^-4.</summary>
     private static string Floating(double value)
     {
         if (!double.IsFinite(value))
@@ -132,7 +132,7 @@ internal static class AnswerText
         };
     }
 
-    /// <summary>The significant digits, and the power of ten of the first.</summary>
+    /// <summary>Returns the significant digits, and the decimal exponent of the first digit.</summary>
     private static (string Digits, int Exponent) Digits(string number)
     {
         var parts = number.Split('E');
@@ -142,7 +142,7 @@ internal static class AnswerText
         return digits.Length == 0 ? ("0", 0) : (digits, whole - (all.Length - all.TrimStart('0').Length) - 1 + (parts.Length > 1 ? int.Parse(parts[1], Culture) : 0));
     }
 
-    /// <summary>A decimal with its scale: plain where that keeps it, else with an exponent.</summary>
+    /// <summary>Formats a decimal and preserves its scale: in plain notation if possible, otherwise with an exponent.</summary>
     private static string Scientific(BigInteger unscaled, long exponent)
     {
         var sign = unscaled.Sign < 0 ? "-" : "";
@@ -174,7 +174,7 @@ internal static class AnswerText
         return taken;
     }
 
-    /// <summary>[vint], zig-zag: as many leading ones in the first byte as bytes follow.</summary>
+    /// <summary>Reads a zig-zag [vint]. The number of leading ones in the first byte is the number of bytes that follow.</summary>
     private static long TakeVint(ref ReadOnlySpan<byte> value)
     {
         var extra = BitOperations.LeadingZeroCount((uint)(byte)~value[0]) - 24;

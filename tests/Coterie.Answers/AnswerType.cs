@@ -3,11 +3,14 @@ using Coterie.Protocol;
 
 namespace Coterie.Answers;
 
-/// <summary>The type of a column or a marker, as the protocol describes it (v4 §4.2.5.2) and as the files write it: <c>map&lt;text, int&gt;</c>, <c>address{street text, postcode int}</c>.</summary>
-/// <param name="Name">Of a user-defined type its own name.</param>
-/// <param name="Parts">Elements, keys and values, or fields.</param>
-/// <param name="Fields">The fields' names; null: it is not user-defined.</param>
-/// <param name="Dimensions">Of a vector.</param>
+/// <summary>
+/// The type of a column or bind marker (protocol v4 §4.2.5.2). It prints as in the answer files: <c>map&lt;text, int&gt;</c>,
+/// <c>address{street text, postcode int}</c>.
+/// </summary>
+/// <param name="Name">The CQL type name, or the name of a user-defined type.</param>
+/// <param name="Parts">The types of the elements, of the keys and values, or of the fields.</param>
+/// <param name="Fields">The field names, or null if the type is not user-defined.</param>
+/// <param name="Dimensions">The number of dimensions, if the type is a vector.</param>
 internal sealed partial record AnswerType(string Name, IReadOnlyList<AnswerType> Parts, IReadOnlyList<string>? Fields = null, int Dimensions = 0)
 {
     private static readonly Dictionary<int, string> Simple = new()

@@ -9,7 +9,7 @@ using Coterie.Protocol;
 
 namespace Coterie.Answers;
 
-/// <summary>Values to bind, as the files write them: JSON, and <c>unset</c> for none at all.</summary>
+/// <summary>Parses and encodes the bind values of the answer files: JSON, plus <c>unset</c> for an unset value.</summary>
 internal static partial class AnswerValue
 {
     private const string Unset = "\0unset";
@@ -24,7 +24,7 @@ internal static partial class AnswerValue
         return [.. document.RootElement.EnumerateArray().Select(static value => value.Clone())];
     }
 
-    /// <summary>With its length before it, as the protocol has values.</summary>
+    /// <summary>Writes a value with its length prefix, as the native protocol requires.</summary>
     public static void Write(FrameWriter into, AnswerType type, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Null || (value.ValueKind == JsonValueKind.String && value.GetString() == Unset))
@@ -93,12 +93,12 @@ internal static partial class AnswerValue
         return writer.Written.ToArray();
     }
 
-    /// <summary>Of an object, or of a list of pairs, for keys that are no texts.</summary>
+    /// <summary>Reads map entries from a JSON object or, if the keys are not strings, from a list of pairs.</summary>
     private static List<(JsonElement Key, JsonElement Value)> Pairs(JsonElement value) => value.ValueKind == JsonValueKind.Object
         ? [.. value.EnumerateObject().Select(static pair => (JsonSerializer.SerializeToElement(pair.Name), pair.Value))]
         : [.. value.EnumerateArray().Select(static pair => (pair[0], pair[1]))];
 
-    /// <summary>Big endian; shorter numbers are its last bytes.</summary>
+    /// <summary>Encodes a number as 8 big-endian bytes. Smaller types use the last bytes.</summary>
     private static byte[] Long(long value)
     {
         var bytes = new byte[sizeof(long)];

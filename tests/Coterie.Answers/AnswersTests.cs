@@ -8,12 +8,13 @@ using Coterie.Testing;
 namespace Coterie.Answers;
 
 /// <summary>
-/// Every statement of the files is answered as Apache Cassandra 5.0.9 has answered it. What Coterie does not answer alike yet is marked there; a mark that is no longer true
-/// fails too, so that there can only be fewer. With the files' directory in COTERIE_ANSWERS, those marks are taken away instead.
+/// Checks that each statement in the answer files gets the same answer as from Apache Cassandra 5.0.9. Known differences are marked in the
+/// files. A stale mark fails the test too, so marks can only decrease. If COTERIE_ANSWERS names the files' directory, stale marks are
+/// removed instead.
 /// </summary>
 public sealed class AnswersTests(ClusterOfThree cluster, ClusterWithPasswords guarded)
 {
-    /// <summary>Files of which the statements are about roles and permissions.</summary>
+    /// <summary>The name prefix of the files that test roles and permissions.</summary>
     private const string Guarded = "auth-";
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
@@ -75,7 +76,10 @@ public sealed class AnswersTests(ClusterOfThree cluster, ClusterWithPasswords gu
 
     private static string Lines(IReadOnlyList<string> answer) => string.Join("\n             ", answer.Take(12));
 
-    /// <summary>Again where nothing has been done, on a machine with much else to do; and until it is answered alike, where the file allows for time.</summary>
+    /// <summary>
+    /// Runs a statement. Retries on Unavailable or Overloaded (nothing was executed; the machine may be busy), or until the answer matches
+    /// if the file has an <c>until</c> option.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> AskAsync(AnswerClient client, OtherUsers others, Exchange exchange)
     {
         var allowed = exchange.Options.TryGetValue("until", out var seconds) && !exchange.Options.ContainsKey(Exchange.Missing) ? TimeSpan.FromSeconds(int.Parse(seconds, null)) : TimeSpan.Zero;
@@ -94,13 +98,13 @@ public sealed class AnswersTests(ClusterOfThree cluster, ClusterWithPasswords gu
     }
 }
 
-/// <summary>The cluster that is asked.</summary>
+/// <summary>The three-node cluster that runs the statements.</summary>
 public sealed class ClusterOfThree : IAsyncLifetime
 {
     private CoterieCluster? _cluster;
     private int _next;
 
-    /// <summary>One after the other.</summary>
+    /// <summary>The next node, in round-robin order.</summary>
     internal IPEndPoint Node => _cluster!.ContactPoints[Interlocked.Increment(ref _next) % _cluster.ContactPoints.Count];
 
     public async ValueTask InitializeAsync() => _cluster = await PatientCluster.StartAsync();
@@ -108,7 +112,7 @@ public sealed class ClusterOfThree : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
 }
 
-/// <summary>One that asks clients who they are.</summary>
+/// <summary>A cluster with password authentication enabled.</summary>
 public sealed class ClusterWithPasswords : IAsyncLifetime
 {
     internal const string Superuser = "cassandra:cassandra";

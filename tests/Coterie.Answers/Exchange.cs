@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Coterie.Answers;
 
-/// <summary>One statement of a file: how it is sent, and what Apache Cassandra answered.</summary>
-/// <param name="Options">What stands after each <c>@</c>: see README.md.</param>
+/// <summary>One statement of an answer file, with its options and Apache Cassandra's answer.</summary>
+/// <param name="Options">The options from the lines that start with <c>@</c>: see README.md.</param>
 internal sealed partial record Exchange(string Statement, IReadOnlyDictionary<string, string> Options, IReadOnlyList<string> Answer)
 {
-    /// <summary>The option that marks what Coterie does not answer alike yet.</summary>
+    /// <summary>The option that marks a statement for which Coterie's answer still differs from Cassandra's.</summary>
     public const string Missing = "missing";
 
-    /// <summary>Parted by empty lines; one without a statement is a remark.</summary>
+    /// <summary>Splits a file into blocks at blank lines. A block without a statement is a comment.</summary>
     public static string[] Blocks(string file) => EmptyLines().Split(File.ReadAllText(file).Trim('\n'));
 
     public static Exchange Parse(string block)
@@ -26,7 +26,7 @@ internal sealed partial record Exchange(string Statement, IReadOnlyDictionary<st
 
     public bool IsAnsweredAlike(IReadOnlyList<string> answer) => Compared(answer).SequenceEqual(Compared(Answer), StringComparer.Ordinal);
 
-    /// <summary>What counts of an answer. Whether a full last page is followed by an empty one does not.</summary>
+    /// <summary>Normalizes an answer for comparison. An empty page after a full last page is ignored.</summary>
     private List<string> Compared(IReadOnlyList<string> answer)
     {
         var lines = answer.ToList();

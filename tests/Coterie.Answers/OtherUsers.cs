@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Coterie.Answers;
 
-/// <summary>The connections of other users than the one who runs a file: each is opened when it is first needed, and kept.</summary>
+/// <summary>Connections for users other than the one that runs the file. Each is opened on first use and reused.</summary>
 internal sealed class OtherUsers(IPEndPoint node, string keyspace) : IDisposable
 {
     private readonly Dictionary<string, AnswerClient> _clients = new(StringComparer.Ordinal);

@@ -9,7 +9,7 @@ public sealed class FailedStartTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>One application for all, since Aspire's start costs more than a cluster's.</summary>
+    /// <summary>All cases share one application, because Aspire starts more slowly than a cluster.</summary>
     [Fact]
     public async Task A_cluster_that_cannot_start_says_why_and_leaves_others_alone()
     {

@@ -33,7 +33,7 @@ public sealed class RunningTests : IDisposable
             builder.AddExecutable("app", "/bin/sh", _folder.PathOf(""), "-c", "printenv ConnectionStrings__db >given").WithReference(db).WaitFor(db);
         }))
         {
-            // Only the program is waited for: that the script has run by then is what WaitFor promises.
+            // Wait only for the program: WaitFor guarantees that the init script has run by then.
             await application.UntilAsync("app", KnownResourceStates.Finished);
             nodes = ContactPoints((await File.ReadAllTextAsync(_folder.PathOf("given"))).Trim());
             Assert.Equal(3, nodes.Distinct().Count());
@@ -70,7 +70,7 @@ public sealed class RunningTests : IDisposable
         Assert.Equal(HealthStatus.Degraded, await application.CheckAsync("db"));
         Assert.Equal(HealthStatus.Healthy, await application.CheckAsync("db-node1"));
 
-        // Sooner than Aspire would ask again by itself.
+        // The timeout is shorter than the interval of Aspire's own health checks.
         var degraded = await application.UntilAsync("db", HealthStatus.Degraded).WaitAsync(TimeSpan.FromSeconds(20));
         Assert.Equal("2 of 3 nodes serve clients; db-node3 does not answer", Assert.Single(degraded.HealthReports).Description);
         await QueryAsync(nodes[0], "INSERT INTO shop.cart (id, item) VALUES (2, 'milk')");

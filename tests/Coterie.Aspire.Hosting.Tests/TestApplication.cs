@@ -17,7 +17,7 @@ internal sealed class TestApplication(DistributedApplication application) : IAsy
 
     static TestApplication()
     {
-        // In the environment, so that the processes that Aspire starts have it too.
+        // Use environment variables, so that the processes that Aspire starts inherit the opt-out.
         foreach (var name in (string[])["ASPIRE_CLI_TELEMETRY_OPTOUT", "ASPIRE_DASHBOARD_TELEMETRY_OPTOUT", "DOTNET_CLI_TELEMETRY_OPTOUT"])
         {
             Environment.SetEnvironmentVariable(name, "true");
@@ -93,7 +93,7 @@ internal sealed class TestApplication(DistributedApplication application) : IAsy
 
     public Task<ExecuteCommandResult> CommandAsync(string name, string command) => application.ResourceCommands.ExecuteCommandAsync(name, command, _maxWait.Token);
 
-    /// <summary>The first line of the resource's log that has this text.</summary>
+    /// <summary>Returns the first line of the resource's log that contains the text.</summary>
     public async Task<string> LogLineAsync(string name, string text) =>
         (await application.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(Resource(name)).SelectMany(static lines => lines)
             .FirstAsync(line => line.Content.Contains(text, StringComparison.Ordinal), _maxWait.Token)).Content;

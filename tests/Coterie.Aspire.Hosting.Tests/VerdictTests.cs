@@ -6,7 +6,7 @@ namespace Coterie.AspireHosting.Tests;
 
 public sealed class VerdictTests
 {
-    /// <param name="nodes">A letter for each: s serves, b serves and takes another for down, n is not ready, r recovers lost data.</param>
+    /// <param name="nodes">One letter per node: s serving, b serving but sees a peer as down, n not ready, r recovering lost data.</param>
     [Theory]
     [InlineData("s", HealthStatus.Healthy)]
     [InlineData("sss", HealthStatus.Healthy)]

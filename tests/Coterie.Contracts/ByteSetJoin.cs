@@ -4,7 +4,7 @@ using Coterie.Model;
 namespace Coterie.Contracts;
 
 /// <summary>
-/// A join that a test can predict: values are sets of bytes, written in rising order, and two of them join to their union. Anything else is malformed.
+/// A predictable merge function: values are sets of bytes in ascending order, and merge to their union. Other values are malformed.
 /// </summary>
 public static class ByteSetJoin
 {

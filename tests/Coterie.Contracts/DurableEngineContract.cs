@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Coterie.Contracts;
 
-/// <summary>The same, and what every engine keeps of what was not synced when the process or the machine under it is gone.</summary>
+/// <summary>Extends the engine contract with what must survive a killed process or a power loss, synced or not.</summary>
 public abstract class DurableEngineContract : EngineContract
 {
     [Fact]
@@ -28,7 +28,7 @@ public abstract class DurableEngineContract : EngineContract
             await OpenAsync(MakeHome());
             for (var i = 0; i < Synced + Unsynced; i++)
             {
-                // The one that is synced covers those before it.
+                // A synced commit also syncs all earlier ones.
                 await CommitAsync(batch => batch.Put(StorageArea.Data, [(byte)i], new byte[ValueBytes]), isSynced: i == Synced - 1);
                 if (i == Synced - 1)
                 {
@@ -41,7 +41,7 @@ public abstract class DurableEngineContract : EngineContract
             Assert.InRange(kept.Count, Synced, Synced + Unsynced);
             Assert.Equal(Enumerable.Range(0, kept.Count), kept.Select(static key => (int)key));
 
-            // It goes on from there, and what is committed then stays.
+            // The engine stays usable, and new commits are durable.
             await CommitAsync(batch => batch.Put(StorageArea.Data, [0xF0], [1]));
             await ReopenAsync();
             Assert.Equal(kept.Count + 1, KeysOf(StorageArea.Data).Count);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Coterie.Contracts;
 
-/// <summary>What every storage engine keeps. Each implementation derives its tests from this class.</summary>
+/// <summary>The contract that every storage engine must meet. Each implementation derives its tests from this class.</summary>
 public abstract class EngineContract : IAsyncLifetime
 {
     private readonly StorageBatch _batch = new();
@@ -214,7 +214,7 @@ public abstract class EngineContract : IAsyncLifetime
     [Fact]
     public async Task Readers_see_whole_batches_while_commits_go_on()
     {
-        // Each batch gives all ten keys one new value and moves an eleventh about; any mixture of two batches would show.
+        // Each batch writes one new value to ten keys and moves an eleventh key, so any mix of two batches would show.
         const int Keys = 10;
         using var stop = new CancellationTokenSource();
         var ready = new TaskCompletionSource();
@@ -286,7 +286,7 @@ public abstract class EngineContract : IAsyncLifetime
     [Fact]
     public async Task The_bytes_between_two_keys_are_about_those_of_what_lies_there()
     {
-        // What can be compressed takes less room.
+        // Use random values, because compressible data would take less space.
         var random = new Random(1);
         var value = new byte[10_000];
         for (byte i = 0; i < 50; i++)
@@ -357,7 +357,7 @@ public abstract class EngineContract : IAsyncLifetime
         _engine = _home!.Open(ByteSetJoin.Merge);
     }
 
-    /// <summary>Goes on with what is in this home, whose engine and all homes before are disposed in the end.</summary>
+    /// <summary>Closes the engine and opens one on the given home. All homes are disposed when the test ends.</summary>
     protected async Task OpenAsync(IEngineHome home)
     {
         await Engine.DisposeAsync();

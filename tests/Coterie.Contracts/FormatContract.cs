@@ -4,12 +4,12 @@ using Xunit;
 
 namespace Coterie.Contracts;
 
-/// <summary>The same, and what every engine does with the format level of what it holds.</summary>
+/// <summary>Extends the durability contract with how every engine must handle the format level of its store.</summary>
 public abstract class FormatContract : DurableEngineContract
 {
     private static readonly FormatLevel One = new(1);
 
-    /// <summary>Of a later program.</summary>
+    /// <summary>A format level from a future version.</summary>
     private static readonly FormatLevel Next = new((ushort)(FormatLevel.Newest.Number + 1));
 
     [Fact]
@@ -95,7 +95,7 @@ public abstract class FormatContract : DurableEngineContract
         var writing = WriteAsync(written, Writes);
         await written.Task;
 
-        // Whoever comes second finds it done, or waits until it is.
+        // The second call finds the level raised, or waits until it is.
         await Task.WhenAll(Engine.RaiseFormatAsync(FormatLevel.Newest).AsTask(), Engine.RaiseFormatAsync(FormatLevel.Newest).AsTask());
         Assert.Equal(FormatLevel.Newest, Engine.Format);
         await writing;

@@ -3,19 +3,21 @@ using Coterie.Storage;
 
 namespace Coterie.Contracts;
 
-/// <summary>Where an engine keeps what outlives it. Opening again, after the last engine was disposed, finds what was committed.</summary>
+/// <summary>The persistent storage of an engine. After the engine is disposed, a new one opened here finds the committed data.</summary>
 public interface IEngineHome : IAsyncDisposable
 {
-    /// <param name="merge">The join of <see cref="StorageArea.Data"/>.</param>
-    /// <param name="newestFormat">The greatest format level that the program reads; null: this program's own.</param>
+    /// <param name="merge">The merge function for <see cref="StorageArea.Data"/>.</param>
+    /// <param name="newestFormat">The highest format level that the program reads, or null for this version's own.</param>
     IStorageEngine Open(RowMergeFunction merge, FormatLevel? newestFormat = null);
 
-    /// <summary>Everything that has been committed so far has been synced. Said by the test, where it is so, for <see cref="AfterPowerLoss"/> to keep.</summary>
+    /// <summary>The test calls this when all commits so far are synced, so that <see cref="AfterPowerLoss"/> preserves them.</summary>
     void NoteSynced();
 
-    /// <summary>What a new process finds after the one with the open engine was killed. May be this home, whose open engine is then cut off from it.</summary>
+    /// <summary>
+    /// Returns the storage as a new process finds it after a kill. May return this home; its open engine is then detached from it.
+    /// </summary>
     IEngineHome AfterKill();
 
-    /// <summary>The same after the machine went down: of what was not synced some is lost, as chance has it.</summary>
+    /// <summary>Returns the storage as found after a power loss, in which a random part of the unsynced data is lost.</summary>
     IEngineHome AfterPowerLoss(Random random);
 }

@@ -9,7 +9,7 @@ using static Coterie.Coordinator.Tests.TestRows;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>Writes and reads through coordinator, messages and real replicas.</summary>
+/// <summary>Tests writes and reads end to end: coordinator, messages and real replicas.</summary>
 public sealed class CoordinationTests
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class CoordinationTests
         cluster.Troubles.Clear();
         Assert.Null(cluster.Look(2, "a"));
 
-        // Two of three hold it; the read must meet one of them and the stale one.
+        // Two of three replicas have the write. Force the read to use one of them and the stale one.
         cluster.Troubles[1] = Trouble.Dead;
         var read = await cluster.ReadAsync(ConsistencyLevel.Quorum, "a", wantReport: true);
         cluster.Troubles.Clear();

@@ -4,7 +4,7 @@ using static Coterie.Coordinator.Tests.TestRows;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>Limits are those of one write. A row that many acknowledged writes have made larger is still read and still repaired.</summary>
+/// <summary>Size limits apply per write. A row that several acknowledged writes grew past them must still be read and repaired.</summary>
 public sealed class GrownRowTests
 {
     [Fact]

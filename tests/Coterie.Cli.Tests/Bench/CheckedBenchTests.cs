@@ -8,7 +8,7 @@ public sealed class CheckedBenchTests
 {
     private static readonly LabWrite[] Writes =
     [
-        Write(0.9, 1.1), // Due while it warmed up.
+        Write(0.9, 1.1), // Due during the warm-up.
         Write(1, 1.2),
         Write(1.9, 2.5), // Answered after the end.
         Write(1.5, 1.6, LabOutcome.Unknown),
@@ -28,7 +28,10 @@ public sealed class CheckedBenchTests
     public void Without_a_rate_what_was_answered_counts() => Assert.Equal(2, CheckedBench.Report(Settings(rate: null), Writes).Operations);
 
     [Fact]
-    public void Nothing_gives_zeros() => Assert.Equal((0, 0.0, 0.0), (CheckedBench.Report(Settings(1), []).Operations, CheckedBench.Report(Settings(1), []).P50Ms, CheckedBench.Report(Settings(1), []).MaxMs));
+    public void Nothing_gives_zeros() => Assert.Equal(
+        (0, 0.0, 0.0),
+        (CheckedBench.Report(Settings(1), []).Operations, CheckedBench.Report(Settings(1), []).P50Ms,
+            CheckedBench.Report(Settings(1), []).MaxMs));
 
     private static BenchSettings Settings(double? rate) =>
         new(BenchWorkload.Carts, ConsistencyLevel.Quorum, 1, 1, rate, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), 1, 1, false, "");

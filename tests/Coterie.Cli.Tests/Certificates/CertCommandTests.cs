@@ -28,7 +28,7 @@ public sealed class CertCommandTests : IDisposable
         Assert.Equal([true, true, false], new[] { "10.0.0.1", "10.0.0.2", "10.0.0.3" }.Select(name => IsRevoked(list, name)));
     }
 
-    /// <summary>It would take every certificate with it.</summary>
+    /// <summary>Revoking the authority would invalidate every certificate.</summary>
     [Fact]
     public async Task An_authority_is_not_revoked()
     {

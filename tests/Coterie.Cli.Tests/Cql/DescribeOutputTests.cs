@@ -4,7 +4,7 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Tests.Cql;
 
-/// <summary>What a server answers to DESCRIBE, as it is shown.</summary>
+/// <summary>Tests how the shell displays the server's answer to DESCRIBE.</summary>
 public sealed class DescribeOutputTests
 {
     private static readonly string[] Names = ["keyspace_name", "type", "name"];

@@ -18,7 +18,7 @@ public sealed class LabPictureTests
         Assert.Equal(1 + 3, Of(picture, "rect", "leaderless").Count);
         Assert.Equal(1 + 3, Of(picture, "rect", "led").Count);
 
-        // One in the legend, and the second in which a write failed.
+        // One rectangle is in the legend; the other marks the second in which a write failed.
         Assert.Equal(1 + 1, Of(picture, "rect", "missed").Count);
         Assert.Equal((1, 1), (Of(picture, "circle", "leaderless").Count, Of(picture, "circle", "led").Count));
         Assert.Equal((1 + 3, 1), (Of(picture, "rect", "agreed").Count, Of(picture, "circle", "agreed").Count));
@@ -30,7 +30,7 @@ public sealed class LabPictureTests
     {
         var bars = Of(Draw("kill", []), "rect", "leaderless").Skip(1).ToList();
 
-        // 10, 5 and 0 of 10.
+        // The three seconds have 10, 5 and 0 writes, at a rate of 10.
         Assert.Equal(Number(bars[0], "height") / 2, Number(bars[1], "height"), 1);
         Assert.Equal(0, Number(bars[2], "height"), 1);
         Assert.Equal(Number(bars[0], "y") + Number(bars[0], "height"), Number(bars[1], "y") + Number(bars[1], "height"), 1);

@@ -26,7 +26,7 @@ public sealed class TimelineTests
     {
         var lines = Timeline.Render([Steady, Broken], [], 200, 60, color: true);
 
-        // Where nothing was acknowledged there is something to be red all the same.
+        // A second without acknowledged writes has no bar, so it shows a red "!" instead.
         Assert.Equal(["seconds       0", "leaderless    █████", "leader-based  █\e[31m▄!\e[0m▁█"], lines);
     }
 

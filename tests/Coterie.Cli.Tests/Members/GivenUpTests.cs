@@ -20,7 +20,7 @@ public sealed class GivenUpTests
         Assert.StartsWith("rows whose only other copy should be on 10.0.0.2:9042: it has lost data", lines[4], StringComparison.Ordinal);
     }
 
-    /// <param name="incomplete">Null: the node does not answer.</param>
+    /// <param name="incomplete">Null if the node does not answer.</param>
     private static NodeView View(int number, int? incomplete)
     {
         var node = new PeerReport($"{number}", "dc1", "rack1", "", $"10.0.0.{number}:9042", "", incomplete is not null, null);

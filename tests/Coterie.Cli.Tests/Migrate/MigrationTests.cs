@@ -10,7 +10,7 @@ using Coterie.Testing;
 
 namespace Coterie.Cli.Tests.Migrate;
 
-/// <summary>Between two clusters of Coterie, which answers as Cassandra does.</summary>
+/// <summary>Migrates between two Coterie clusters. Coterie answers as Cassandra does, so it can stand in as the source.</summary>
 public sealed class MigrationTests : IDisposable
 {
     private const string Keyspace = "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}";
@@ -123,7 +123,7 @@ public sealed class MigrationTests : IDisposable
         }
     }
 
-    /// <summary>Cassandra 3 refused it until CASSANDRA-17628.</summary>
+    /// <summary>Cassandra 3 rejected <c>writetime</c> of frozen collections until CASSANDRA-17628.</summary>
     [Fact]
     public async Task Frozen_collections_are_copied_from_a_source_that_refuses_their_write_times()
     {

@@ -32,8 +32,11 @@ public sealed class ReplicationFitTests
     private static string Fitted(string source, string target, Dictionary<string, int> chosen)
     {
         var words = source.Split(' ');
-        var replication = words.Skip(1).Select(static word => word.Split('=')).Append(["class", "org.apache.cassandra.locator." + words[0]]).ToDictionary(static pair => pair[0], static pair => pair[1]);
-        var datacenters = target.Split(' ').Select(static word => word.Split('=')).ToDictionary(static pair => pair[0], static pair => int.Parse(pair[1], System.Globalization.CultureInfo.InvariantCulture));
+        var replication = words.Skip(1).Select(static word => word.Split('='))
+            .Append(["class", "org.apache.cassandra.locator." + words[0]])
+            .ToDictionary(static pair => pair[0], static pair => pair[1]);
+        var datacenters = target.Split(' ').Select(static word => word.Split('='))
+            .ToDictionary(static pair => pair[0], static pair => int.Parse(pair[1], System.Globalization.CultureInfo.InvariantCulture));
         var fitted = new ReplicationFit(datacenters, chosen).Of(new KeyspaceDefinition("k", replication, true));
         return string.Join(' ', fitted.Where(static pair => pair.Key != "class").Select(static pair => $"{pair.Key}={pair.Value}"));
     }

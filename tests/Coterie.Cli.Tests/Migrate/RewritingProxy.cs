@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Coterie.Cli.Tests.Migrate;
 
-/// <summary>Stands in front of a node and rewrites the text of each QUERY of protocol v4, so that the node answers as another kind of source would.</summary>
+/// <summary>A proxy that rewrites each protocol v4 QUERY, so that the node behaves like a different kind of source.</summary>
 internal sealed class RewritingProxy : IDisposable
 {
     private const int HeaderBytes = 9;

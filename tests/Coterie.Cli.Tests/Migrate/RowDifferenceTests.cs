@@ -3,23 +3,26 @@ using Coterie.Cli.Migrate.Rows;
 
 namespace Coterie.Cli.Tests.Migrate;
 
-/// <summary>Cells are written as <c>value@time</c>, with <c>/ttl</c> after it if it expires, and <c>*</c> after that if they are written whole; <c>-</c> is null. A collection is in braces.</summary>
+/// <summary>
+/// Cell notation: <c>value@time</c>, followed by <c>/ttl</c> if the cell expires and by <c>*</c> if it is written whole. <c>-</c> is null.
+/// A collection is in braces.
+/// </summary>
 public sealed class RowDifferenceTests
 {
     private const int CopiedUpTo = 100;
 
     [Theory]
 
-    // What is only in the source: grouped by write time and TTL, the oldest inserted.
+    // Rows only in the source: cells are grouped by write time and TTL, and the oldest group becomes the INSERT.
     [InlineData("a@5 b@5 c@7/60 d@7", null, "Insert@5 0=a 1=b; Update@7/60 2=c; Update@7 3=d")]
     [InlineData("-", null, "Insert@101")]
     [InlineData("{x@5,y@7,z@5}", null, "Insert@5 0+xz; Update@7 0+y")]
 
-    // Without a write time of its own it is as late as any copy, and lives as long as the row.
+    // A cell without a write time gets a timestamp at least as late as any copy, and the TTL of the row.
     [InlineData("a@5/60 l@?*", null, "Insert@5/60 0=a; Update@101/60 1=l")]
     [InlineData("a@5 l@?*", null, "Insert@5 0=a; Update@101 1=l")]
 
-    // What is in both.
+    // Rows in both the source and the target.
     [InlineData("a@5 b@5", "a@5 b@5", "")]
     [InlineData("a@9 b@5", "x@5 b@5", "Update@9 0=a")]
     [InlineData("a@9/60", "a@5/10", "Update@9/60 0=a")]
@@ -29,14 +32,14 @@ public sealed class RowDifferenceTests
     [InlineData("{x@5,y@9}", "{x@5,z@6,n@500}", "Remove@6 0-z; Update@9 0+y")]
     [InlineData("{x@9}", "{x@5}", "Update@9 0+x")]
 
-    // A list that has lost elements is no newer than its copy.
+    // Removing elements from a list does not raise its write time, so it is no newer than its copy.
     [InlineData("l@5*", "lm@5*", "Update@101 0=l")]
     [InlineData("l@5*", "lm@500*", "")]
     [InlineData("l@?*", "lm@100*", "Update@101 0=l")]
     [InlineData("l@?*", "l@100*", "")]
     [InlineData("l@?*", "lm@500*", "")]
 
-    // What is only in the target: deleted as it was copied, unless nothing in it was.
+    // Rows only in the target: deleted at the timestamp of the copy, unless none of their cells was copied.
     [InlineData(null, "a@5 b@7", "DeleteRow@7")]
     [InlineData(null, "a@5 b@500", "DeleteRow@5")]
     [InlineData(null, "a@500 b@500", "")]
@@ -88,7 +91,8 @@ public sealed class RowDifferenceTests
     private static int Number(string text) => int.Parse(text, System.Globalization.CultureInfo.InvariantCulture);
 
     private static string Text(IEnumerable<RowChange> changes) => string.Join("; ", changes.Select(static change =>
-        $"{(change.Cells.Any(static cell => cell.Kind == CellChangeKind.Remove) ? "Remove" : change.Kind)}@{change.Time}{(change.TimeToLive > 0 ? $"/{change.TimeToLive}" : "")}" + string.Concat(change.Cells.Select(Text))));
+        $"{(change.Cells.Any(static cell => cell.Kind == CellChangeKind.Remove) ? "Remove" : change.Kind)}@{change.Time}{(change.TimeToLive > 0 ? $"/{change.TimeToLive}" : "")}"
+            + string.Concat(change.Cells.Select(Text))));
 
     private static string Text(CellChange cell) => cell.Kind switch
     {

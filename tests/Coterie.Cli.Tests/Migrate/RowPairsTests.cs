@@ -34,7 +34,7 @@ public sealed class RowPairsTests
         var order = new KeyOrder([NativeType.Int, NativeType.Text], [true, false]);
         RowPosition[] places =
         [
-            Place(1, "a"), // What is static comes first.
+            Place(1, "a"), // The static row comes first.
             Place(1, "a", Int(2), "b"u8.ToArray()),
             Place(1, "a", Int(2), "ba"u8.ToArray()),
             Place(1, "a", Int(-1), ""u8.ToArray()),

@@ -26,7 +26,9 @@ public sealed class SchemaStatementsTests
         SchemaStatements.Create(Orders, essentialOnly: false));
 
     [Fact]
-    public void Options_of_storage_can_be_left_out() => Assert.EndsWith("""("day" DESC, "line" ASC) AND comment = 'it''s' AND gc_grace_seconds = 5""", SchemaStatements.Create(Orders, essentialOnly: true), StringComparison.Ordinal);
+    public void Options_of_storage_can_be_left_out() => Assert.EndsWith(
+        """("day" DESC, "line" ASC) AND comment = 'it''s' AND gc_grace_seconds = 5""",
+        SchemaStatements.Create(Orders, essentialOnly: true), StringComparison.Ordinal);
 
     [Fact]
     public void A_table_without_options_or_clustering_has_no_WITH()

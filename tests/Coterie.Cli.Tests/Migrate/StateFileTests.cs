@@ -74,7 +74,7 @@ public sealed class StateFileTests : IDisposable
         rows.Note([(1, 10), (2, 20)]);
         rows.Note([(1, 30), (2, 5)]);
 
-        // Cut off in the middle of a record.
+        // Simulate a file truncated in the middle of a record.
         File.AppendAllText(State, "cut");
         CopiedRows.Open(State).Note([(3, 40)]);
         var read = CopiedRows.Open(State);

@@ -10,7 +10,7 @@ public sealed class AdminContactTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>It would go over the network as it is, to a node that speaks TLS alone and could never use it.</summary>
+    /// <summary>The password would cross the network unencrypted, to a TLS-only node that could never use it.</summary>
     [Fact]
     public async Task A_password_is_not_sent_in_the_clear_to_what_speaks_TLS()
     {
@@ -28,7 +28,7 @@ public sealed class AdminContactTests
         Assert.DoesNotContain("Authorization", await heard, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>Hangs up on whoever does not begin with a handshake, as a server that speaks TLS alone.</summary>
+    /// <summary>Acts like a TLS-only server by closing each connection after the first read. Returns what it received.</summary>
     private static async Task<string> HearAsync(TcpListener node)
     {
         var heard = new StringBuilder();

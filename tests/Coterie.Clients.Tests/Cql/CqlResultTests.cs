@@ -5,7 +5,7 @@ namespace Coterie.Clients.Tests.Cql;
 
 public sealed class CqlResultTests
 {
-    /// <summary>Native protocol v4 §4.2.5.4: the markers of one table, of which the second is the partition key.</summary>
+    /// <summary>Native protocol v4 §4.2.5.4: two bind markers of one table; the second is the partition key.</summary>
     [Fact]
     public void A_prepared_statement_says_what_its_markers_take()
     {

@@ -18,7 +18,7 @@ public sealed class StatementSplitterTests
         Assert.Equal(statements.Split('|'), complete);
     }
 
-    /// <summary>A command of the shell is known by its first word, and a place that the server names counts from it.</summary>
+    /// <summary>The shell recognizes a command by its first word, and the server's error positions count from that word.</summary>
     [Fact]
     public void A_statement_begins_behind_its_comments_on_the_line_of_its_first_word()
     {

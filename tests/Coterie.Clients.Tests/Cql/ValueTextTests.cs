@@ -2,7 +2,7 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Clients.Tests.Cql;
 
-/// <summary>Values in words. A server may send any bytes; whoever shows them must not end by it.</summary>
+/// <summary>Tests formatting values as text. A server may send arbitrary bytes, and formatting them must not throw.</summary>
 public sealed class ValueTextTests
 {
     [Theory]

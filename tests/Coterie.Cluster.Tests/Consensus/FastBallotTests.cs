@@ -4,10 +4,10 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Tests.Consensus;
 
-/// <summary>Decrees that are proposed without promises, beside those of rivals that have some.</summary>
+/// <summary>Tests fast-ballot proposals (which skip the prepare phase) against contending proposals that have promises.</summary>
 public sealed class FastBallotTests
 {
-    /// <summary>A rival has promises of an earlier ballot, and reaches those replicas that have not accepted the other decree.</summary>
+    /// <summary>A contender with promises for an earlier ballot reaches the replicas that have not accepted the fast proposal.</summary>
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
@@ -28,7 +28,7 @@ public sealed class FastBallotTests
         Assert.Equal(isDecided ? fast.Id : early.Id, found!.Id);
     }
 
-    /// <summary>Asks the last ones, so many of them.</summary>
+    /// <summary>Runs the prepare phase on the last <paramref name="count"/> replicas.</summary>
     private static (PromiseOutcome Outcome, Proposal? Pending) Prepare(PartitionState[] states, Ballot ballot, int count)
     {
         var tally = new PromiseTally(states.Length);

@@ -2,7 +2,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Tests.Consensus;
 
-/// <summary>Numbers for values, which are the same if their bytes are.</summary>
+/// <summary>Interns values: assigns each a number, and values with equal bytes get the same number.</summary>
 internal sealed class Numbered<T>
     where T : IWritable
 {

@@ -7,7 +7,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Tests.Consensus;
 
-/// <summary>What replicas of a partition remember and say to agree on a conditional write, byte by byte as docs/formats.md has it, and read back from these bytes.</summary>
+/// <summary>Checks the Paxos state and messages of a partition byte by byte against docs/formats.md, and reads them back.</summary>
 public sealed class PartitionFormatTests
 {
     private const string Proposer = "00000001000000000000000000000000";
@@ -41,7 +41,7 @@ public sealed class PartitionFormatTests
         Assert.Equal((3, 4, true), (read.CommittedStamp, read.Pending!.Stamp, read.HasDecided(First.Id, 0)));
         Assert.Equal(State.ToBytes(), read.ToBytes());
 
-        // The first ones did not say when the newest was written.
+        // Version 1 of the format lacks the write time of the newest proposal.
         var first = $"01{StateBytes[2..^Written.Length]}".Replace(" ", "", StringComparison.Ordinal);
         Assert.Equal(State.ToBytes(), PartitionState.Read(Convert.FromHexString(first)).ToBytes());
     }
@@ -57,14 +57,17 @@ public sealed class PartitionFormatTests
     [Fact]
     public void Prepare_accept_and_their_answer()
     {
-        var prepare = PartitionPrepare.Decode(Golden($"0000000000000006 {Proposer} 05 AABB", new PartitionPrepare(Ballot, ReadRequestHead.Digest | ReadRequestHead.ByMeaning, new byte[] { 0xAA, 0xBB }).ToBytes()));
+        var prepare = PartitionPrepare.Decode(Golden($"0000000000000006 {Proposer} 05 AABB",
+            new PartitionPrepare(Ballot, ReadRequestHead.Digest | ReadRequestHead.ByMeaning, new byte[] { 0xAA, 0xBB }).ToBytes()));
         Assert.Equal((Ballot, ReadRequestHead.Digest | ReadRequestHead.ByMeaning), (prepare.Ballot, prepare.Rows));
         Assert.Null(PartitionPrepare.Decode(Golden($"0000000000000000 {Nobody} FF AA", new PartitionPrepare(Ballot.None, null, new byte[] { 0xAA }).ToBytes())).Rows);
 
         var accept = PartitionAccept.Decode(Golden($"0000000000000006 {Proposer} 00 0000000000000003 0000000000000004 {Request} 00 {Mutation}", new PartitionAccept(Ballot, null, Second).ToBytes()));
         Assert.Equal((Ballot, null, Second.Stamp), (accept.Ballot, accept.Expected, accept.Proposal.Stamp));
         var rows = new ExpectedRows(new UInt128(1, 2), new byte[] { 0xAA });
-        var fast = PartitionAccept.Decode(Golden($"0000000000000006 {Proposer} 11 0000000000000001 0000000000000002 AA 0000000000000003 0000000000000004 {Request} 00 {Mutation}", new PartitionAccept(Ballot, rows, Second).ToBytes()));
+        var fast = PartitionAccept.Decode(Golden(
+            $"0000000000000006 {Proposer} 11 0000000000000001 0000000000000002 AA 0000000000000003 0000000000000004 {Request} 00 {Mutation}",
+            new PartitionAccept(Ballot, rows, Second).ToBytes()));
         Assert.Equal((rows.Hash, 1, Second.Id), (fast.Expected!.Value.Hash, fast.Expected.Value.Command.Length, fast.Proposal.Id));
 
         var length = new ArrayBufferWriter<byte>();

@@ -7,22 +7,24 @@ using Coterie.Model.Ids;
 namespace Coterie.Cluster.Tests.Consensus;
 
 /// <summary>
-/// All that can happen to the agreement on one partition: a few attempts to write, each by a proposer of its own, whose messages arrive in any order, late, more than once, or never. Replicas and proposers
-/// decide by the product's own classes; what is added here is what the handler and the coordinators do around them.
+/// A model checker for Paxos on one partition. It explores a few write attempts, each with its own proposer, whose messages arrive in any
+/// order, late, repeatedly or never. Replicas and proposers use the production classes; the model adds only what the handler and the
+/// coordinators do around them.
 /// </summary>
 /// <remarks>
-/// Who is killed is never heard of again, which is one of the things that can happen. A state of the model is a string, so that it can be looked up: of each replica the number of its state and
-/// whose writes are in its rows; whether a store was lost; of each attempt its phase, its decree, who accepted that, whose writes it has read, and the replies to its prepare.
+/// A crashed node simply sends nothing more, which the model already covers. A model state is a string, so that it can be a dictionary key.
+/// It holds: per replica, its state number and which attempts' writes are in its rows; whether a store was lost; per attempt, its phase,
+/// its proposal, the replicas that accepted it, the writes it has read, and the replies to its prepare.
 /// </remarks>
-/// <param name="replicas">How many there are.</param>
-/// <param name="attempts">The number of each one's ballot: even ones have promises, odd ones do not.</param>
+/// <param name="replicas">The number of replicas.</param>
+/// <param name="attempts">The ballot number of each attempt. Even ballots have a prepare phase; odd (fast) ballots skip it.</param>
 internal sealed class PartitionModel(int replicas, params long[] attempts)
 {
     private const char Asking = '\0';
     private const char Accepting = '\u0001';
     private const char Over = '\u0002';
 
-    /// <summary>What it has decided and applied stays, and none of its messages is on its way any more.</summary>
+    /// <summary>The attempt has ended: its decided and applied write remains, and none of its messages is in flight.</summary>
     private const char Ended = '\u0003';
 
     private readonly Numbered<PartitionState> _states = new(PartitionState.Initial);
@@ -30,29 +32,32 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     private readonly Dictionary<(int, int, char), (char State, bool IsGranted)> _steps = [];
     private readonly Dictionary<string, string?> _judged = [];
 
-    /// <summary>Steps are described only for the way to what is wrong: there are millions.</summary>
+    /// <summary>True while building the trace of a violation. Steps are described only then, because there are millions.</summary>
     private bool _isTracing;
 
-    /// <summary>Whether a replica may lose its store, once. It takes part again when it has the rows of all others, and what they remember, and whoever had promises of it has ended.</summary>
+    /// <summary>
+    /// Whether one replica may lose its store, once. It rejoins after it has the rows and Paxos state of all other replicas, and every
+    /// attempt that held its promise has ended.
+    /// </summary>
     public bool LosesStore { get; init; }
 
-    /// <summary>A planted mistake: who has lost it does not ask the others what they have accepted.</summary>
+    /// <summary>A planted bug: the replica that lost its store does not fetch the other replicas' accepted proposals.</summary>
     public bool ForgetsPendingProposals { get; init; }
 
-    /// <summary>Whether any majority must be able to go on.</summary>
+    /// <summary>Whether to check that any majority can make progress.</summary>
     public bool AsksForProgress { get; init; } = true;
 
-    /// <summary>Whether proposers are judged, too, by what they find out about what they have tried.</summary>
+    /// <summary>Whether to check that proposers learn the true outcome of their earlier proposals.</summary>
     public bool AsksForFates { get; init; } = true;
 
-    /// <summary>How many states there are.</summary>
+    /// <summary>The number of states explored.</summary>
     public int Count { get; private set; }
 
     private int Majority => (replicas / 2) + 1;
 
     private int Lost => 2 * replicas;
 
-    /// <summary>What went wrong first, with the steps that led there; null: nothing can.</summary>
+    /// <summary>Returns the first violation with the steps that led to it, or null if there is none.</summary>
     public string? FindViolation(int statesMax)
     {
         var start = new string('\0', At(attempts.Length));
@@ -101,7 +106,10 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         return string.Join('\n', steps);
     }
 
-    /// <summary>Where an attempt begins: phase, decree, who accepted it, whose writes it has read; then the replies, and whose writes were in the rows of each.</summary>
+    /// <summary>
+    /// The offset of an attempt in the state: phase, proposal, acceptors, writes read; then the replies, and the writes in the rows of each
+    /// reply.
+    /// </summary>
     private int At(int attempt) => Lost + 1 + (attempt * (4 + (2 * replicas)));
 
     private IEnumerable<(string Next, string Step, string? Mistake)> Steps(string state)
@@ -144,7 +152,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
             var bit = state[at] == Accepting ? BitOf(_proposals[state[at + 1]]) : 0;
             var hasBegun = state[at] != Asking || state.AsSpan(at + 4, replicas).ContainsAnyExcept('\0');
 
-            // Where all have accepted, the client is told before anybody has applied it.
+            // If all replicas have accepted, the client gets the acknowledgement before any replica has applied the write.
             var isAcknowledged = IsDecided(state, attempt)
                 && (FastBallots.IsFast(BallotOf(attempt)) || Enumerable.Range(0, replicas).Count(slot => (state[replicas + slot] & bit) != 0) >= Majority);
             next.AsSpan(at + 4, 2 * replicas).Clear();
@@ -173,7 +181,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         return (new string(next), _isTracing ? $"replica {slot} is asked for ballot {ballot.Round}, and {(isGranted ? "answers" : "refuses")}" : "", mistake);
     }
 
-    /// <summary>Who leaves out the promises asks one replica alone.</summary>
+    /// <summary>A fast ballot skips the prepare phase and reads from a single replica.</summary>
     private (string, string, string?) Look(string state, int attempt, int slot)
     {
         var (at, seen) = (At(attempt), _states[state[slot]]);
@@ -182,7 +190,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         return (next, _isTracing ? $"replica {slot} alone is asked for ballot {BallotOf(attempt).Round}" : "", null);
     }
 
-    /// <summary>What the proposer does with the replies that it has; and what is wrong with that.</summary>
+    /// <summary>Applies the proposer's decision on the replies so far. Returns a violation, or null.</summary>
     private string? Conclude(char[] state, int attempt)
     {
         var at = At(attempt);
@@ -218,7 +226,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     private PartitionReply ReplyOf(char[] state, int at, int slot) =>
         new(((state[at + 4 + slot] - 1) & 1) != 0, _states[(state[at + 4 + slot] - 1) / 2], default);
 
-    /// <summary>Who has tried a decree before, and finds another one in its place, must not take it for lost if it was decided.</summary>
+    /// <summary>Checks that a proposer whose proposal was superseded learns correctly whether it was decided or lost.</summary>
     private string? FalseFate(string state, PromiseTally tally, long after)
     {
         var decided = DecidedBits(state);
@@ -259,13 +267,13 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
             _steps.Add(key, result = (_states.NumberOf(_states[state[slot]].Commit(proposal, isAcceptedByAll: isFast)), true));
         }
 
-        // What all have accepted is known by its name alone: who has lost it since learns that it is decided, and not what it writes.
+        // A proposal accepted by all is committed by id only. A replica that has since lost it learns the decision but not the mutation.
         var rows = replicas + slot;
         var learned = isFast && _states[state[slot]].Pending?.Id != proposal.Id ? 0 : BitOf(proposal);
         return (With(state, (slot, result.State), (rows, (char)(state[rows] | learned))), _isTracing ? $"replica {slot} learns that {Name(proposal)} is decided" : "", null);
     }
 
-    /// <summary>The first thing that is wrong with a state; null: nothing.</summary>
+    /// <summary>Returns the first violation in a state, or null if there is none.</summary>
     private string? Judge(string state)
     {
         var bits = 0;
@@ -298,7 +306,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
 
     private bool HasRead(string state, Proposal reader, Proposal written) => (state[At(BitOperations.Log2((uint)BitOf(reader))) + 3] & BitOf(written)) != 0;
 
-    /// <summary>Who is told by a majority that nothing is in doubt, and then reads any majority, finds all that is decided.</summary>
+    /// <summary>Checks that if a majority reports no pending proposal, a read of any majority finds every decided write.</summary>
     private string? JudgeReads(string state, int decided)
     {
         foreach (var asked in Majorities())
@@ -315,7 +323,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         return null;
     }
 
-    /// <summary>A proposer whom nobody disturbs gets to the next decree with any majority.</summary>
+    /// <summary>Checks that an uncontended proposer can reach the next proposal with any majority.</summary>
     private string? JudgeProgress(string state) =>
         Majorities().Find(alive => !CanGoOn(state, alive)) is { } stuck ? $"replicas {string.Join(", ", stuck)} alone come to no end" : null;
 
@@ -356,14 +364,16 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     }
 
     private List<List<int>> Majorities() =>
-        [.. Enumerable.Range(0, 1 << replicas).Where(set => BitOperations.PopCount((uint)set) == Majority).Select(set => Enumerable.Range(0, replicas).Where(slot => (set & (1 << slot)) != 0).ToList())];
+        [.. Enumerable.Range(0, 1 << replicas).Where(set => BitOperations.PopCount((uint)set) == Majority)
+            .Select(set => Enumerable.Range(0, replicas).Where(slot => (set & (1 << slot)) != 0).ToList())];
 
     private bool IsDecided(string state, int attempt) =>
         BitOperations.PopCount(state[At(attempt) + 2]) >= (FastBallots.IsFast(BallotOf(attempt)) ? replicas : Majority);
 
-    private int DecidedBits(string state) => Enumerable.Range(0, attempts.Length).Where(attempt => IsDecided(state, attempt)).Aggregate(0, (all, attempt) => all | BitOf(_proposals[state[At(attempt) + 1]]));
+    private int DecidedBits(string state) => Enumerable.Range(0, attempts.Length).Where(attempt => IsDecided(state, attempt))
+        .Aggregate(0, (all, attempt) => all | BitOf(_proposals[state[At(attempt) + 1]]));
 
-    /// <summary>Of whoever has formed it.</summary>
+    /// <summary>The bit of the attempt that created the proposal.</summary>
     private static int BitOf(Proposal proposal) => 1 << (RequestOf(proposal) - 1);
 
     private static int RequestOf(Proposal proposal)
@@ -372,7 +382,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         return proposal.Id.TryWriteBytes(id) ? id[0] : 0;
     }
 
-    /// <summary>Each step of a state is taken once, and remembered.</summary>
+    /// <summary>Applies a step to a replica's state, and memoizes the result.</summary>
     private (char State, bool IsGranted) Step(int kind, int attempt, string state, int slot, Func<PartitionState, (PartitionState, bool)> step)
     {
         var number = state[slot];

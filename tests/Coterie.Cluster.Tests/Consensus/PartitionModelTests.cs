@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Coterie.Cluster.Tests.Consensus;
 
-/// <summary>Every order of events of a few attempts at one partition of three replicas. Even numbers are ballots with promises, odd ones without.</summary>
+/// <summary>Explores all interleavings of a few attempts on three replicas. Even ballots have a prepare phase; odd ones skip it.</summary>
 public sealed class PartitionModelTests
 {
     private const int StatesMax = 3_000_000;
@@ -13,7 +13,7 @@ public sealed class PartitionModelTests
     [InlineData(11L, 21L, 30L)]
     public void Decrees_follow_one_another_and_any_majority_goes_on(params long[] attempts) => MustHold(new PartitionModel(3, attempts));
 
-    /// <summary>Who has lost it has the rows again, and goes by what all others remember.</summary>
+    /// <summary>The replica that lost its store gets its rows back, and rebuilds its Paxos state from all other replicas.</summary>
     [Theory]
     [Integration]
     [InlineData(11L, 20L, 30L)]

@@ -44,7 +44,7 @@ public sealed class PartitionStateTests
         Assert.False(state.HasDecided(Unknown, after: 5));
         Assert.Null(state.HasDecided(Unknown, after: 3));
 
-        // The one in between is heard of late.
+        // The commit of the proposal in between arrives late.
         Assert.False(state.Commit(Proposals.Of(3, 5, new Guid(5, 0, 0, new byte[8]))).HasDecided(Unknown, after: 3));
     }
 
@@ -82,7 +82,9 @@ public sealed class PartitionStateTests
         Assert.Equal(3, FastBallots.Pending([one, one, Accepted(At(2), Proposals.Of(0, 3))])!.Pending!.Stamp);
     }
 
-    /// <summary>Its condition may never have been true: whoever finds it must not propose it again, and sees to it that nobody does.</summary>
+    /// <summary>
+    /// Its condition may never have held, so a proposer that finds it must not re-propose it, and must prevent others from doing so.
+    /// </summary>
     [Fact]
     public void What_only_some_have_accepted_without_promises_is_left_over()
     {
@@ -124,6 +126,6 @@ public sealed class PartitionStateTests
 
     private static PartitionState Accepted(Ballot ballot, Proposal proposal) => PartitionState.Initial.Accept(ballot, proposal).State;
 
-    /// <summary>Those with odd rounds come without promises.</summary>
+    /// <summary>Creates a ballot. Odd rounds are fast ballots, which skip the prepare phase.</summary>
     private static Ballot At(long round) => new(round, Proposer);
 }

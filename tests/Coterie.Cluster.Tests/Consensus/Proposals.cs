@@ -8,7 +8,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Tests.Consensus;
 
-/// <summary>Decrees of one partition that all write the same.</summary>
+/// <summary>Builds Paxos proposals for one partition that all carry the same mutation.</summary>
 internal static class Proposals
 {
     public static byte[] Mutation { get; } = Written();

@@ -8,10 +8,10 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Tests.Consensus;
 
-/// <summary>Decrees of one partition.</summary>
+/// <summary>Builds Paxos proposals for one partition.</summary>
 internal static class TestProposals
 {
-    /// <summary>Deletes a row: the smallest there is.</summary>
+    /// <summary>Creates the smallest possible proposal: the deletion of one row.</summary>
     public static Proposal New(long after, long stamp, int request)
     {
         var row = new ArrayBufferWriter<byte>();

@@ -6,7 +6,9 @@ namespace Coterie.Cluster.Tests.Formats;
 
 public sealed class FormatOutlookTests
 {
-    /// <summary>Members are written as the level that they read, ? if they are not there, and ! behind it if they hold the level back.</summary>
+    /// <summary>
+    /// Each member is written as the format level it can read, or ? if it is absent. A trailing ! means it holds the level back.
+    /// </summary>
     [Theory]
     [InlineData(0, "1 1 1", 1, true)]
     [InlineData(0, "1 0 1", 0, false)]

@@ -7,7 +7,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Tests.Membership;
 
-/// <summary>What members tell each other of all members, as tables that are joined.</summary>
+/// <summary>Tests hearsay: the tables of last replies and epochs that members gossip to each other and merge.</summary>
 public sealed class HearsayTests
 {
     private static readonly NodeId One = TestNode.IdOf(1);
@@ -24,7 +24,7 @@ public sealed class HearsayTests
         Assert.True(two.Join(one.ToBytes(Start + Seconds(1), Now, default), Start + Seconds(101), out _));
         Assert.InRange(two.LastAnswerOf(Three)!.Value, Start + Seconds(99.8), Start + Seconds(100));
 
-        // And back: it knew better.
+        // Merging the table back must not change the first node's exact time.
         Assert.False(one.Join(two.ToBytes(Start + Seconds(101), Now, default), Start + Seconds(1), out _) && one.LastAnswerOf(Three) != Start);
         Assert.Equal(Start, one.LastAnswerOf(Three));
     }
@@ -115,7 +115,9 @@ public sealed class HearsayTests
 
     private static ClusterMetadata Members(int count)
     {
-        var nodes = Enumerable.Range(1, count).Select(static number => new NodeInfo(TestNode.IdOf(number), TestNode.AddressOf(number), TestNode.AddressOf(number), TestNode.AddressOf(number), "dc1", "r1", []));
+        var nodes = Enumerable.Range(1, count)
+            .Select(static number => new NodeInfo(TestNode.IdOf(number), TestNode.AddressOf(number), TestNode.AddressOf(number),
+            TestNode.AddressOf(number), "dc1", "r1", []));
         return ClusterMetadata.Empty with { Nodes = ClusterMetadata.Empty.Nodes.AddRange(nodes.Select(static node => KeyValuePair.Create(node.Id, node))) };
     }
 }

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Cluster.Tests.Membership;
 
-/// <summary>Two or three monitors whose heartbeats go through a table of delays and cuts that the test sets, in virtual time.</summary>
+/// <summary>Runs liveness monitors in virtual time, over a simulated network whose delays and cuts the test controls.</summary>
 public sealed class LivenessMonitorTests
 {
     private static readonly NodeId One = TestNode.IdOf(1);
@@ -81,7 +81,7 @@ public sealed class LivenessMonitorTests
         wire.Lose(One, Two);
         Assert.False(wire.Of(One).IsAlive(Two));
 
-        // What else is open to it is dead, too, and may have nothing to send by which it would notice.
+        // The other connections to the peer are dead too. They are aborted, since an idle one would never notice.
         Assert.Equal(1, wire.Aborts(One));
         Assert.Contains($"{One} {Two} dead", wire.Changes);
     }
@@ -104,7 +104,7 @@ public sealed class LivenessMonitorTests
         wire.Start();
         wire.Run(TimeSpan.FromSeconds(30));
 
-        // Slow for a moment, so that heartbeats gather on the connection; then it is reset, and made again.
+        // Slow the link briefly, so that several heartbeats are in flight; then reset the connection and reconnect.
         wire.Delay = static () => TimeSpan.FromMilliseconds(1_900);
         wire.Run(TimeSpan.FromMilliseconds(1_400));
         wire.Delay = static () => TimeSpan.FromMilliseconds(1);
@@ -210,7 +210,7 @@ public sealed class LivenessMonitorTests
 
         public Func<TimeSpan> Delay { get; set; } = static () => TimeSpan.FromMilliseconds(1);
 
-        /// <summary>Whether large frames are on their way all the time.</summary>
+        /// <summary>Whether a transfer of large frames is making continuous progress.</summary>
         public bool Moved { get; set; }
 
         public long MovedBytes { get; private set; }
@@ -244,7 +244,9 @@ public sealed class LivenessMonitorTests
 
         public void Lose(NodeId at, NodeId peer) => _sides[at].RaiseLost(peer);
 
-        /// <summary>Resets the connection: all that is in flight on it is unreachable, and the next request connects anew. Returns how much was.</summary>
+        /// <summary>
+        /// Resets the connection: requests in flight fail as unreachable, and the next one reconnects. Returns how many failed.
+        /// </summary>
         public int Break(NodeId at, NodeId peer)
         {
             var broken = _inFlight.FindAll(request => request.From == at && request.To == peer && !request.Sink.IsDone);

@@ -6,7 +6,7 @@ public sealed class PhiAccrualDetectorTests
 {
     private static readonly FailureDetectionOptions Options = new();
 
-    /// <summary>Intervals between answered heartbeats, in milliseconds: quiet, a busy machine, collections of garbage, a noisy radio link.</summary>
+    /// <summary>Intervals between answered heartbeats, in milliseconds: quiet, a busy machine, GC pauses, a noisy radio link.</summary>
     public static TheoryData<string, int[]> Traces => new()
     {
         { "quiet", [500, 501, 499, 500, 500, 502, 498, 500, 501, 500, 499, 500, 500, 500, 501, 499, 500, 500, 500, 500] },

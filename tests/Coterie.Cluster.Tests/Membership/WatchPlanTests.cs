@@ -6,7 +6,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Tests.Membership;
 
-/// <summary>Who watches whom, in small and large clusters.</summary>
+/// <summary>Tests which nodes monitor which peers, in small and large clusters.</summary>
 public sealed class WatchPlanTests
 {
     [Fact]

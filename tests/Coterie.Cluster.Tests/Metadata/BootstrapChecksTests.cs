@@ -6,7 +6,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Tests.Metadata;
 
-/// <summary>What a node makes of what the others say when it has no cluster.</summary>
+/// <summary>Tests the bootstrap checks that a node without a cluster runs on the other nodes' Hello messages.</summary>
 public sealed class BootstrapChecksTests
 {
     private static readonly IPEndPoint[] Addresses = [.. Enumerable.Range(1, 3).Select(static i => new IPEndPoint(new IPAddress([10, 0, 0, (byte)i]), 7000))];
@@ -39,7 +39,7 @@ public sealed class BootstrapChecksTests
         Assert.Contains("its store is gone", Assert.Single((settings with { InitialNodes = [Addresses[0]] }).Problems()), StringComparison.Ordinal);
     }
 
-    /// <summary>Members get other addresses, and not all lists are brought up to date at once.</summary>
+    /// <summary>Members change their addresses, and their lists of initial nodes are not all updated at the same time.</summary>
     [Fact]
     public void The_same_list_is_needed_to_form_a_cluster_and_not_to_come_back_to_one()
     {

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Cluster.Tests.Metadata;
 
-/// <summary>Whether a member answers elsewhere, from both sides of the question.</summary>
+/// <summary>Tests the search for a member that is running at another address, from both the requester's and the responder's side.</summary>
 public sealed class MemberSearchTests : IMessenger, IMetadataView, IReplyChannel
 {
     private static readonly NodeId Self = IdOf(1);
@@ -28,7 +28,7 @@ public sealed class MemberSearchTests : IMessenger, IMetadataView, IReplyChannel
         remove { }
     }
 
-    /// <summary>The member is at its address 2, and another at 3.</summary>
+    /// <summary>The member is at address 2, and another node is at address 3.</summary>
     public ClusterMetadata Current { get; } = ClusterMetadata.Empty with
     {
         Nodes = ClusterMetadata.Empty.Nodes.Add(Member, NodeAt(2)).Add(IdOf(3), NodeAt(3)),
@@ -52,7 +52,7 @@ public sealed class MemberSearchTests : IMessenger, IMetadataView, IReplyChannel
         Assert.Equal((AddressOf(9), 2), await _search.FindElsewhereAsync(Member, [AddressOf(3), AddressOf(4)], CancellationToken.None));
     }
 
-    /// <param name="asked">Who answers this node: 2 is the member itself, 3 another that is asked for it.</param>
+    /// <param name="asked">The node that replies: 2 is the member itself, 3 is another node that is asked about it.</param>
     [Theory]
     [InlineData(2, true)]
     [InlineData(3, true)]
@@ -65,10 +65,10 @@ public sealed class MemberSearchTests : IMessenger, IMetadataView, IReplyChannel
         Assert.True(await _search.AnswersAnyoneAsync(Self, CancellationToken.None));
     }
 
-    /// <param name="here">Where the node listens that would be the member.</param>
-    /// <param name="told">Where the member has said that it listens; 0: nowhere.</param>
-    /// <param name="answers">Where a node with its identity answers; 0: nowhere.</param>
-    /// <param name="found">What the asker is told; 0: nothing.</param>
+    /// <param name="here">The address of the node that claims to be the member.</param>
+    /// <param name="told">The address that the member has announced, or 0 for none.</param>
+    /// <param name="answers">The address at which a node with the member's identity replies, or 0 for none.</param>
+    /// <param name="found">The address in the reply to the requester, or 0 for none.</param>
     [Theory]
     [InlineData(7, 0, 2, 2)]
     [InlineData(7, 0, 0, 0)]

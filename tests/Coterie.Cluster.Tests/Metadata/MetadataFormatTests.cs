@@ -10,7 +10,9 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Tests.Metadata;
 
-/// <summary>Records and messages of the metadata log, Hello and Heartbeat, byte by byte as docs/formats.md has them, and read back from these bytes.</summary>
+/// <summary>
+/// Checks the metadata log's records and messages, Hello and Heartbeat byte by byte against docs/formats.md, and reads them back.
+/// </summary>
 public sealed class MetadataFormatTests
 {
     private const string First = "00000001000000000000000000000000";
@@ -20,7 +22,7 @@ public sealed class MetadataFormatTests
     private const string High = "0000000000000004 " + Second;
     private const string Nothing = "0000000000000000 00000000000000000000000000000000";
 
-    /// <summary>Of epoch 9: level, epoch, cluster, name, no nodes, voters or keyspaces, the next storage id.</summary>
+    /// <summary>The metadata at epoch 9: level, epoch, cluster id, name, no nodes, voters or keyspaces, the next storage id.</summary>
     private const string MetadataBytes = "02 0001 0000000000000009 " + First + " 00000001 63 00000000 00000000 00000000 00000007";
 
     private static readonly Epoch Epoch = new(5);
@@ -158,7 +160,7 @@ public sealed class MetadataFormatTests
 
     private static void AssertIsMetadata(ClusterMetadata? read) => Assert.Equal(MetadataCodec.Encode(Metadata), MetadataCodec.Encode(read!));
 
-    /// <summary>The bytes that were written down, which are those that were written.</summary>
+    /// <summary>Asserts that the written bytes equal the expected hex, and returns them.</summary>
     private static byte[] Golden(string bytes, byte[] written)
     {
         var golden = bytes.Replace(" ", "", StringComparison.Ordinal);

@@ -64,7 +64,7 @@ public sealed class MetadataLogTests
         Assert.Equal((One, One), (_store.Level, log.Current.FormatLevel));
     }
 
-    /// <summary>Else the members would have copies of different epochs to go back to, and could decide the next one differently.</summary>
+    /// <summary>Otherwise members would roll back to copies from different epochs, and could decide the next epoch differently.</summary>
     [Fact]
     public async Task The_store_is_kept_once_for_each_epoch_in_which_the_level_might_rise()
     {
@@ -79,7 +79,7 @@ public sealed class MetadataLogTests
         await log.PrepareFor(raise);
         Assert.Equal(2, _store.Kept);
 
-        // A vote that it gave before a restart may be the one that counts: what the store is now is not what it was.
+        // A vote cast before a restart may be the deciding one. The store has changed since, so it must not be copied again.
         await _store.PutAsync("paxos/3", new AcceptorState(Ballot, Ballot, Entry(raise)).ToBytes());
         using var again = Log();
         await again.PrepareFor(raise);
@@ -138,7 +138,9 @@ public sealed class MetadataLogTests
         Assert.True(await again.LearnAsync(again.Current.Epoch.Next, Entry(new DropKeyspace("none", true))));
     }
 
-    /// <summary>Who took over may not answer those who would fetch it: it has forgotten its votes, and does not know yet until when.</summary>
+    /// <summary>
+    /// The node that took over may not serve pulls: it has lost its votes, and does not yet know until which epoch it must abstain.
+    /// </summary>
     [Fact]
     public async Task That_others_took_over_is_learned_when_they_say_so()
     {
@@ -172,7 +174,7 @@ public sealed class MetadataLogTests
 
         public FormatLevel Level { get; private set; }
 
-        /// <summary>How often the store was kept as it was.</summary>
+        /// <summary>How many rollback copies of the store were made.</summary>
         public int Kept { get; private set; }
 
         public bool Refuses { get; set; }

@@ -68,7 +68,9 @@ public sealed class VoterRecoveryTests
     }
 
     private static ClusterMetadata MetadataOf(int voters) =>
-        ClusterMetadata.Empty with { Epoch = new Epoch(1), Nodes = ClusterMetadata.Empty.Nodes.Add(TestNodes.Node(1).Id, TestNodes.Node(1)), Voters = [.. Enumerable.Range(0, voters).Select(AddressOf)] };
+        ClusterMetadata.Empty with { Epoch = new Epoch(1),
+            Nodes = ClusterMetadata.Empty.Nodes.Add(TestNodes.Node(1).Id, TestNodes.Node(1)),
+            Voters = [.. Enumerable.Range(0, voters).Select(AddressOf)] };
 
     private static IPEndPoint AddressOf(int number) => new(new IPAddress([127, 0, 0, (byte)(number + 1)]), 7000);
 

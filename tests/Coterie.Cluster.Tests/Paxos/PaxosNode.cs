@@ -5,8 +5,8 @@ using Coterie.Model.Consistency;
 namespace Coterie.Cluster.Tests.Paxos;
 
 /// <summary>
-/// One simulated node: an acceptor, a learner and a proposer that wants some changes decided. Its disk takes time, completes writes in
-/// order, and is all that a crash leaves; replies wait for it.
+/// A simulated node: a Paxos acceptor, learner, and proposer of a few changes. Its disk has latency, completes writes in order, and is the
+/// only state that survives a crash. Replies wait for the disk.
 /// </summary>
 internal sealed class PaxosNode(PaxosWorld world, int number, int changesWanted)
 {
@@ -35,7 +35,7 @@ internal sealed class PaxosNode(PaxosWorld world, int number, int changesWanted)
         NextChange();
     }
 
-    /// <summary>A change that was under way is forgotten, as its client would forget it: it may or may not be decided.</summary>
+    /// <summary>Crashes the node. A change in progress is forgotten, as its client would forget it; it may or may not be decided.</summary>
     public void Crash()
     {
         IsUp = false;
@@ -225,7 +225,7 @@ internal sealed class PaxosNode(PaxosWorld world, int number, int changesWanted)
         }
     }
 
-    /// <summary>Nothing that was begun before a crash goes on after it.</summary>
+    /// <summary>Schedules an action, which is dropped if the node crashes first.</summary>
     private void Later(int delay, Action action)
     {
         var life = _life;

@@ -33,7 +33,7 @@ public sealed class PaxosSimulationTests
         Assert.True(decided > count * 3 && crashes > count * 2, $"too quiet to prove anything: {decided} entries, {crashes} crashes");
     }
 
-    /// <summary>A simulation that cannot fail proves nothing: each of these must be found within its number of seeds.</summary>
+    /// <summary>Proves that the simulation can fail: each planted fault must be found within the given number of seeds.</summary>
     [Theory]
     [Integration]
     [InlineData(PlantedFault.PromiseNotPersisted, 3_000)]

@@ -1,17 +1,17 @@
 namespace Coterie.Cluster.Tests.Paxos;
 
 /// <summary>
-/// A few nodes that agree on a log, entry by entry, on one thread, under one seed: the cores of the product in the smallest shell that
-/// can lose, double, delay and reorder messages, and crash nodes so that they forget what was not durable. First it is rough; then
-/// everything heals, and every change that was asked for must be decided.
+/// A deterministic, single-threaded Paxos simulation. A few nodes run the production Paxos cores to decide a log, in a minimal harness that
+/// drops, duplicates, delays and reorders messages, and crashes nodes so that they lose non-durable state. After this faulty phase
+/// everything heals, and every requested change must be decided.
 /// </summary>
 /// <remarks>
-/// Checked all the time: an epoch has one entry (agreement), an entry was asked for by someone (validity), and no change is decided
-/// twice. At the end: what was acknowledged is in the log where it was said to be, and all nodes that are asked know the same log.
+/// Checked continuously: each epoch has one entry (agreement), each entry was proposed (validity), and no change is decided twice. Checked
+/// at the end: each acknowledged change is at its reported epoch, and all nodes' logs agree.
 /// </remarks>
 internal sealed class PaxosWorld
 {
-    /// <summary>Nodes that vote on nothing, as any but the first five of a cluster.</summary>
+    /// <summary>The number of non-voting nodes, like those after the first five of a cluster.</summary>
     private const int ProposersOnly = 2;
 
     private const int RoughTime = 8_000;
@@ -61,8 +61,8 @@ internal sealed class PaxosWorld
 
     public IReadOnlyDictionary<int, int> Decided => _decided;
 
-    /// <summary>Runs to the end. Gives the number of events, for tests that must know that something happened.</summary>
-    /// <exception cref="PaxosViolationException">A promise of the log was broken.</exception>
+    /// <summary>Runs the simulation to the end. Returns the number of events, so that tests can check for activity.</summary>
+    /// <exception cref="PaxosViolationException">A guarantee of the log was violated.</exception>
     public int Run()
     {
         foreach (var node in _nodes)
@@ -85,7 +85,7 @@ internal sealed class PaxosWorld
 
     public void After(int delay, Action action) => _events.Enqueue(action, (Now + delay, _sequence++));
 
-    /// <summary>To be delivered once, twice, late or never.</summary>
+    /// <summary>Sends a message, which is delivered once, twice, late or never.</summary>
     public void Send(int from, int target, Action<PaxosNode> deliver)
     {
         var rough = IsRough();
@@ -120,7 +120,7 @@ internal sealed class PaxosWorld
         return _changes;
     }
 
-    /// <summary>A node holds this entry for decided.</summary>
+    /// <summary>Records that a node considers this entry decided, and checks the invariants.</summary>
     public void Learned(int epoch, int change)
     {
         Require(_asked.Contains(change), $"epoch {epoch} has the entry {change}, which nobody has proposed");
@@ -128,14 +128,14 @@ internal sealed class PaxosWorld
         Require(_epochOfChange.TryAdd(change, epoch) || _epochOfChange[change] == epoch, $"the change {change} was decided twice");
     }
 
-    /// <summary>Whether a node that knows a decision tells the others this time; if none did nobody else would stay behind for long.</summary>
+    /// <summary>Whether a node announces its decision this time. Announcements are sometimes skipped so that nodes fall behind.</summary>
     public bool Announces() => !IsRough() || Random.NextDouble() < _announcing;
 
     public void Acknowledged(int change, int epoch) => _acknowledged.Add((change, epoch));
 
     private bool IsRough() => Now < RoughTime;
 
-    /// <summary>Crashes come just after something has happened to a node: when it has most to lose.</summary>
+    /// <summary>May crash a node right after it handles a message, when it has the most to lose.</summary>
     private void MayCrash(PaxosNode node)
     {
         if (IsRough() && Random.NextDouble() < _crashes)

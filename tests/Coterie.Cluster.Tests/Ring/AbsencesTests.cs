@@ -24,7 +24,7 @@ public sealed class AbsencesTests
         Assert.Empty(_absences.For(TimeSpan.Zero));
     }
 
-    /// <summary>Else a node that crashes again and again would have ranges that move wait for ever.</summary>
+    /// <summary>Otherwise a node that crashes repeatedly would block range moves forever.</summary>
     [Fact]
     public void Who_comes_and_goes_was_never_back()
     {

@@ -6,10 +6,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Tests.Ring;
 
-/// <summary>How many must answer while a range goes from some replicas to others, and when a new one has everything.</summary>
+/// <summary>Tests how many replicas must answer while a range moves, and when a new replica has all the data.</summary>
 public sealed class MovingRangeTests
 {
-    /// <summary>Whoever they are that answer: as many of the old replicas as the level needs are among them, and as many of the new ones.</summary>
+    /// <summary>Any set of the required size must satisfy the consistency level among both the old and the new replicas.</summary>
     [Theory]
     [InlineData("123", "124")]
     [InlineData("123", "145")]
@@ -58,7 +58,7 @@ public sealed class MovingRangeTests
         Assert.Equal(missing, Names(group.Missing(Ids("4").Single(), [.. Ids(exchanged)])));
     }
 
-    /// <summary>A data centre that is new has nobody who could answer for it yet, and one that goes has nobody who will.</summary>
+    /// <summary>A data centre that is being added has no old replicas, and one that is being removed has no new replicas.</summary>
     [Fact]
     public void Each_data_centre_is_counted_where_it_has_replicas()
     {
@@ -71,7 +71,7 @@ public sealed class MovingRangeTests
         Assert.Equal(2, toCome.Required(local with { Share = ReplicaShare.Majority }));
     }
 
-    /// <summary>A statement was compiled when there were three copies, and there are five.</summary>
+    /// <summary>The statement was compiled for a replication factor of three, which has since become five.</summary>
     [Fact]
     public void A_quorum_goes_by_the_copies_there_are()
     {
@@ -79,7 +79,9 @@ public sealed class MovingRangeTests
         Assert.Equal(3, new ReplicaSet([.. Ids("12345")], [.. "aaaaa".Select(static _ => "a")], "a", new SimpleStrategy(5)).Required(quorum));
     }
 
-    /// <summary>With fewer copies fewer are asked: what only those that go have, and what one of those that stay lacks, must be here.</summary>
+    /// <summary>
+    /// With fewer copies, reads ask fewer replicas. So each remaining replica must get the data that only the leaving ones have.
+    /// </summary>
     [Fact]
     public void Where_there_will_be_fewer_copies_who_stays_compares_too()
     {

@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Tests.Ring;
 
-/// <summary>Rings small enough to place by hand. Nodes are named by their numbers.</summary>
+/// <summary>Tests replica placement on rings small enough to check by hand. Nodes are identified by number.</summary>
 public sealed class PlacementTests
 {
     private static readonly NodeInfo[] FourNodes =
@@ -80,7 +80,7 @@ public sealed class PlacementTests
             TestNodes.Node(4, rack: "b", tokens: 40),
         ];
 
-        // Three copies on two racks: one repeat. The second of rack a is taken, the third is not, so that b gets its copy.
+        // Three copies on two racks allow one repeat. The second node of rack a is used but not the third, so that rack b gets a copy.
         Assert.Equal("1 2 4", Replicas(nodes, TestStrategies.Topology(("dc1", 3)), 5));
         Assert.Equal("3 4 1", Replicas(nodes, TestStrategies.Topology(("dc1", 3)), 25));
         Assert.Equal("1 4", Replicas(nodes, TestStrategies.Topology(("dc1", 2)), 5));

@@ -8,7 +8,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cluster.Tests.Ring;
 
-/// <summary>Who takes whose place in the groups of leader-based keyspaces.</summary>
+/// <summary>Tests how members are placed and replaced in the Raft groups of leader-based keyspaces.</summary>
 public sealed class RaftMembershipPlanTests
 {
     [Fact]
@@ -70,14 +70,18 @@ public sealed class RaftMembershipPlanTests
     [Fact]
     public void A_keyspace_gets_other_copies_than_one_that_it_shared_its_group_with()
     {
-        var two = Apply(Apply(Cluster(4, 4), new CreateKeyspace(new KeyspaceSchema("shop", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global }, false)), new CreateTable(Table("shop", "carts"), false));
+        var two = Apply(
+            Apply(
+                Cluster(4, 4),
+                new CreateKeyspace(new KeyspaceSchema("shop", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global }, false)),
+            new CreateTable(Table("shop", "carts"), false));
         var asked = Settle(Asked(two, "shop", new SimpleStrategy(4)));
         var layout = asked.Ring.Leaders!;
         Assert.All(layout.Keyspaces["shop"], span => Assert.Equal(4, layout.Groups[span.Group].In(layout.Groups[span.Group].Present).Count()));
         Assert.All(layout.Keyspaces["bank"], span => Assert.Equal(3, layout.Groups[span.Group].In(layout.Groups[span.Group].Present).Count()));
     }
 
-    /// <summary>As after a first day with one node.</summary>
+    /// <summary>The keyspace was created while the cluster had one node.</summary>
     [Fact]
     public void Copies_for_which_there_were_no_nodes_are_made_when_there_are()
     {
@@ -87,9 +91,11 @@ public sealed class RaftMembershipPlanTests
 
     private static ClusterMetadata Asked(ClusterMetadata cluster, string keyspace, ReplicationStrategy copies) => Apply(cluster, new AlterKeyspace(keyspace, false, copies, null, null));
 
-    private static TableSchema Table(string keyspace, string name) => new(keyspace, name, Guid.Empty, new StorageId(1), [new ColumnSchema("k", ColumnKind.PartitionKey, CqlTypeParser.Parse("int"), 0, false, default)], TableOptions.Default);
+    private static TableSchema Table(string keyspace, string name) =>
+        new(keyspace, name, Guid.Empty, new StorageId(1),
+        [new ColumnSchema("k", ColumnKind.PartitionKey, CqlTypeParser.Parse("int"), 0, false, default)], TableOptions.Default);
 
-    /// <summary>Does what is planned until nothing is.</summary>
+    /// <summary>Applies planned changes until none is left.</summary>
     private static ClusterMetadata Settle(ClusterMetadata cluster)
     {
         for (var step = 0; step < 100; step++)
@@ -133,7 +139,7 @@ public sealed class RaftMembershipPlanTests
 
     private static MembershipChange? Next(ClusterMetadata cluster) => RaftMembershipPlan.Next(cluster, static _ => true);
 
-    /// <summary>A leader-based keyspace that was made when there were fewer nodes.</summary>
+    /// <summary>Creates a cluster with a leader-based keyspace that dates from when it had <paramref name="first"/> nodes.</summary>
     private static ClusterMetadata Cluster(int first, int now)
     {
         var keyspace = new KeyspaceSchema("bank", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global };

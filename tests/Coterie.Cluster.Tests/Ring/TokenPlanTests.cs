@@ -107,7 +107,7 @@ public sealed class TokenPlanTests
         }
     }
 
-    /// <summary>The cluster with so many nodes: new ones on racks in turn, or without some of those on the racks that have most.</summary>
+    /// <summary>Resizes the cluster: adds nodes to the racks in turn, or removes nodes from the largest racks.</summary>
     private static ImmutableArray<NodeInfo> Sized(ImmutableArray<NodeInfo> nodes, int size, int racks)
     {
         var next = nodes.Select(node => node.PeerAddress.Address.GetAddressBytes()[3]).DefaultIfEmpty().Max();
@@ -145,7 +145,7 @@ public sealed class TokenPlanTests
         }
     }
 
-    /// <summary>Not much more than what the new nodes must get.</summary>
+    /// <summary>Asserts that at most 10% more data moves than the new nodes must receive.</summary>
     private static void AssertLittleMoved(ImmutableArray<NodeInfo> before, ImmutableArray<NodeInfo> after) => Assert.All(Strategies, strategy =>
     {
         var owned = ReplicaMap.Create(after, strategy, "dc1").Ownership();
@@ -154,7 +154,7 @@ public sealed class TokenPlanTests
 
     private static IEqualityComparer<NodeInfo> SameId { get; } = EqualityComparer<NodeInfo>.Create((left, right) => left?.Id == right?.Id, node => node.Id.GetHashCode());
 
-    /// <summary>The fraction of the ring that each node keeps after and did not keep before, of all nodes together.</summary>
+    /// <summary>Returns the fraction of the ring that nodes newly hold after the change, summed over all nodes.</summary>
     private static double Moved(ImmutableArray<NodeInfo> before, ImmutableArray<NodeInfo> after, ReplicationStrategy strategy)
     {
         var (old, current) = (ReplicaMap.Create(before, strategy, "dc1"), ReplicaMap.Create(after, strategy, "dc1"));

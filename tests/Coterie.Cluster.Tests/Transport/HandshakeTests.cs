@@ -149,7 +149,7 @@ public sealed class HandshakeTests
             await pipe.Writer.CompleteAsync();
             var failure = await Assert.ThrowsAnyAsync<Exception>(async () => await Handshake.ReceiveAsync(pipe.Reader, CancellationToken.None));
 
-            // A length that has become longer waits for bytes that never come.
+            // If the flip increases the length field, the reader runs out of input instead.
             Assert.True(failure is MalformedDataException || (failure is IOException && bit / 8 is 8 or 9), $"bit {bit}: {failure}");
         }
     }

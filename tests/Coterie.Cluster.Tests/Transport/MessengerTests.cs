@@ -77,7 +77,7 @@ public sealed class MessengerTests : IAsyncLifetime
         Assert.Equal(_two.Id, Assert.Single(_one.Messenger.Peers()).Node);
     }
 
-    /// <summary>The address book has it where it was; it has said where it is. Both are tried in turn.</summary>
+    /// <summary>The address book has the member's old address, and the member has announced a new one. Both are tried in turn.</summary>
     [Fact]
     public async Task A_member_that_has_moved_is_found_where_it_said_that_it_listens()
     {
@@ -181,7 +181,7 @@ public sealed class MessengerTests : IAsyncLifetime
         Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
     }
 
-    /// <summary>Who has lost its power says no goodbye.</summary>
+    /// <summary>A peer that loses power does not close its connections.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -203,7 +203,7 @@ public sealed class MessengerTests : IAsyncLifetime
 
         Assert.Equal(answersOthers, !connection.IsAborted);
 
-        // Until the session has ended, its requests are lost with it.
+        // Requests fail as Lost until the old session has ended.
         ReplyStatus status;
         do
         {
@@ -277,7 +277,7 @@ public sealed class MessengerTests : IAsyncLifetime
     [Fact]
     public async Task A_full_queue_refuses_at_once()
     {
-        // Nothing leaves while the connection is not established: the other side never shakes hands.
+        // The peer never completes the handshake, so nothing leaves the queue.
         _one.Book[TestNode.IdOf(5)] = TestNode.AddressOf(5);
         await _network.ListenAsync(TestNode.AddressOf(5), static _ => Task.CompletedTask, CancellationToken.None);
         var waiter = new Waiter(2);
@@ -327,7 +327,7 @@ public sealed class MessengerTests : IAsyncLifetime
         var waiter = new Waiter();
         _one.Messenger.Send(TestNode.IdOf(target), Verb.Mutate, "x"u8, Second, waiter, 0);
 
-        // From elsewhere, as from the pool that reads the disk: what is thrown there has nobody above to catch it.
+        // Reply from outside the handler, as the disk read pool does. Nothing would catch an exception there.
         (await kept.Task).Send(ReplyStatus.Ok, new byte[PeerFrame.BodyBytesMax + 1]);
         var (status, body) = await waiter.ReplyAsync();
         Assert.Equal((ReplyStatus.Failed, 0), (status, body.Length));
@@ -359,7 +359,7 @@ public sealed class MessengerTests : IAsyncLifetime
             _one.Messenger.Send(three.Id, Verb.Mutate, "x"u8, Second, waiter, slot);
         }
 
-        // Many pages that one reader asked for at once, while it is held up and takes none.
+        // Simulate a reader that requested many pages at once, then stalls and consumes none.
         await all.Task;
         using var holdUp = new HoldUp();
         _one.Messenger.Send(three.Id, Verb.Read, new byte[90_000], Second, holdUp, 0);
@@ -461,7 +461,7 @@ public sealed class MessengerTests : IAsyncLifetime
         Assert.True(end.IsCanceled || end.IsCompleted);
         Assert.True(end.Buffer.IsEmpty);
 
-        // The connection ends before whoever read it has counted why.
+        // The connection closes before the reader increments the counter.
         using var maxWait = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (_two.Messenger.Counters.MalformedFrames.Value == 0)
         {
@@ -509,7 +509,7 @@ public sealed class MessengerTests : IAsyncLifetime
         return (await waiter.ReplyAsync()).Status;
     }
 
-    /// <summary>Holds up the thread that brings answers.</summary>
+    /// <summary>Blocks the thread that delivers replies.</summary>
     private sealed class HoldUp : IReplySink, IDisposable
     {
         public ManualResetEventSlim Reached { get; } = new();

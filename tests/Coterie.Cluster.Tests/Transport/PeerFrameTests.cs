@@ -12,7 +12,7 @@ public sealed class PeerFrameTests
     private static readonly PeerFrameHeader Example =
         new(PeerFrameKind.Request, (byte)Verb.Mutate, 0x1122334455667788, new Epoch(7), 1_000, 2_000);
 
-    /// <summary>Changing these bytes is changing what nodes of different versions say to each other: docs/formats.md.</summary>
+    /// <summary>Changing these bytes changes the wire format between nodes of different versions: see docs/formats.md.</summary>
     [Fact]
     public void A_frame_has_the_bytes_of_the_format()
     {

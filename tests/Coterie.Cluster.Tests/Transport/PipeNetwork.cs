@@ -5,7 +5,9 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Tests.Transport;
 
-/// <summary>Byte streams inside the test, on real threads. Keeps what was opened, so that a test can break or damage it.</summary>
+/// <summary>
+/// An in-process network of byte streams, on real threads. It records connections so that a test can break or corrupt them.
+/// </summary>
 internal sealed class PipeNetwork : INetwork
 {
     private readonly TrackedLock _lock = new();
@@ -14,7 +16,7 @@ internal sealed class PipeNetwork : INetwork
 
     public List<PipeConnection> Opened { get; } = [];
 
-    /// <summary>Called for every connection made, with the side that connected; lets a test see or change its bytes.</summary>
+    /// <summary>Called with the client side of each new connection, so that a test can inspect or change its bytes.</summary>
     public Action<PipeConnection>? OnConnect { get; set; }
 
     public ValueTask<INetworkConnection> ConnectAsync(IPEndPoint local, IPEndPoint remote, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Cluster.Tests.Transport;
 
-/// <summary>A messenger with everything around it that a test may want to turn.</summary>
+/// <summary>A messenger together with fakes of its dependencies, which a test can adjust.</summary>
 internal sealed class TestNode : IAddressBook, IEpochGate, IAsyncDisposable
 {
     public TestNode(PipeNetwork network, FakeTimeProvider time, int number, TransportOptions? options = null, NodeId? id = null)
@@ -48,7 +48,7 @@ internal sealed class TestNode : IAddressBook, IEpochGate, IAsyncDisposable
 
     public Epoch Current { get; set; } = new(1);
 
-    /// <summary>What catching up does; nothing unless a test says so.</summary>
+    /// <summary>Called when the node must catch up to an epoch. Does nothing by default.</summary>
     public Func<NodeId, Epoch, Task> CatchUp { get; set; } = (_, _) => Task.CompletedTask;
 
     public static NodeId IdOf(int number) => new(new Guid(number, 0, 0, 0, 0, 0, 0, 0, 0, 0, 9));

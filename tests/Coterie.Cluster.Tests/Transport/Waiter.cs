@@ -3,7 +3,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Tests.Transport;
 
-/// <summary>Waits for answers and keeps them. An answer that comes twice fails the test.</summary>
+/// <summary>Waits for replies and records them. A duplicate reply fails the test.</summary>
 internal sealed class Waiter(int count = 1) : IReplySink
 {
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -12,7 +12,7 @@ using static Coterie.Coordinator.Tests.TestRows;
 
 namespace Coterie.Coordinator.Tests.Batches;
 
-/// <summary>Logged batches through coordinator, messages and real stores.</summary>
+/// <summary>Tests logged batches end to end: coordinator, messages and real stores.</summary>
 public sealed class BatchTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);

@@ -8,10 +8,10 @@ using static Coterie.Coordinator.Tests.TestRows;
 
 namespace Coterie.Coordinator.Tests.Hints;
 
-/// <summary>Hints through coordinator, messages, and the real store of the coordinator's own replica, which is node 0.</summary>
+/// <summary>Tests hinted handoff end to end: coordinator, messages, and the real store of the coordinator's replica (node 0).</summary>
 public sealed class HandoffTests
 {
-    /// <summary>The mutations of these tests were formed in 1970.</summary>
+    /// <summary>A very long hint window, because the mutations in these tests have creation times in 1970.</summary>
     private static readonly HintOptions Ages = new() { Window = TimeSpan.FromDays(36_500) };
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class HandoffTests
         var mutation = cluster.Request(ConsistencyLevel.Quorum, "a", (RowKey(1), Value(10, "x")));
         Assert.True((await cluster.Writes.WriteAsync(mutation)).Outcome.IsSuccess);
 
-        // The caller's bytes are the caller's again.
+        // The caller owns its buffer again and may overwrite it.
         System.Runtime.InteropServices.MemoryMarshal.AsMemory(mutation.Mutation).Span.Fill(0xEE);
         cluster.Release();
         Assert.Equal(1, Assert.Single(cluster.Hints.Waiting()).Count);
@@ -127,7 +127,7 @@ public sealed class HandoffTests
             cluster.Troubles[node] = Trouble.Dead;
         }
 
-        // The coordinator's own replica takes no mutation, but its store takes hints.
+        // The coordinator's own replica rejects mutations, but its store accepts hints.
         cluster.TroubledVerb = Verb.Mutate;
         cluster.Troubles[0] = Trouble.Failing;
         var any = await cluster.WriteAsync(ConsistencyLevel.Any, "a", (RowKey(1), Value(10, "x")));

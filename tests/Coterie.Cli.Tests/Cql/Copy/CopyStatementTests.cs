@@ -38,9 +38,12 @@ public sealed class CopyStatementTests
     public void Options_have_the_names_and_meanings_of_Cassandras_shell()
     {
         var options = CopyOptions.ForImport(CopyStatement.Parse(
-            @"COPY t FROM 'x' WITH DELIMITER='\t' AND ESCAPE='\' AND BOOLSTYLE='ja,nein' AND MAXROWS=-1 AND SKIPROWS=2 AND SKIPCOLS='a, b' AND TTL=60 AND NUMPROCESSES=4 AND DECIMALSEP=',' AND EMPTY='text'"));
+            @"COPY t FROM 'x' WITH DELIMITER='\t' AND ESCAPE='\' AND BOOLSTYLE='ja,nein' AND MAXROWS=-1 AND SKIPROWS=2 "
+            + "AND SKIPCOLS='a, b' AND TTL=60 AND NUMPROCESSES=4 AND DECIMALSEP=',' AND EMPTY='text'"));
         Assert.Equal(((byte)'\t', (byte)'"', (byte)'\\'), (options.Delimiter, options.Quote, options.Escape));
-        Assert.Equal(("ja", "nein", long.MaxValue, 2, 60, ',', EmptyCell.Text), (options.Values.True, options.Values.False, options.RowsMax, options.SkippedRows, options.TimeToLive, options.DecimalSeparator, options.Empty));
+        Assert.Equal(("ja", "nein", long.MaxValue, 2, 60, ',', EmptyCell.Text),
+            (options.Values.True, options.Values.False, options.RowsMax, options.SkippedRows, options.TimeToLive,
+            options.DecimalSeparator, options.Empty));
         Assert.Equal(["a", "b"], options.SkippedColumns);
         Assert.Equal(CsvDialect.Standard, CopyOptions.ForExport(CopyStatement.Parse("COPY t TO 'x'")).Dialect);
     }
@@ -56,7 +59,9 @@ public sealed class CopyStatementTests
     public void An_option_that_makes_no_sense_is_refused_by_its_name(string text, string reason)
     {
         var statement = CopyStatement.Parse(text);
-        Assert.StartsWith(reason, Assert.Throws<FormatException>(() => statement.IsImport ? (object)CopyOptions.ForImport(statement) : CopyOptions.ForExport(statement)).Message, StringComparison.Ordinal);
+        Assert.StartsWith(reason,
+            Assert.Throws<FormatException>(() => statement.IsImport ? (object)CopyOptions.ForImport(statement) : CopyOptions.ForExport(statement)).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
