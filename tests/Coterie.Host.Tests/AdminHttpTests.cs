@@ -8,7 +8,7 @@ using Coterie.Testing;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>The admin address of a whole node.</summary>
+/// <summary>Tests the admin HTTP address of a complete node.</summary>
 public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) : IClassFixture<AdminHttpTests.SharedCluster>
 {
     private static readonly HttpClient Http = new();
@@ -134,7 +134,7 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
         return Http.SendAsync(request, TestContext.Current.CancellationToken);
     }
 
-    /// <summary>What comes back until the other side closes or answers.</summary>
+    /// <summary>Sends raw bytes and returns the start of the response, or an empty string if the server closes the connection.</summary>
     private async Task<string> RawAsync(byte[] request)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -161,7 +161,7 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
     [GeneratedRegex(@"^([a-z_][a-z0-9_]*)(\{[a-z0-9_]+=""[^""]*""(?:,[a-z0-9_]+=""[^""]*"")*\})? (\S+)$")]
     private static partial Regex SampleLine();
 
-    /// <summary>No test stops a node of it.</summary>
+    /// <summary>A cluster shared by the tests, which must not stop any of its nodes.</summary>
     public sealed class SharedCluster : IAsyncLifetime
     {
         internal CoterieCluster Cluster { get; private set; } = null!;

@@ -16,7 +16,7 @@ public sealed class ClusterReportsTests
     [Fact]
     public void Ownership_goes_by_the_distance_to_the_token_before_around_the_ring()
     {
-        // Quarters: (−2^62, 0] and (0, 2^62] belong to node 1, the half that goes around belongs to node 2.
+        // Node 1 owns the quarters (−2^62, 0] and (0, 2^62]. Node 2 owns the half that wraps around.
         var metadata = Cluster((1, [0, 1L << 62]), (2, [-(1L << 62)]));
 
         var owned = ClusterReports.Ownership(metadata);
@@ -39,7 +39,9 @@ public sealed class ClusterReportsTests
     {
         var metadata = Cluster((1, [1]), (2, [2]), (3, [3]));
 
-        var report = ClusterReports.Status(metadata, new Opinion(alive), Id(1), 4711, cqlOpen: true, TimeSpan.FromSeconds(1), 7, [new HintsWaiting(Id(2), 3, 400, 1_000)], DateTimeOffset.FromUnixTimeMilliseconds(6_000));
+        var report = ClusterReports.Status(
+            metadata, new Opinion(alive), Id(1), 4711, cqlOpen: true, TimeSpan.FromSeconds(1), 7,
+            [new HintsWaiting(Id(2), 3, 400, 1_000)], DateTimeOffset.FromUnixTimeMilliseconds(6_000));
 
         Assert.Equal(ready, report.Ready);
         Assert.Equal(alive, report.Nodes.Count(node => node.Up));
@@ -47,7 +49,7 @@ public sealed class ClusterReportsTests
         Assert.Equal([null, new HintsReport(3, 400, 5), null], report.Nodes.Select(node => node.Hints));
     }
 
-    /// <summary>Three that are added to one, and have not started yet, must not take it out of service.</summary>
+    /// <summary>Adding three nodes that have not started yet must not take a one-node cluster out of service.</summary>
     [Fact]
     public void Nodes_that_join_are_named_and_do_not_count_for_the_majority()
     {
@@ -80,7 +82,9 @@ public sealed class ClusterReportsTests
 
         Assert.Equal([group.Id.ToString(), group.Id.ToString()], reports.Select(one => one.Id));
         Assert.Equal([Id(1).ToString(), Id(2).ToString(), Id(3).ToString()], reports[0].Members);
-        Assert.Equal(("Leader", Id(2).ToString(), 7, 50, 49, 4_000, 3), (reports[0].Role, reports[0].Leader, reports[0].Term, reports[0].Committed, reports[0].Applied, reports[0].LogBytes, reports[0].LeaderChanges));
+        Assert.Equal(
+            ("Leader", Id(2).ToString(), 7, 50, 49, 4_000, 3),
+            (reports[0].Role, reports[0].Leader, reports[0].Term, reports[0].Committed, reports[0].Applied, reports[0].LogBytes, reports[0].LeaderChanges));
         Assert.Equal(("PreCandidate", null), (reports[1].Role, reports[1].Leader));
     }
 

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>An address of this machine that nothing listens at: it was free a moment ago.</summary>
+/// <summary>Finds a loopback address with a port that was free a moment ago.</summary>
 internal static class FreeAddress
 {
     public static IPEndPoint Take()

@@ -112,7 +112,9 @@ public sealed class HostOptionsReaderTests : IDisposable
         Assert.Equal(["127.0.0.9:7000", "127.0.0.1:7000"], options!.InitialNodes.Select(node => node.ToString()));
     }
 
-    /// <summary>Of several addresses every node takes the same. A name of another node may resolve later, and is kept until then.</summary>
+    /// <summary>
+    /// If a name has several addresses, every node picks the same one. Another node's name may resolve later, so it is kept.
+    /// </summary>
     [Fact]
     public void Names_of_hosts_are_looked_up()
     {
@@ -141,19 +143,34 @@ public sealed class HostOptionsReaderTests : IDisposable
     [InlineData("--Cql:Address=nowhere.example:9042", "command line: Cql:Address 'nowhere.example:9042' does not resolve: no address is known for that name")]
     [InlineData("--Cql:Address=127.0.0.1", "command line: Cql:Address '127.0.0.1' is not an IP address or a host name with a port, as in 127.0.0.1:9042")]
     [InlineData("--Cql:Address=127.0.0.300:9042", "command line: Cql:Address '127.0.0.300:9042' is not an IP address or a host name with a port, as in 127.0.0.1:9042")]
-    [InlineData("--Cql:Address=outside.example:9042", "command line: Cql:Address 'outside.example:9042' is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
+    [InlineData(
+        "--Cql:Address=outside.example:9042",
+        "command line: Cql:Address 'outside.example:9042' is not a loopback address, so others can reach it: "
+        + "this requires Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
     [InlineData("--Cql:Address=127.0.0.1:7000", "command line: Cql:Address '127.0.0.1:7000' is already used by another address setting")]
     [InlineData("--Logging:Level=Loud", "command line: Logging:Level 'Loud' is not one of Trace, Debug, Information, Warning, Error, Critical, None")]
     [InlineData("--Cql:Tls=Required", "Tls:Certificate is missing: TLS needs this node's certificate and those of the trusted authorities ('coterie cert' creates both)")]
     [InlineData("--Cql:ClientCertificates=true", "command line: Cql:ClientCertificates 'true' requires Cql:Tls=Required: without TLS a client cannot present a certificate")]
     [InlineData("--InsecureNoAuthNoTls=yes", "command line: InsecureNoAuthNoTls 'yes' is not true or false")]
-    [InlineData("--InitialNodes=127.0.0.2:7000", "command line: InitialNodes '127.0.0.2:7000' does not name this node (127.0.0.1:7000); to join an existing cluster, give --join with the address of a member instead")]
+    [InlineData(
+        "--InitialNodes=127.0.0.2:7000",
+        "command line: InitialNodes '127.0.0.2:7000' does not name this node (127.0.0.1:7000); "
+        + "to join an existing cluster, give --join with the address of a member instead")]
     [InlineData("--join=127.0.0.2:7000", "command line: Join '127.0.0.2:7000' cannot be used with InitialNodes: a node either forms a new cluster or joins an existing one")]
     [InlineData("--InitialNodes=127.0.0.1:7000,127.0.0.1:7000", "command line: InitialNodes '127.0.0.1:7000,127.0.0.1:7000' names a node twice")]
-    [InlineData("--Cql:Address=10.0.0.1:9042", "command line: Cql:Address '10.0.0.1:9042' is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
+    [InlineData(
+        "--Cql:Address=10.0.0.1:9042",
+        "command line: Cql:Address '10.0.0.1:9042' is not a loopback address, so others can reach it: "
+        + "this requires Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
     [InlineData("--Cql:Address=0.0.0.0:9042", "command line: Cql:Address '0.0.0.0:9042' stands for every interface; name the address that others use to reach this node")]
-    [InlineData("--Admin:Address=10.0.0.1:9180", "command line: Admin:Address '10.0.0.1:9180' is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls")]
-    [InlineData("--Console:Address=10.0.0.1:9080", "command line: Console:Address '10.0.0.1:9080' is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls")]
+    [InlineData(
+        "--Admin:Address=10.0.0.1:9180",
+        "command line: Admin:Address '10.0.0.1:9180' is not a loopback address, so others can reach it: "
+        + "this requires Authentication:Enabled=true and Cql:Tls")]
+    [InlineData(
+        "--Console:Address=10.0.0.1:9080",
+        "command line: Console:Address '10.0.0.1:9080' is not a loopback address, so others can reach it: "
+        + "this requires Authentication:Enabled=true and Cql:Tls")]
     [InlineData("--Console:Address=127.0.0.1:9042", "command line: Console:Address '127.0.0.1:9042' is already used by another address setting")]
     [InlineData("--Metrics:Address=127.0.0.1:9180", "command line: Metrics:Address '127.0.0.1:9180' is already used by another address setting")]
     [InlineData("--Console:Address=here", "command line: Console:Address 'here' is not an IP address or a host name with a port, as in 127.0.0.1:9042")]
@@ -222,7 +239,7 @@ public sealed class HostOptionsReaderTests : IDisposable
             Assert.Null(Read(Valid, [$"--Audit:File={folder.FullName}"], out var isFolder));
             Assert.Contains($"Audit:File '{folder.FullName}' is a folder", Assert.Single(isFolder), StringComparison.Ordinal);
 
-            // Where nobody may make a file, not even root.
+            // Not even root can create a file in /proc.
             if (OperatingSystem.IsLinux())
             {
                 Assert.Null(Read(Valid, ["--Audit:File=/proc/audit.log"], out var refused));

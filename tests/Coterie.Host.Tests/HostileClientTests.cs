@@ -6,7 +6,9 @@ using Coterie.Testing;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>What clients and strangers may do to a node: it says what is wrong, and serves the others. What it costs in memory is measured on processes.</summary>
+/// <summary>
+/// A node refuses hostile input with an error and keeps serving other clients. The process tests measure the memory cost.
+/// </summary>
 public sealed class HostileClientTests(HostileClientTests.OneNode one) : IClassFixture<HostileClientTests.OneNode>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -79,7 +81,7 @@ public sealed class HostileClientTests(HostileClientTests.OneNode one) : IClassF
             }
             catch (System.Net.Sockets.SocketException)
             {
-                // Over the share of connections, closed before this side knew that it was open.
+                // The connection limit was exceeded, and the node closed this connection before the connect call returned.
             }
         }
 
@@ -102,7 +104,7 @@ public sealed class HostileClientTests(HostileClientTests.OneNode one) : IClassF
         Assert.Equal("tea", Client.Text(Assert.Single((await other.AskAsync("SELECT v FROM shop.cart WHERE id = 1")).Rows)[0]));
     }
 
-    /// <summary>A node alone, with a row.</summary>
+    /// <summary>A single node that has one row.</summary>
     public sealed class OneNode : IAsyncLifetime
     {
         internal CoterieCluster Cluster { get; private set; } = null!;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>Names of nodes that resolve only when those nodes run, as where an orchestrator gives them.</summary>
+/// <summary>Tests host names that resolve only once their nodes are running, as under an orchestrator.</summary>
 public sealed class InitialNamesTests
 {
     private readonly Dictionary<string, int> _asked = [];
@@ -48,14 +48,14 @@ public sealed class InitialNamesTests
         return options!;
     }
 
-    /// <summary>The first node is there, the second from the fourth question on, the third from the twentieth.</summary>
+    /// <summary>A fake resolver: n1 resolves at once, n2 from the fourth lookup, and n3 from the twentieth.</summary>
     private IPAddress[] LookUp(string host)
     {
         var asked = _asked[host] = _asked.GetValueOrDefault(host) + 1;
         return asked >= host switch { "n1" => 1, "n2" => 4, _ => 20 } ? [new IPAddress([127, 0, 0, (byte)(host[1] - '0')])] : [];
     }
 
-    /// <summary>Every pause is over at once.</summary>
+    /// <summary>A time provider whose timers fire immediately.</summary>
     private sealed class Hurried : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

@@ -6,7 +6,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>Whose loss may be accepted, and how it is asked for.</summary>
+/// <summary>Tests the validation of requests to accept the loss of a node.</summary>
 public sealed class LossAcceptanceTests
 {
     [Fact]

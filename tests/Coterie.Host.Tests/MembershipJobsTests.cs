@@ -4,10 +4,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>What is said to be given up with a node.</summary>
+/// <summary>Tests the report of which tables lose data or replicas when a node is removed.</summary>
 public sealed class MembershipJobsTests
 {
-    /// <param name="before">Removed already, and nobody has its copies yet; 0: none.</param>
+    /// <param name="before">A node that was removed earlier and whose data is not re-replicated yet, or 0 for none.</param>
     [Theory]
     [InlineData(1, 0, "shop.a", "")]
     [InlineData(2, 0, "", "")]

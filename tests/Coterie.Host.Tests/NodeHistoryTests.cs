@@ -23,7 +23,11 @@ public sealed class NodeHistoryTests
         _time.Advance(TimeSpan.FromSeconds(4));
 
         Assert.Equal(
-            new HistorySample { SecondsAgo = 4, RequestsPerSecond = 25, ErrorsPerSecond = 0.5, Reads = new(0.928, 16.179), HintsWaiting = 3, DiskBytes = 4_096, SecondsSinceEqual = 42, PairsNeverEqual = 1 },
+            new HistorySample
+            {
+                SecondsAgo = 4, RequestsPerSecond = 25, ErrorsPerSecond = 0.5, Reads = new(0.928, 16.179), HintsWaiting = 3,
+                DiskBytes = 4_096, SecondsSinceEqual = 42, PairsNeverEqual = 1,
+            },
             Assert.Single(history.Report().Samples));
     }
 

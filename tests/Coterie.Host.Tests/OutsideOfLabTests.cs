@@ -4,7 +4,7 @@ using Coterie.Host.Admin;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>A node that is not part of a lab.</summary>
+/// <summary>Tests that the lab's fault-injection endpoints are refused unless <c>Lab:Enabled</c> is set.</summary>
 public sealed class OutsideOfLabTests
 {
     [Fact]

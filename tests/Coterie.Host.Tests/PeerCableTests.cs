@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>Real sockets, and a cable between them that is pulled out.</summary>
+/// <summary>Tests the fault-injecting network over real sockets, by disconnecting a node from its peers.</summary>
 public sealed class PeerCableTests : IAsyncDisposable
 {
     private static readonly IPEndPoint Anywhere = new(IPAddress.Loopback, 0);
@@ -63,7 +63,7 @@ public sealed class PeerCableTests : IAsyncDisposable
         }
         catch (IOException)
         {
-            // That is as good an end.
+            // An exception is also a valid way for the read to end.
         }
     }
 
@@ -119,7 +119,7 @@ public sealed class PeerCableTests : IAsyncDisposable
         },
         TestContext.Current.CancellationToken);
 
-    /// <summary>The node's end, which has the cable, and the other's.</summary>
+    /// <summary>Returns both ends of a connection: the node's, which goes through the fault-injecting network, and the peer's.</summary>
     private async Task<(INetworkConnection Node, INetworkConnection Peer)> ConnectAsync()
     {
         await ListenAsync();

@@ -3,7 +3,7 @@ using Coterie.Host.Admin;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>One node answers for others, whose admin addresses are for whoever is on their machine.</summary>
+/// <summary>Tests that a node forwards admin requests to peers whose admin addresses are reachable only locally.</summary>
 public sealed class PeerQuestionTests(AdminHttpTests.SharedCluster shared) : IClassFixture<AdminHttpTests.SharedCluster>, IDisposable
 {
     private readonly AdminClient _client = new(TimeSpan.FromSeconds(30));
@@ -54,7 +54,7 @@ public sealed class PeerQuestionTests(AdminHttpTests.SharedCluster shared) : ICl
         Assert.StartsWith(gone.CqlAddress, silence.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>All nodes, each with the admin address of the one that is asked: as on three machines.</summary>
+    /// <summary>Returns all nodes, each with the contact node's admin address, as if they ran on three machines.</summary>
     private static async Task<IReadOnlyList<PeerReport>> PeersAsync(AdminClient client, IPEndPoint contact) =>
         [.. (await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, Cancel)).Nodes.Select(peer => peer with { AdminAddress = $"{contact}" })];
 }

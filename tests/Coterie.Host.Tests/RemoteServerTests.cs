@@ -14,7 +14,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>What other machines may see of a node.</summary>
+/// <summary>Tests the metrics address, which other machines can reach.</summary>
 public sealed class RemoteServerTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-remote-");

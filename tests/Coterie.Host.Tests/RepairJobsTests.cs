@@ -7,7 +7,7 @@ using Coterie.Repair;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>What is answered before a repair begins. That one runs and is followed is tested on whole nodes.</summary>
+/// <summary>Tests the validation of repair requests. Running and polling a repair is tested on complete nodes.</summary>
 public sealed class RepairJobsTests
 {
     private static readonly KeyspaceSchema Shop = new("shop", new SimpleStrategy(3));

@@ -161,7 +161,7 @@ public sealed class SocketNetworkTests : IDisposable
         var blocked = false;
         for (var i = 0; i < 64 && !blocked; i++)
         {
-            // What the kernel takes on loopback is a few MiB; far less than this loop offers.
+            // The kernel buffers a few MiB on loopback, far less than this loop writes.
             var flush = client.Output.WriteAsync(block).AsTask();
             blocked = await Task.WhenAny(flush, Task.Delay(500)) != flush;
         }

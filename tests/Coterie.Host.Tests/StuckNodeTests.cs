@@ -21,12 +21,16 @@ public sealed class StuckNodeTests : IDisposable
         _directory.Delete(recursive: true);
     }
 
-    /// <summary>The test looks in the watchdog's place, so that it need not wait three minutes.</summary>
+    /// <summary>The test triggers the watchdog's checks itself, to avoid waiting three minutes.</summary>
     [Fact]
     public async Task A_lock_that_is_never_released_fails_the_health_check_and_then_ends_the_process()
     {
         var peer = FreeAddress.Take();
-        string[] settings = ["--ClusterName=stuck", $"--DataDirectory={_directory.FullName}", $"--Cql:Address={FreeAddress.Take()}", $"--Peer:Address={peer}", $"--InitialNodes:0={peer}", $"--Admin:Address={FreeAddress.Take()}"];
+        string[] settings =
+        [
+            "--ClusterName=stuck", $"--DataDirectory={_directory.FullName}", $"--Cql:Address={FreeAddress.Take()}",
+            $"--Peer:Address={peer}", $"--InitialNodes:0={peer}", $"--Admin:Address={FreeAddress.Take()}",
+        ];
         List<string> problems = [];
         var options = HostOptionsReader.Read(file: null, new Hashtable(), settings, problems, out _) ?? throw new InvalidOperationException(string.Join('\n', problems));
         using var directory = DataDirectory.TryOpen(options, problems)!;

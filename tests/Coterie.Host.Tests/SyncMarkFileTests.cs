@@ -3,7 +3,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>What a node knows of how the one before it in the same directory ended.</summary>
+/// <summary>Tests how a node detects whether the previous run in its data directory may have lost unsynced writes.</summary>
 public sealed class SyncMarkFileTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("coterie-mark-").FullName;
@@ -58,7 +58,7 @@ public sealed class SyncMarkFileTests : IDisposable
         Assert.True(RunOn("first", SyncMode.Periodic));
     }
 
-    /// <summary>The store knows of its loss when the node has started; a start that is broken off before must not make the next one forget it.</summary>
+    /// <summary>The store records the loss only once the node has started, so the mark must survive an interrupted start.</summary>
     [Fact]
     public void A_loss_is_remembered_until_the_node_has_started()
     {
@@ -79,8 +79,8 @@ public sealed class SyncMarkFileTests : IDisposable
         Assert.False(RunOn("first", SyncMode.Group));
     }
 
-    /// <summary>A node starts, and is killed unless it ends otherwise.</summary>
-    /// <returns>Whether it took writes for lost.</returns>
+    /// <summary>Simulates one run of a node. The node is killed unless <c>end</c> stops it.</summary>
+    /// <returns>True if the node concluded at startup that writes were lost.</returns>
     private bool RunOn(string boot, SyncMode mode, Action<SyncMarkFile>? end = null)
     {
         var mark = On(boot);

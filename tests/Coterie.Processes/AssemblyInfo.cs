@@ -1,5 +1,5 @@
-// The tests wait for their processes more than they compute: two of them leave a core idle most of the time.
+// The tests mostly wait for their processes, so with only two threads a core would be idle most of the time.
 [assembly: Xunit.v3.Parallelization(MaxThreads = 4)]
 
-// A cluster of processes takes seconds. Tests that run in ./test.sh say so.
+// Starting a cluster of processes takes seconds, so these are integration tests. Tests that run in ./test.sh are marked individually.
 [assembly: Coterie.Integration]

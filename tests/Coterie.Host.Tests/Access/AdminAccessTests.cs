@@ -7,12 +7,14 @@ using Coterie.Host.Admin.Access;
 
 namespace Coterie.Host.Tests.Access;
 
-/// <summary>Who may do what at the admin address where clients must log in. A path without a line here fails.</summary>
+/// <summary>Access rules of the admin address when authentication is on. The test fails for a path that is not listed here.</summary>
 public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<GuardedNode>
 {
     private const string Table = "?keyspace=shop&table=cart";
 
-    /// <summary>Who is answered on this machine: everybody, every role, who may read the table, superusers.</summary>
+    /// <summary>
+    /// The last column lists the local callers that get access: anonymous ("nobody"), any role, table readers, superusers.
+    /// </summary>
     private static readonly (string Method, string Path, AdminNeed Need, string Answered)[] Lines =
     [
         ("GET", "/healthz", AdminNeed.Nothing, "nobody ann ben root"),
@@ -47,10 +49,10 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/lab/diverge", AdminNeed.Operating, "root"),
         ("POST", "/lab/cable", AdminNeed.Operating, "root"),
 
-        // It takes the secret in the data directory.
+        // This path requires the operator secret from the data directory instead of a login.
         ("POST", "/role", AdminNeed.Presence, "nobody ann ben root"),
 
-        // They take a login or that secret, and then look at whose keys are meant.
+        // These paths require a login or the operator secret, and then check which role's keys are requested.
         ("POST", "/access-keys/create", AdminNeed.LoginOrPresence, "ann ben root"),
         ("POST", "/access-keys/list", AdminNeed.LoginOrPresence, "ann ben root"),
         ("POST", "/access-keys/revoke", AdminNeed.LoginOrPresence, "ann ben root"),
@@ -100,7 +102,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         await guarded.AuditAsync("POST /repair");
     }
 
-    /// <summary>A console does: who tries passwords there is braked by its own address, and noted with it.</summary>
+    /// <summary>The console forwards logins this way, so password guessing is throttled and audited by the browser's address.</summary>
     [Theory]
     [InlineData(true, "10.0.0.7:0")]
     [InlineData(false, "127.0.0.1:")]
@@ -114,7 +116,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         Assert.All(lines, line => Assert.Contains($"\"from\":\"{from}", line, StringComparison.Ordinal));
     }
 
-    /// <summary>Prometheus does, and coterie repair five times a second.</summary>
+    /// <summary>Prometheus sends a password with each request, and <c>coterie repair</c> does so five times a second.</summary>
     [Fact]
     public async Task Who_shows_a_password_with_each_request_is_noted_once()
     {
@@ -125,7 +127,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
             await ann.GetTextAsync(guarded.Admin, AdminNeeds.Self, Cancel);
         }
 
-        // What is noted after it is there: so is all before.
+        // Once this later event is in the audit log, all earlier events are too.
         using var last = new AdminClient(TimeSpan.FromSeconds(10), new CqlCredentials("last", "no"), askedFor: from);
         await Assert.ThrowsAsync<AdminRefusedException>(() => last.GetTextAsync(guarded.Admin, AdminNeeds.Self, Cancel));
         await guarded.AuditAsync("last");
@@ -135,7 +137,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
     [Fact]
     public async Task A_role_that_is_made_without_CQL_is_noted() => Assert.Single(await guarded.AuditAsync("coterie role create root"));
 
-    /// <summary>A body that is refused need not even be JSON.</summary>
+    /// <summary>Returns the status of a request. POST bodies are not even JSON, so an authorized request is rejected as invalid.</summary>
     private async Task<HttpStatusCode> AskAsync(string who, string method, string path)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });

@@ -37,7 +37,7 @@ public sealed class AuditFileTests : IDisposable
         Assert.False(File.Exists(path));
     }
 
-    /// <summary>Whoever comes in can read the secret, or not: this decides who makes the first role.</summary>
+    /// <summary>Read access to the secret decides who can create the first role.</summary>
     [Fact]
     public void The_operators_secret_is_for_the_nodes_user_alone()
     {

@@ -21,7 +21,7 @@ public sealed class GuardedNode : IAsyncLifetime
 
     private string AuditPath => Path.Combine(_directory.FullName, "audit");
 
-    /// <summary>What was noted with this word, a role or a text: at least a line.</summary>
+    /// <summary>Waits until the audit log has a line with this role or text, and returns all such lines.</summary>
     public async Task<IReadOnlyList<string>> AuditAsync(string word)
     {
         while (true)
@@ -45,7 +45,11 @@ public sealed class GuardedNode : IAsyncLifetime
         _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
         {
             Nodes = 1,
-            Settings = new Dictionary<string, string> { ["Authentication:Enabled"] = "true", ["Authentication:FirstRoleFile"] = first, ["Lab:Enabled"] = "true", ["Audit:File"] = AuditPath, ["DataDirectory"] = DataDirectory },
+            Settings = new Dictionary<string, string>
+            {
+                ["Authentication:Enabled"] = "true", ["Authentication:FirstRoleFile"] = first, ["Lab:Enabled"] = "true",
+                ["Audit:File"] = AuditPath, ["DataDirectory"] = DataDirectory,
+            },
         });
         await using var root = await ConnectAsync(new CqlServer(Cql) { Credentials = Credentials("root") });
         foreach (var statement in new[]
@@ -67,7 +71,7 @@ public sealed class GuardedNode : IAsyncLifetime
         _directory.Delete(recursive: true);
     }
 
-    /// <summary>The first role is made when clients are served already.</summary>
+    /// <summary>Retries the login, because the node creates the first role after it starts serving clients.</summary>
     private static async Task<CqlClientConnection> ConnectAsync(CqlServer server)
     {
         while (true)
@@ -78,7 +82,7 @@ public sealed class GuardedNode : IAsyncLifetime
             }
             catch (CqlErrorException)
             {
-                // There is no such role yet. The node takes its time to say so.
+                // The role does not exist yet. The node delays each refusal, so this loop does not spin.
             }
         }
     }

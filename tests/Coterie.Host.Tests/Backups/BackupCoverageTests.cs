@@ -4,7 +4,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>Which ranges a backup says that it is without.</summary>
+/// <summary>Tests which token ranges a backup reports as missing.</summary>
 public sealed class BackupCoverageTests
 {
     [Theory]
@@ -29,7 +29,10 @@ public sealed class BackupCoverageTests
         Assert.Equal(["127.0.0.1:2"], gap.Missing);
     }
 
-    /// <summary>Node 4 takes ranges from others while the backup is taken. Its part may be from before it had anything, and theirs from after they had given them away.</summary>
+    /// <summary>
+    /// Node 4 takes over ranges during the backup. Its part may predate the arrival of its data, and the other nodes' parts may be from
+    /// after they gave the ranges away.
+    /// </summary>
     [Theory]
     [InlineData(2, "2000..3000 without 127.0.0.1:1, 3000..4000 without 127.0.0.1:2")]
     [InlineData(3, "")]

@@ -9,7 +9,7 @@ using Coterie.Testing;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>What CQL and operators do with the tables of DynamoDB's API, on one node with real files.</summary>
+/// <summary>Tests CQL access and operator commands on DynamoDB API tables, on one node with real files.</summary>
 public sealed class ItemTablesTests : IAsyncLifetime
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -61,7 +61,8 @@ public sealed class ItemTablesTests : IAsyncLifetime
         var records = ItemSchema.CqlName(ItemSchema.Transactions);
         string[] statements =
         [
-            "INSERT INTO dynamodb.orders (id, item) VALUES (3, 0x00)", "UPDATE dynamodb.orders SET item = 0x00 WHERE id = 2 IF EXISTS", "BEGIN BATCH DELETE FROM dynamodb.orders WHERE id = 2; APPLY BATCH",
+            "INSERT INTO dynamodb.orders (id, item) VALUES (3, 0x00)", "UPDATE dynamodb.orders SET item = 0x00 WHERE id = 2 IF EXISTS",
+            "BEGIN BATCH DELETE FROM dynamodb.orders WHERE id = 2; APPLY BATCH",
             "TRUNCATE dynamodb.orders", "ALTER TABLE dynamodb.orders DROP item", "CREATE INDEX ON dynamodb.orders (item)",
             $"DROP TABLE dynamodb.{records}", $"DROP INDEX dynamodb.{records}_expires_idx",
         ];
@@ -71,7 +72,7 @@ public sealed class ItemTablesTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Run on another cluster, it would make tables of CQL that take the names.</summary>
+    /// <summary>If the dump had statements for them, running it on another cluster would create CQL tables with their names.</summary>
     [Fact]
     public async Task A_dump_of_the_schema_has_only_remarks_for_tables_of_items()
     {
@@ -124,17 +125,21 @@ public sealed class ItemTablesTests : IAsyncLifetime
 
     private static StringContent JsonContent(string json, string type) => new(json, new System.Net.Http.Headers.MediaTypeHeaderValue(type));
 
-    /// <summary>The ids that the index finds, once it can be read.</summary>
+    /// <summary>Waits until the index is active, then returns the ids of the items that it finds.</summary>
     private async Task<IEnumerable<string>> BoughtAsync(string table)
     {
-        await Until.TrueAsync("the index is filled", async () => (string?)(await AskAsync("DescribeTable", $$"""{"TableName": "{{table}}"}"""))["Table"]!["GlobalSecondaryIndexes"]![0]!["IndexStatus"] == "ACTIVE");
+        await Until.TrueAsync("the index is filled", async () =>
+            (string?)(await AskAsync("DescribeTable", $$"""{"TableName": "{{table}}"}"""))["Table"]!["GlobalSecondaryIndexes"]![0]!["IndexStatus"] == "ACTIVE");
         var found = await AskAsync("Query", $$$"""{"TableName": "{{{table}}}", "IndexName": "by-buyer", "ExpressionAttributeValues": {":b": {"S": "mia"}}, "KeyConditionExpression": "buyer = :b"}""");
         return found["Items"]!.AsArray().Select(static item => (string)item!["id"]!["N"]!);
     }
 
     private async Task<JsonNode> AskAsync(string operation, string json)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/") { Content = JsonContent(json, "application/x-amz-json-1.0"), Headers = { { "X-Amz-Target", $"DynamoDB_20120810.{operation}" } } };
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/")
+        {
+            Content = JsonContent(json, "application/x-amz-json-1.0"), Headers = { { "X-Amz-Target", $"DynamoDB_20120810.{operation}" } },
+        };
         using var response = await _http.SendAsync(request, Cancel);
         var answer = await response.Content.ReadAsStringAsync(Cancel);
         Assert.True(response.IsSuccessStatusCode, answer);

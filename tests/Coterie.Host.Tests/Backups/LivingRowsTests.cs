@@ -14,7 +14,7 @@ using Coterie.Storage;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>What becomes of the rows that replicas had, when they are restored.</summary>
+/// <summary>Tests how a restore merges the rows that the replicas backed up.</summary>
 public sealed class LivingRowsTests
 {
     private const long NowSeconds = 1_000;
@@ -73,7 +73,7 @@ public sealed class LivingRowsTests
         Assert.All(parts, static part => Assert.InRange(part.Mutation.Length, 1, 1_500));
     }
 
-    /// <summary>Whoever counted in the old table may count in the new one under the same identity, and must not go on from there.</summary>
+    /// <summary>A replica may reuse its old counting identity in the new table, and must not continue from its old sum.</summary>
     [Fact]
     public void A_counter_becomes_one_sum_under_an_identity_of_its_own()
     {
@@ -95,7 +95,7 @@ public sealed class LivingRowsTests
         Assert.False(row.MoveNext());
     }
 
-    /// <summary>Its leader gives the elements new places each time that they are written.</summary>
+    /// <summary>The leader assigns new positions to list elements each time they are written.</summary>
     [Fact]
     public void Where_a_leader_sets_the_time_a_list_that_is_written_twice_replaces_itself()
     {
@@ -160,7 +160,7 @@ public sealed class LivingRowsTests
         return key.WrittenSpan.ToArray();
     }
 
-    /// <param name="replicas">What each has, in order of keys.</param>
+    /// <param name="replicas">Each replica's rows, in key order.</param>
     private static List<RestoredRows> Mutations(IEnumerable<(byte[] Key, byte[] Row)[]> replicas, RowContent? content, int rowBytesMax)
     {
         using var merged = new MergedRows([.. replicas.Select(static rows => new ListedRows(rows))]);
@@ -186,7 +186,9 @@ public sealed class LivingRowsTests
                 var row = new RowReader(mutation.Row);
                 Assert.True(row.RowDeletion.IsNone && row.MoveNext());
                 var until = row.Cell.Kind == CellKind.Expiring ? $" until {row.Cell.ExpiresAtSeconds}" : "";
-                restored.Add($"{Encoding.UTF8.GetString(mutation.PartitionKey)} {Encoding.UTF8.GetString(mutation.EntryKey[1..])} {Encoding.UTF8.GetString(row.Cell.Value)}@{row.Cell.Timestamp.Microseconds}{until}");
+                restored.Add(
+                    $"{Encoding.UTF8.GetString(mutation.PartitionKey)} {Encoding.UTF8.GetString(mutation.EntryKey[1..])} "
+                    + $"{Encoding.UTF8.GetString(row.Cell.Value)}@{row.Cell.Timestamp.Microseconds}{until}");
             }
         }
 

@@ -6,7 +6,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>Clusters of which each node has one token: a thousand times its number.</summary>
+/// <summary>Builds cluster metadata in which each node has one token, equal to 1,000 times the node's number.</summary>
 internal static class Members
 {
     public static NodeId Id(int number) => new(new Guid(number, 0, 0, new byte[8]));
@@ -22,7 +22,7 @@ internal static class Members
 
     public static ClusterMetadata Of(params NodeInfo[] nodes) => ClusterMetadata.Empty with { Nodes = nodes.ToImmutableSortedDictionary(static node => node.Id, static node => node) };
 
-    /// <summary>With a keyspace <c>shop</c> and its tables.</summary>
+    /// <summary>Adds the keyspace <c>shop</c> with the given tables.</summary>
     public static ClusterMetadata WithShop(this ClusterMetadata metadata, int replicas, KeyspaceConsistency consistency, params string[] tables)
     {
         var keyspace = new KeyspaceSchema("shop", new SimpleStrategy(replicas))

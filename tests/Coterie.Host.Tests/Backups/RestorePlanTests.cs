@@ -6,7 +6,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>From which parts of a backup a table's rows are taken, and where they go.</summary>
+/// <summary>Tests which parts of a backup a table's rows are restored from, and the replication that they get.</summary>
 public sealed class RestorePlanTests
 {
     private static readonly ClusterMetadata Three = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3));
@@ -26,7 +26,7 @@ public sealed class RestorePlanTests
         Assert.Equal(["1: ..1000", "1: 3000..", "2: 1000..2000", "3: 2000..3000"], Sources(metadata, Part(1, metadata), Part(2, metadata), Part(3, metadata)));
     }
 
-    /// <summary>What a node has left over of a range that others keep may have been deleted since.</summary>
+    /// <summary>A node's leftover rows of a range that other nodes own may have been deleted since.</summary>
     [Fact]
     public void Who_did_not_keep_a_range_when_its_part_was_made_is_not_asked()
     {
@@ -35,7 +35,7 @@ public sealed class RestorePlanTests
         Assert.DoesNotContain(Sources(metadata, Part(1, metadata), Part(2, metadata), Part(3, before)), static source => source[0] == '3');
     }
 
-    /// <summary>There are fewer copies when the last part is made, and what stayed may have been without a write that the others have.</summary>
+    /// <summary>The replication factor drops before the last part is made, and the remaining replica may have missed a write.</summary>
     [Fact]
     public void Who_kept_a_range_when_its_part_was_made_is_asked_also_if_others_keep_it_in_the_end()
     {
@@ -66,11 +66,12 @@ public sealed class RestorePlanTests
         new PartDescription(1, "one", "", "", Members.Id(node).ToString(), DateTimeOffset.UnixEpoch, 1, 7, null, new Dictionary<string, string>(), lacks),
         metadata);
 
-    /// <summary>Node and range, in order.</summary>
+    /// <summary>Returns the plan's sources as "node: range", in order.</summary>
     private static List<string> Sources(ClusterMetadata metadata, params BackupPart[] parts)
     {
         var plan = new RestorePlan(new RestoreRequest("/backups", []), parts, metadata);
-        return [.. plan.SourcesOf(Assert.Single(plan.Tables).Schema).SelectMany(static source => source.Ranges.Select(range => $"{source.Node.ToString()[7]}: {Text(range.After)}..{Text(range.End)}"))];
+        return [.. plan.SourcesOf(Assert.Single(plan.Tables).Schema)
+            .SelectMany(static source => source.Ranges.Select(range => $"{source.Node.ToString()[7]}: {Text(range.After)}..{Text(range.End)}"))];
     }
 
     private static string Text(Token token) => token.Value is long.MinValue or long.MaxValue ? "" : token.ToString();

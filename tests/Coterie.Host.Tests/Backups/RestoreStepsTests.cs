@@ -10,7 +10,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>What a restore does to the schema, when it is broken off and when backups are taken meanwhile.</summary>
+/// <summary>Tests a restore's schema changes, including interrupted restores and backups taken during a restore.</summary>
 public sealed class RestoreStepsTests
 {
     private static readonly ClusterMetadata Empty = Members.Of(Members.Node(1)) with { FormatLevel = FormatLevel.Newest };
@@ -175,7 +175,8 @@ public sealed class RestoreStepsTests
         var wide = Shop with { Keyspaces = Shop.Keyspaces.SetItem("shop", new KeyspaceSchema("shop", topology) { Tables = Shop.Keyspaces["shop"].Tables }) };
 
         Assert.StartsWith(
-            "keyspace shop has replication {'dc1': 1} here, and had replication {'dc1': 3, 'dc2': 2}", Assert.Single(RestoreSteps.Of(All, Empty, _ => [Part("one", wide)]).Notes), StringComparison.Ordinal);
+            "keyspace shop has replication {'dc1': 1} here, and had replication {'dc1': 3, 'dc2': 2}",
+                Assert.Single(RestoreSteps.Of(All, Empty, _ => [Part("one", wide)]).Notes), StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Comments(MadeUpCluster cluster) => RestoreMark.TablesOf(cluster.Metadata).Select(static table => $"{table.Name}: {table.Options.Comment}");
@@ -193,19 +194,19 @@ public sealed class RestoreStepsTests
         new PartDescription(1, backup, "", "", Members.Id(node).ToString(), DateTimeOffset.UnixEpoch, 1, 7, null, new Dictionary<string, string>(), []),
         metadata);
 
-    /// <summary>Has a schema and no rows. A step is a change of the schema, or the filling of a table.</summary>
+    /// <summary>A fake cluster with a schema and no rows. A step is one schema change or the filling of one table.</summary>
     private sealed class MadeUpCluster(ClusterMetadata metadata, params BackupPart[] backup) : IMetadataChanger
     {
         public ClusterMetadata Metadata { get; private set; } = metadata;
 
-        /// <summary>The latest last.</summary>
+        /// <summary>The backups, oldest first.</summary>
         public List<BackupPart[]> Backups { get; } = [backup];
 
         public List<string> Filled { get; } = [];
 
         public int StepsLeft { get; set; } = int.MaxValue;
 
-        /// <summary>What a client does while a table is filled.</summary>
+        /// <summary>A concurrent schema change, applied while a table is being filled.</summary>
         public MetadataChange? Meanwhile { get; init; }
 
         public async Task<RestoreSteps> RestoreAsync(RestoreRequest request)

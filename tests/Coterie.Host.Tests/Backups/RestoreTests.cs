@@ -8,7 +8,7 @@ using Coterie.Testing;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>Restores on one node, with real files. <c>RestoreStepsTests</c> breaks them off at every step.</summary>
+/// <summary>Tests restores on one node with real files. <c>RestoreStepsTests</c> covers interruptions at every step.</summary>
 public sealed class RestoreTests : IAsyncLifetime
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -25,7 +25,10 @@ public sealed class RestoreTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(Backups);
-        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, Settings = new Dictionary<string, string> { ["DataDirectory"] = Path.Combine(_directory.FullName, "data") } });
+        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
+        {
+            Nodes = 1, Settings = new Dictionary<string, string> { ["DataDirectory"] = Path.Combine(_directory.FullName, "data") },
+        });
         _client = await Client.ConnectAsync(_cluster.Nodes[0].ContactPoint);
         await RunAsync(
             "CREATE KEYSPACE s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
@@ -131,7 +134,7 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Contains("keyspace wide has replication factor 1 here, and had replication factor 3", JsonSerializer.Serialize(restored, BackupJson.Default.RestoreProgress), StringComparison.Ordinal);
     }
 
-    /// <summary>Leaves the tables as a restore from the backup <c>one</c> does that is broken off while it fills <c>s.b</c>.</summary>
+    /// <summary>Simulates a restore from the backup <c>one</c> that was interrupted while filling <c>s.b</c>.</summary>
     private async Task<RestoreRequest> BreakOffAsync(params string[] tables)
     {
         await BackUpAsync("one");

@@ -28,7 +28,8 @@ public sealed class DropRoutesTests
         Assert.Equal(listed, (await UndropAsync(new UndropRequest("gone.t", Forget: true))).Name);
         Assert.Contains("nothing named gone was dropped", await RefusalAsync(new UndropRequest("gone")), StringComparison.Ordinal);
 
-        Task<UndropAnswer> UndropAsync(UndropRequest request) => admin.PostAsync(cluster.Nodes[0].AdminAddress, "/undrop", request, DropJson.Default.UndropRequest, DropJson.Default.UndropAnswer, Cancel);
+        Task<UndropAnswer> UndropAsync(UndropRequest request) =>
+            admin.PostAsync(cluster.Nodes[0].AdminAddress, "/undrop", request, DropJson.Default.UndropRequest, DropJson.Default.UndropAnswer, Cancel);
 
         async Task<string> RefusalAsync(UndropRequest request) => (await Assert.ThrowsAsync<AdminRefusedException>(() => UndropAsync(request))).Reason.TrimEnd();
     }

@@ -12,7 +12,10 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, InMemory = true, Settings = new Dictionary<string, string> { ["DynamoDb:Address"] = _http.BaseAddress!.Authority } });
+        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
+        {
+            Nodes = 1, InMemory = true, Settings = new Dictionary<string, string> { ["DynamoDb:Address"] = _http.BaseAddress!.Authority },
+        });
         await AskAsync("CreateTable", """
             {"TableName": "orders", "BillingMode": "PAY_PER_REQUEST", "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}], "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "N"}]}
             """);
@@ -48,7 +51,11 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
     public async Task Every_error_answer_is_counted_once_and_a_failed_condition_is_none()
     {
         const string Put = """{"TableName": "orders", "Item": {"id": {"N": "1"}}, "ConditionExpression": "attribute_exists(id)"}""";
-        (string Operation, string Json)[] requests = [("PutItem", Put), ("TransactWriteItems", $$"""{"TransactItems": [{"Put": {{Put}}}]}"""), ("GetItem", "{"), ("Nothing", "{}"), ("Scan", """{"TableName": "none"}""")];
+        (string Operation, string Json)[] requests =
+        [
+            ("PutItem", Put), ("TransactWriteItems", $$"""{"TransactItems": [{"Put": {{Put}}}]}"""),
+            ("GetItem", "{"), ("Nothing", "{}"), ("Scan", """{"TableName": "none"}"""),
+        ];
         foreach (var (operation, json) in requests)
         {
             Assert.NotNull((await AskAsync(operation, json))["__type"]);

@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.Host.Tests.Telemetry;
 
-/// <summary>Takes what is sent by OTLP, over plain HTTP or gRPC, and reads it.</summary>
+/// <summary>A test collector that receives and decodes OTLP over plain HTTP or gRPC.</summary>
 internal sealed class Collector : IAsyncDisposable
 {
     private const int GrpcPrefixBytes = 5;
@@ -31,12 +31,12 @@ internal sealed class Collector : IAsyncDisposable
 
     public Uri Endpoint => new(_server.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single());
 
-    /// <summary>Answers all requests with an error from now on, or not any more.</summary>
+    /// <summary>While true, the collector answers every request with an error.</summary>
     public bool Refuses { get; set; }
 
     public int Refused { get; private set; }
 
-    /// <summary>Those of the last request.</summary>
+    /// <summary>The request headers, each with its most recent value.</summary>
     public ConcurrentDictionary<string, string> Headers { get; } = new(StringComparer.OrdinalIgnoreCase);
 
     public static async Task<Collector> StartAsync(bool isGrpc = false)
@@ -46,12 +46,12 @@ internal sealed class Collector : IAsyncDisposable
         return collector;
     }
 
-    /// <summary>The next metric that is so.</summary>
+    /// <summary>Waits for the next metric that matches the predicate.</summary>
     public Task<Metric> MetricAsync(Func<Metric, bool> wanted, CancellationToken cancellationToken) => NextAsync(_metrics, wanted, cancellationToken);
 
     public Task<Span> SpanAsync(Func<Span, bool> wanted, CancellationToken cancellationToken) => NextAsync(_spans, wanted, cancellationToken);
 
-    /// <summary>That nobody has asked for.</summary>
+    /// <summary>The number of received spans that the test has not read yet.</summary>
     public int SpansLeft => _spans.Reader.Count;
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
@@ -129,19 +129,19 @@ internal sealed class Collector : IAsyncDisposable
     }
 }
 
-/// <param name="Resource">Who has sent it.</param>
+/// <param name="Resource">The resource attributes, which identify the sender.</param>
 internal sealed record Metric(Dictionary<string, string> Resource, ProtobufMessage Message)
 {
     private const int HistogramField = 9;
 
     public string Name => Message.Text(1);
 
-    /// <summary>By its <c>kind</c>; null if it is none, or has none of that kind.</summary>
+    /// <summary>The histogram data point with this <c>kind</c> attribute. Null if there is none, or if this is not a histogram.</summary>
     public ProtobufMessage? Histogram(string kind) =>
         Message.All(HistogramField).SelectMany(static histogram => histogram.All(1)).FirstOrDefault(point => Collector.Attributes(point.All(9)).ContainsValue(kind));
 }
 
-/// <param name="Resource">Who has sent it.</param>
+/// <param name="Resource">The resource attributes, which identify the sender.</param>
 internal sealed record Span(Dictionary<string, string> Resource, ProtobufMessage Message)
 {
     public string TraceId => Message.Hex(1);
@@ -158,6 +158,6 @@ internal sealed record Span(Dictionary<string, string> Resource, ProtobufMessage
 
     public IEnumerable<string> Events => Message.All(11).Select(static happened => happened.Text(2));
 
-    /// <summary>2: an error.</summary>
+    /// <summary>The OTLP status code; 2 means error.</summary>
     public ulong Status => Message.All(15).FirstOrDefault()?.Number(3) ?? 0;
 }

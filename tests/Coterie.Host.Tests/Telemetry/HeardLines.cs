@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Tests.Telemetry;
 
-/// <summary>What nodes say in their logs.</summary>
+/// <summary>A logger that captures the nodes' log lines.</summary>
 internal sealed class HeardLines : ILoggerFactory, ILogger
 {
     private readonly ConcurrentQueue<string> _lines = [];

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Coterie.Host.Tests.Telemetry;
 
-/// <summary>A message of Protocol Buffers as its numbered fields, enough to read what a test looks for.</summary>
+/// <summary>A minimal Protocol Buffers reader that gives tests access to a message's fields by number.</summary>
 internal sealed class ProtobufMessage
 {
     private readonly List<(int Number, ulong Value, ReadOnlyMemory<byte> Bytes)> _fields = [];
@@ -54,7 +54,7 @@ internal sealed class ProtobufMessage
 
     public IEnumerable<ProtobufMessage> All(int number) => _fields.Where(field => field.Number == number).Select(field => new ProtobufMessage(field.Bytes));
 
-    /// <summary>Fixed numbers of eight bytes, one after the other.</summary>
+    /// <summary>Reads a packed repeated field of 64-bit fixed-width numbers.</summary>
     public IReadOnlyList<ulong> Packed(int number)
     {
         var bytes = Bytes(number);

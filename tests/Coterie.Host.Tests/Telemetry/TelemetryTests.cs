@@ -7,7 +7,7 @@ using Coterie.Testing;
 
 namespace Coterie.Host.Tests.Telemetry;
 
-/// <summary>What a node sends to a collector by OTLP, as the collector gets it.</summary>
+/// <summary>Tests the metrics and traces that a collector receives from a node over OTLP.</summary>
 public sealed class TelemetryTests : IDisposable
 {
     private const ulong ServerSpan = 2;
@@ -37,7 +37,10 @@ public sealed class TelemetryTests : IDisposable
         var requests = await collector.MetricAsync(static metric => metric.Name == "coterie.cql_requests", _maxWait.Token);
         await collector.MetricAsync(static metric => metric.Name == "dotnet.gc.collections", _maxWait.Token);
 
-        Assert.Equal(("coterie", "testing", "datacenter1", "rack1"), (requests.Resource["service.name"], requests.Resource["service.namespace"], requests.Resource["coterie.datacenter"], requests.Resource["coterie.rack"]));
+        Assert.Equal(
+            ("coterie", "testing", "datacenter1", "rack1"),
+            (requests.Resource["service.name"], requests.Resource["service.namespace"],
+            requests.Resource["coterie.datacenter"], requests.Resource["coterie.rack"]));
         Assert.True(Guid.TryParse(requests.Resource["service.instance.id"], out _), requests.Resource["service.instance.id"]);
         Assert.Equal("one of two", collector.Headers["x-team"]);
         Assert.True(Version.TryParse(requests.Resource["service.version"], out _), requests.Resource["service.version"]);
@@ -65,7 +68,7 @@ public sealed class TelemetryTests : IDisposable
             },
             _maxWait.Token)).Histogram("write")!;
 
-        // There is one process, and so one place where the library hears of all three.
+        // All three nodes share one process, so the library sees all their measurements. Only one node may report the writes.
         Assert.Single(nodesWithWrites);
         Assert.Equal(20, writes.Packed(6).Sum(static count => (long)count));
         Assert.Equal(64e-6, BitConverter.UInt64BitsToDouble(writes.Packed(7)[0]));
@@ -83,7 +86,7 @@ public sealed class TelemetryTests : IDisposable
 
         var session = (await client.AskAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'tea')")).TraceId;
 
-        // The request ends last, so its replicas are there already.
+        // The request span ends last, so the replica spans arrive before it.
         var replicas = new List<Span>();
         var request = await collector.SpanAsync(
             span =>
@@ -103,7 +106,7 @@ public sealed class TelemetryTests : IDisposable
         Assert.All(replicas, replica => Assert.Equal((request.TraceId, request.Id), (replica.TraceId, replica.Parent)));
         Assert.Equal(replicas.Count, replicas.Select(static replica => replica.Attributes["server.port"] + replica.Attributes["server.address"]).Distinct().Count());
 
-        // The other nodes have sent nothing of it, though they are in the same process.
+        // The other nodes have not exported these spans, although they run in the same process.
         await Task.WhenAll(cluster.Nodes.Select(static node => node.StopAsync()));
         Assert.Equal(0, collector.SpansLeft);
     }
@@ -122,7 +125,7 @@ public sealed class TelemetryTests : IDisposable
         Assert.Equal(("CQL", "Invalid"), (failed.Name, failed.Attributes["error.type"]));
         Assert.DoesNotContain("coterie.session_id", failed.Attributes);
 
-        // Clients notice nothing of it.
+        // Sampling is invisible to clients.
         var sessions = await client.AskAsync("SELECT session_id FROM system_traces.sessions");
         Assert.Null(sessions.TraceId);
         Assert.Empty(sessions.Rows);
@@ -143,7 +146,7 @@ public sealed class TelemetryTests : IDisposable
             Assert.Equal(RawConnection.Result, (await client.ReceiveAsync())!.Value.Opcode);
         }
 
-        // Of the first the client keeps nothing itself.
+        // The first request's traceparent is not marked as sampled, so only the second request is traced.
         var request = await collector.SpanAsync(static _ => true, _maxWait.Token);
         Assert.Equal((Trace, Parent, "SELECT system.local"), (request.TraceId, request.Parent, request.Name));
         await cluster.Nodes[0].StopAsync();
@@ -177,7 +180,7 @@ public sealed class TelemetryTests : IDisposable
         await cluster.Nodes[0].StopAsync().WaitAsync(_maxWait.Token);
     }
 
-    /// <summary>The benchmark <c>stop</c> bounds how long it takes.</summary>
+    /// <summary>The <c>stop</c> benchmark checks how long stopping takes.</summary>
     [Fact]
     public async Task A_node_stops_though_its_collector_never_answers()
     {

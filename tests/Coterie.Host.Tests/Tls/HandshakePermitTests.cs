@@ -24,7 +24,7 @@ public sealed class HandshakePermitTests
         await first.SendAsync();
         Assert.Equal(1, await silent);
 
-        // What is past its handshake waits for nobody.
+        // A connection that has finished its handshake needs no permit.
         await second.SendAsync();
         Assert.Equal(1, await second.ReadAsync(CancellationToken.None));
     }

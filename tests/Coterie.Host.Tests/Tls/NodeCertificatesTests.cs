@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests.Tls;
 
-/// <summary>What a node makes of the files with its certificate.</summary>
+/// <summary>Tests how a node loads and reloads its certificate files.</summary>
 public sealed class NodeCertificatesTests : IDisposable
 {
     private static readonly TimeSpan Year = TimeSpan.FromDays(365);
@@ -46,7 +46,7 @@ public sealed class NodeCertificatesTests : IDisposable
         Assert.Equal(ending.NotAfter, certificates.EndsAt);
         Assert.Single(heard.With("The certificate of CN=one, which is this node's or an issuer's, expires at"));
 
-        // The same one, renewed.
+        // Add a renewed certificate of the same authority.
         File.WriteAllText(files.Authorities, $"{ending.ExportCertificatePem()}\n{_authority.ExportCertificatePem()}");
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(own.NotAfter, certificates.EndsAt);
@@ -63,7 +63,7 @@ public sealed class NodeCertificatesTests : IDisposable
         Assert.Contains("Tls:PasswordFile", Assert.Throws<IOException>(() => Load(files)).Message, StringComparison.Ordinal);
         Assert.Throws<IOException>(() => Load(files with { PasswordFile = Password("wrong") }));
 
-        // One that is not minds no password.
+        // An unencrypted key ignores the password.
         Assert.Equal(own.Thumbprint, Load(Write(own, _authority) with { PasswordFile = Password("right") }));
     }
 
@@ -78,7 +78,7 @@ public sealed class NodeCertificatesTests : IDisposable
         Assert.Throws<IOException>(() => Load(files with { PasswordFile = Password("wrong") }));
     }
 
-    /// <summary>Whoever changes both does so one after the other.</summary>
+    /// <summary>An operator who changes both the key and the password writes the two files one after the other.</summary>
     [Fact]
     public void A_new_password_may_come_after_the_key()
     {

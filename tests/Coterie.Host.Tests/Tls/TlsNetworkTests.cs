@@ -20,7 +20,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests.Tls;
 
-/// <summary>Who gets through to whom, with which certificate.</summary>
+/// <summary>Tests which certificates allow a TLS connection between nodes.</summary>
 public sealed class TlsNetworkTests : IDisposable
 {
     private static readonly TimeSpan Year = TimeSpan.FromDays(365);
@@ -77,7 +77,7 @@ public sealed class TlsNetworkTests : IDisposable
         Assert.False(await IsServedAsync(Network(Node("b", authority, authority), PeerTls.Offered)));
     }
 
-    /// <summary>So a cluster goes over node by node.</summary>
+    /// <summary>This lets a cluster switch to TLS one node at a time.</summary>
     [Fact]
     public async Task One_port_takes_both_while_it_may()
     {
@@ -102,7 +102,7 @@ public sealed class TlsNetworkTests : IDisposable
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.True(await IsServedAsync(node));
 
-        // What cannot be read changes nothing.
+        // An unreadable file leaves the loaded certificates in use.
         await File.WriteAllTextAsync(files.Authorities, "half of a file");
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.True(await IsServedAsync(node));
@@ -128,7 +128,7 @@ public sealed class TlsNetworkTests : IDisposable
         Assert.False(await IsServedAsync(node));
         Assert.True(await IsServedAsync(other));
 
-        // With half of a list nobody comes back.
+        // A half-written revocation list does not readmit a revoked certificate.
         await File.WriteAllTextAsync(list, RevokedCertificates.FingerprintOf(removed)[..20]);
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.False(await IsServedAsync(node));
@@ -198,7 +198,9 @@ public sealed class TlsNetworkTests : IDisposable
         Assert.False(await IsServedAsync(Network(Node("b", authority, authority) with { Revoked = PathOf("revoked.txt") }, PeerTls.Offered)));
     }
 
-    /// <summary>A certificate may name an address where its maker's is to be had; whoever shows one would choose what this node asks for.</summary>
+    /// <summary>
+    /// A certificate can name a URL for its issuer's certificate. Fetching it would let any peer choose what this node requests.
+    /// </summary>
     [Fact]
     public async Task Nobody_is_asked_for_the_certificates_of_strangers()
     {
@@ -257,7 +259,7 @@ public sealed class TlsNetworkTests : IDisposable
             await left[i].Output.WriteAsync(hello);
         }
 
-        // Each has its answer, so each has had its turn.
+        // Each connection gets a reply, so each has held a handshake permit.
         foreach (var connection in left)
         {
             await connection.Input.ReadAsync().AsTask().WaitAsync(Deadline);
@@ -301,7 +303,7 @@ public sealed class TlsNetworkTests : IDisposable
         }
     }
 
-    /// <summary>With which a client of TLS begins.</summary>
+    /// <summary>Returns the bytes of a TLS ClientHello.</summary>
     private static async Task<byte[]> HelloAsync()
     {
         var (input, output) = (new Pipe(), new Pipe());

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests.Tls;
 
-/// <summary>Certificates that nobody will believe are told of before a node starts, and refused only where they can never work.</summary>
+/// <summary>Certificates that will not be trusted cause a warning before startup, and an error only if they can never work.</summary>
 public sealed class TlsSettingsTests : IDisposable
 {
     private static readonly TimeSpan Year = TimeSpan.FromDays(365);
@@ -59,7 +59,7 @@ public sealed class TlsSettingsTests : IDisposable
         using var own = _maker.MakeNode(other, ["127.0.0.1"], Year);
         AssertDoubt("will not be trusted by nodes with the same Tls:Authorities and Tls:Revoked: CN=127.0.0.1: ", Read(own, [_authority], "Required"));
 
-        // Clients may believe others than those that make users.
+        // Clients may trust other authorities than the ones that issue user certificates.
         AssertRight(Read(own, [_authority], "Off"));
     }
 
@@ -99,7 +99,8 @@ public sealed class TlsSettingsTests : IDisposable
         var problems = new List<string>();
         string[] settings =
         [
-            "--ClusterName=test", "--DataDirectory=/tmp/somewhere", "--Cql:Address=127.0.0.1:9042", "--Peer:Address=127.0.0.1:7000", "--Admin:Address=127.0.0.1:9180", "--InitialNodes=127.0.0.1:7000,127.0.0.2:7000",
+            "--ClusterName=test", "--DataDirectory=/tmp/somewhere", "--Cql:Address=127.0.0.1:9042", "--Peer:Address=127.0.0.1:7000",
+            "--Admin:Address=127.0.0.1:9180", "--InitialNodes=127.0.0.1:7000,127.0.0.2:7000",
             "--Cql:Tls=Required", $"--Peer:Tls={peers}", $"--Tls:Certificate={PathOf("own.pem")}", $"--Tls:Key={PathOf("own.key")}", $"--Tls:Authorities={PathOf("authorities.pem")}",
         ];
         HostOptionsReader.Read(file: null, new Hashtable(), [.. settings, .. more], problems, out var targets);

@@ -11,7 +11,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Host.Tests.Trees;
 
-/// <summary>Stored keys and rows in words.</summary>
+/// <summary>Tests the human-readable descriptions of stored keys and rows.</summary>
 public sealed class RowDescriptionTests
 {
     private static readonly TableSchema Table = new("ks", "t", Guid.Empty, new StorageId(7),

@@ -6,7 +6,7 @@ using Coterie.Testing;
 
 namespace Coterie.Host.Tests.Trees;
 
-/// <summary>Three whole nodes of a lab, with some tables.</summary>
+/// <summary>A cluster of three complete nodes with <c>Lab:Enabled</c> and a few tables.</summary>
 public sealed class LabCluster : IAsyncLifetime
 {
     internal CoterieCluster Cluster { get; private set; } = null!;
@@ -34,7 +34,7 @@ public sealed class LabCluster : IAsyncLifetime
     public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 }
 
-/// <summary>Whole nodes, asked at their admin addresses.</summary>
+/// <summary>Tests the Merkle tree endpoints at the admin addresses of complete nodes.</summary>
 public sealed class TreeRoutesTests(LabCluster lab) : IClassFixture<LabCluster>, IDisposable
 {
     private const string Query = "keyspace=shop&table=cart";

@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Access;
 
-/// <summary><c>coterie access-key</c>, and where secrets are kept.</summary>
+/// <summary>Tests <c>coterie access-key</c> and how the keys' secrets are stored.</summary>
 public sealed class AccessKeyTests : IDisposable
 {
     private const string Done = SigningClient.Done;
@@ -102,7 +102,7 @@ public sealed class AccessKeyTests : IDisposable
         Assert.Equal(Done, await other.ClientOf(await other.KeysAsync("create", "root")).OutcomeAsync("ListTables"));
     }
 
-    /// <summary>The store compresses its files, and may replace the beginning or the end of a random text, but leaves its middle as it is.</summary>
+    /// <summary>The store's compression may replace the start or end of a random string, but leaves its middle intact.</summary>
     private static byte[] MiddleOf(string text) => Encoding.UTF8.GetBytes(text[7..^4]);
 
     private static void AssertRefused(string reason, CommandResult result)

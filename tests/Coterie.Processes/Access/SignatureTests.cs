@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Access;
 
-/// <summary>Who gets in by DynamoDB's API, and what they may do there.</summary>
+/// <summary>Tests authentication and authorization in the DynamoDB API.</summary>
 public sealed class SignatureTests : IDisposable
 {
     private const string Done = SigningClient.Done;
@@ -15,7 +15,7 @@ public sealed class SignatureTests : IDisposable
     private const string Item = """ "TableName": "carts", "Item": {"id": {"S": "a"}} """;
     private const string Condition = """ "ConditionExpression": "attribute_not_exists(nothing)" """;
 
-    /// <summary>With whether each needs SELECT, and MODIFY.</summary>
+    /// <summary>Each request, with whether it needs the SELECT and MODIFY permissions.</summary>
     private static readonly (string Operation, string Body, bool Select, bool Modify)[] Requests =
     [
         ("GetItem", Key, true, false),
@@ -53,7 +53,7 @@ public sealed class SignatureTests : IDisposable
         Assert.Equal(Invalid, await root.OutcomeAsync("DescribeLimits", change: static headers => headers["x-amz-target"] = "DynamoDB_20120810.ListTables"));
         Assert.Equal(Invalid, await root.OutcomeAsync("ListTables", change: static headers => headers["x-amz-date"] = "20170101T010101Z"));
 
-        // The body is announced and never sent.
+        // The request declares a body but never sends it, so the refusal must come from the headers alone.
         using var socket = new TcpClient();
         await socket.ConnectAsync(cluster.Dev.First, 8000);
         var signed = SigningClient.Headers("db", "PutItem", "", "no-such-key", "", TimeProvider.System.GetUtcNow()).Select(static header => $"{header.Key}: {header.Value}\r\n");
@@ -93,7 +93,7 @@ public sealed class SignatureTests : IDisposable
             Assert.Equal((operation, Done), (operation, await app.OutcomeAsync(operation, body)));
         }
 
-        // Who makes a table may do everything with it.
+        // The role that creates a table gets all permissions on it.
         Assert.Equal(Done, await app.OutcomeAsync("DeleteTable", """{"TableName": "own"}"""));
 
         await cluster.CqlAsync("ALTER ROLE app WITH LOGIN = false");
@@ -106,5 +106,6 @@ public sealed class SignatureTests : IDisposable
     }
 
     private static string Table(string name) =>
-        $$"""{"TableName": "{{name}}", "BillingMode": "PAY_PER_REQUEST", "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}], "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}]}""";
+        $$"""{"TableName": "{{name}}", "BillingMode": "PAY_PER_REQUEST", "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],"""
+        + """ "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}]}""";
 }

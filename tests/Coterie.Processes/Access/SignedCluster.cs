@@ -3,7 +3,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Access;
 
-/// <summary>A cluster under <c>coterie dev --auth</c>, and the credentials that it has printed.</summary>
+/// <summary>A cluster started with <c>coterie dev --auth</c>, and the credentials that the command printed.</summary>
 internal sealed class SignedCluster(DevCluster dev, CqlClientConnection cql, string password, string told) : IAsyncDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -14,7 +14,7 @@ internal sealed class SignedCluster(DevCluster dev, CqlClientConnection cql, str
 
     public SigningClient Root => ClientOf(told);
 
-    /// <summary>Its audit log is the file <c>audit</c> among its data.</summary>
+    /// <summary>Starts the cluster. Its audit log is the file <c>audit</c> in the data directory.</summary>
     public static async Task<SignedCluster> StartAsync(int nodes, string data)
     {
         var dev = await DevCluster.StartAsync(Addresses.First(), data, new Dictionary<string, string> { ["COTERIE__Audit__File"] = Path.Combine(data, "audit") }, "--auth", "--nodes", $"{nodes}");
@@ -22,7 +22,8 @@ internal sealed class SignedCluster(DevCluster dev, CqlClientConnection cql, str
         {
             var password = (await dev.Supervisor.LineAsync("clients log in as root")).Split(' ')[8].TrimEnd(':');
             var told = await dev.Supervisor.LineAsync("DynamoDB's clients");
-            return new SignedCluster(dev, await CqlClientConnection.ConnectAsync(new CqlServer(dev.Cql(1)) { Credentials = new CqlCredentials("root", password) }, CancellationToken.None), password, told);
+            var server = new CqlServer(dev.Cql(1)) { Credentials = new CqlCredentials("root", password) };
+            return new SignedCluster(dev, await CqlClientConnection.ConnectAsync(server, CancellationToken.None), password, told);
         }
         catch
         {
@@ -35,10 +36,10 @@ internal sealed class SignedCluster(DevCluster dev, CqlClientConnection cql, str
 
     public Task CqlAsync(string statement) => cql.AskAsync(statement);
 
-    /// <summary><c>coterie access-key</c>, by whoever can read the first node's data.</summary>
+    /// <summary>Runs <c>coterie access-key</c> as an operator who can read the first node's data directory.</summary>
     public Task<CommandResult> KeysAsync(params string[] arguments) => CoterieCommand.RunAsync(["access-key", .. arguments, "--data", Path.Combine(dev.Data, "node1")]);
 
-    /// <summary>The same by a role, whose password is its name.</summary>
+    /// <summary>Runs <c>coterie access-key</c> as a role whose password is its name.</summary>
     public Task<CommandResult> KeysAsAsync(string role, params string[] arguments) =>
         CoterieCommand.RunAsync(["access-key", .. arguments, "--contact", dev.Admin(1).ToString(), "--user", role], $"{role}\n", []);
 

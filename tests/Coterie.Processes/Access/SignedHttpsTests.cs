@@ -52,7 +52,7 @@ public sealed class SignedHttpsTests : IDisposable
 
     private static async Task Amazons_client_signs_and_is_told_of_a_wrong_secret(SigningClient known, TrustingClients trusting)
     {
-        // The SDK would otherwise ask a metadata address for what it has not been told.
+        // Otherwise the SDK would query the EC2 instance metadata service for missing settings.
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
         var (config, cancel) = (new AmazonDynamoDBConfig { ServiceURL = known.Endpoint, AuthenticationRegion = "us-east-1", HttpClientFactory = trusting }, TestContext.Current.CancellationToken);
         using var client = new AmazonDynamoDBClient(known.KeyId, known.Secret, config);

@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Admin;
 
-/// <summary>What a node process really listens on, as the kernel has it.</summary>
+/// <summary>Checks which sockets a node process listens on, according to the kernel.</summary>
 public sealed class ListeningSocketsTests
 {
     private const string Listening = "0A";

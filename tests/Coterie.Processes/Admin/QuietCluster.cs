@@ -2,7 +2,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Admin;
 
-/// <summary>A cluster of three for the tests of one class, in which nobody else changes anything.</summary>
+/// <summary>A three-node cluster for one test class, so that no other test class changes it.</summary>
 public sealed class QuietCluster : IAsyncLifetime
 {
     private DevCluster? _cluster;

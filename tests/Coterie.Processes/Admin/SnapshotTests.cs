@@ -6,7 +6,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Admin;
 
-/// <summary><c>coterie snapshot</c>, and what the admin address makes of bad input.</summary>
+/// <summary>Tests <c>coterie snapshot</c> and how its admin endpoints handle bad input.</summary>
 public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietCluster>
 {
     private static readonly HttpClient Http = new();

@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Backups;
 
-/// <summary><c>coterie backup</c> and <c>coterie restore</c>.</summary>
+/// <summary>Tests <c>coterie backup</c> and <c>coterie restore</c>.</summary>
 public sealed class BackupTests : IDisposable
 {
     private static readonly string[] Statements =
@@ -14,7 +14,8 @@ public sealed class BackupTests : IDisposable
         "CREATE KEYSPACE ledger WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3} AND consistency = 'global'",
         "CREATE TYPE shop.place (street text, town text)",
         "CREATE TABLE shop.cart (id int PRIMARY KEY, v text)",
-        "CREATE TABLE shop.orders (id int, line int, owner text static, v text, old text, tags set<text>, amounts list<int>, sold map<text, int>, at place, PRIMARY KEY (id, line)) WITH comment = 'kept'",
+        "CREATE TABLE shop.orders (id int, line int, owner text static, v text, old text, tags set<text>, amounts list<int>, "
+            + "sold map<text, int>, at place, PRIMARY KEY (id, line)) WITH comment = 'kept'",
         "CREATE INDEX by_value ON shop.orders (v)",
         "CREATE TABLE shop.hits (id int PRIMARY KEY, n counter)",
         "CREATE TABLE ledger.items (id int PRIMARY KEY, v text, amounts list<int>)",
@@ -140,7 +141,7 @@ public sealed class BackupTests : IDisposable
         return answers;
     }
 
-    /// <returns>What had been acknowledged when the last backup began.</returns>
+    /// <returns>The ids of the writes that had been acknowledged when the last backup started.</returns>
     private async Task<List<int>> WriteWhileBackedUpAsync(NodeConfiguration node)
     {
         using var enough = new CancellationTokenSource();
@@ -176,7 +177,7 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(3, (await client.AskAsync("SELECT line FROM shop.found WHERE id = 1")).Rows.Count);
         Assert.Empty((await client.AskAsync("SELECT line FROM shop.orders WHERE id = 1")).Rows);
 
-        // As if it had been broken off: the same command goes on, and rows that are written twice are there once.
+        // Simulate an interrupted restore: the same command resumes it, and rows that are written twice are not duplicated.
         for (var i = 0; i < 2; i++)
         {
             var ledger = await RunAsync("restore", node, "--from", Backups, "--table", "ledger.items", "--as", "twice");
@@ -189,10 +190,13 @@ public sealed class BackupTests : IDisposable
         var replaced = await RunAsync("restore", node, "--from", Backups, "--table", "shop.orders", "--replace");
         Assert.True(replaced.ExitCode == 0, replaced.ToString());
         Assert.Equal(expected, await AnswersAsync(client));
-        Assert.Equal(["cart", "found", "hits", "orders"], (await client.AskAsync("SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'shop'")).Rows.Select(static row => Client.Text(row[0])));
+        Assert.Equal(
+            ["cart", "found", "hits", "orders"],
+            (await client.AskAsync("SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'shop'"))
+            .Rows.Select(static row => Client.Text(row[0])));
     }
 
-    /// <summary>All nodes of a cluster, up.</summary>
+    /// <summary>A cluster whose nodes are all up.</summary>
     private sealed class StartedCluster(IReadOnlyList<CoterieProcess> processes) : IAsyncDisposable
     {
         public static async Task<StartedCluster> StartAsync(IReadOnlyList<NodeConfiguration> nodes)

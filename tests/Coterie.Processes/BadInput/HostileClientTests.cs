@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.BadInput;
 
-/// <summary>What clients may do to a real process: it lives, uses no more memory than it should, and serves the others.</summary>
+/// <summary>Under hostile clients, a node process must survive, keep its memory bounded and keep serving other clients.</summary>
 public sealed class HostileClientTests : IAsyncLifetime
 {
     private const long Megabyte = 1024 * 1024;
@@ -83,7 +83,7 @@ public sealed class HostileClientTests : IAsyncLifetime
         var query = RawConnection.QueryFrame("SELECT v FROM shop.cart WHERE id = 2");
         var asked = 0;
 
-        // Until the node takes nothing more for a while: then the kernel's buffers on the way are full and the node waits for this client to read.
+        // Send until the node accepts nothing for a while. Then the kernel's buffers are full and the node waits for this client to read.
         await Until.TrueAsync("the node has stopped reading", () =>
         {
             var sent = 0;
@@ -124,7 +124,7 @@ public sealed class HostileClientTests : IAsyncLifetime
             }
             catch (SocketException)
             {
-                // Disconnected, which is another way of being held back.
+                // The node disconnected the client, which also counts as backpressure.
                 return false;
             }
         }

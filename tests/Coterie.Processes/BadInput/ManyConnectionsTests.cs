@@ -5,13 +5,13 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.BadInput;
 
-/// <summary>Ten thousand clients that do nothing, and a process without file descriptors.</summary>
-/// <remarks>The benchmark <c>connections</c> bounds the memory and the latency that the idle clients cost.</remarks>
+/// <summary>Tests a node with ten thousand idle clients, and a node that is short of file descriptors.</summary>
+/// <remarks>The <c>connections</c> benchmark checks the idle clients' cost in memory and latency.</remarks>
 public sealed class ManyConnectionsTests : IDisposable
 {
     private const int Idle = 10_000;
 
-    /// <summary>The kernel's lower bound for one process that this test needs: ours and the node's are separate.</summary>
+    /// <summary>The lowest per-process open file limit that the test needs. The test and the node have separate limits.</summary>
     private const int DescriptorsNeeded = Idle + 500;
 
     private readonly TemporaryDirectory _directory = new();
@@ -69,7 +69,7 @@ public sealed class ManyConnectionsTests : IDisposable
             }
             catch (SocketException)
             {
-                // Turned away: on a busy machine that comes before the connection is known to stand.
+                // The node refused the connection. On a busy machine that can happen before the connect call returns.
             }
         }
 

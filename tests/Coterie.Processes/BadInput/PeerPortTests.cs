@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.BadInput;
 
-/// <summary>The port between nodes and the admin port take bad bytes too, from whoever can reach them.</summary>
+/// <summary>Sends random bytes to the peer, admin and CQL ports, since anyone who can reach these ports can do so.</summary>
 public sealed class PeerPortTests : IAsyncLifetime
 {
     private const long Megabyte = 1024 * 1024;
@@ -46,7 +46,7 @@ public sealed class PeerPortTests : IAsyncLifetime
                 random.NextBytes(noise);
                 if (i % 3 == 0 && noise.Length >= 4)
                 {
-                    // Where a frame begins with its length: a huge one, or none.
+                    // For protocols whose frames start with a length, make it huge or zero.
                     BinaryPrimitives.WriteInt32BigEndian(noise, i % 2 == 0 ? int.MaxValue : 0);
                 }
 
@@ -59,7 +59,7 @@ public sealed class PeerPortTests : IAsyncLifetime
         var grown = ProcessFigures.Memory(_processes[0].Id) - before;
         Assert.True(grown < 64 * Megabyte, $"{grown / Megabyte} MiB for some noise");
 
-        // All three still talk with one another.
+        // All three nodes can still communicate.
         await _client.AskAsync("INSERT INTO shop.cart (id, v) VALUES (2, 'tea')", ConsistencyLevel.All);
         Assert.All(_processes, process => Assert.False(process.HasExited));
         Assert.DoesNotContain(_processes.SelectMany(process => process.Lines), line => line.Contains("crit:", StringComparison.Ordinal));

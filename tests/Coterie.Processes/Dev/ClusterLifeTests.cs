@@ -7,10 +7,10 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Dev;
 
-/// <summary>What <c>coterie dev</c> says and does from its start to its stop.</summary>
+/// <summary>Tests the behaviour and output of <c>coterie dev</c> from startup to shutdown.</summary>
 public sealed class ClusterLifeTests
 {
-    /// <summary>Five on a machine of two cores that does nothing else, from an optimized build; tests run beside others, from an unoptimized one.</summary>
+    /// <summary>Startup takes 5 s in an optimized build on an idle two-core machine. Tests run unoptimized and in parallel.</summary>
     private const double ReadySecondsMax = 30;
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class ClusterLifeTests
         await RefusedAsync(first, "holds a cluster of 3 nodes; ask for --nodes 3, or for a new one with --fresh", "--nodes", "5");
         await RefusedAsync(first, "The data centre of this node was dc1 and is dc2 now", "--nodes", "3", "--dcs", "2");
 
-        // Each node but one comes to where another was.
+        // Shift the addresses by one, so that every node but one takes another node's previous address.
         await using (var cluster = await DevCluster.StartAsync(Addresses.Following(first, 1), directory.Path))
         {
             await using var client = await cluster.ConnectAsync();
@@ -145,7 +145,7 @@ public sealed class ClusterLifeTests
             Assert.Equal(0, await cluster.Supervisor.ExitAsync());
         }
 
-        // By the command that made it, and by how many nodes there are now.
+        // Both the original node count and the current one are accepted.
         foreach (var nodes in new[] { "3", "2" })
         {
             await using var cluster = await DevCluster.StartAsync(first, directory.Path, "--nodes", nodes);

@@ -4,14 +4,14 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Dev;
 
-/// <summary>The console's lab with real processes, by its API.</summary>
+/// <summary>Tests the console's lab through its API, with real processes.</summary>
 public sealed class ConsoleLabTests : IAsyncLifetime
 {
     private ConsoleOfCluster _console = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    // With --restart: what the lab has killed must stay dead all the same.
+    // Uses --restart to check that a node killed from the lab stays down anyway.
     public async ValueTask InitializeAsync() => _console = await ConsoleOfCluster.StartAsync("/lab", "--restart");
 
     public ValueTask DisposeAsync() => _console.DisposeAsync();
@@ -35,7 +35,7 @@ public sealed class ConsoleLabTests : IAsyncLifetime
         var fault = back["faults"]!.AsArray().Single()!;
         Assert.Equal((leader, "killed", true), ((string)fault["node"]!, (string)fault["what"]!, (bool)fault["led"]!));
 
-        // A write is due every 20 ms, so at least one was not answered in its time while the others elected.
+        // A write is due every 20 ms, so at least one was late during the election.
         Assert.InRange((double)fault["leaderBasedGapMs"]!, 30, 20_000);
         Assert.InRange((double)fault["conditionalGapMs"]!, 1, 20_000);
 
@@ -47,7 +47,7 @@ public sealed class ConsoleLabTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Leadership moves to where it belongs in the first seconds of a keyspace: who leads before and after a hundred writes is not about to hand on.</summary>
+    /// <summary>Leadership is rebalanced in a keyspace's first seconds. A node that leads before and after 100 writes is stable.</summary>
     private async Task<string> SettledLeaderAsync()
     {
         while (true)

@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Dev;
 
-/// <summary>A development cluster of real processes with its console, and a client that has the token of one of its pages.</summary>
+/// <summary>A dev cluster of real processes with its console, and an HTTP client that sends the token of a console page.</summary>
 internal sealed partial class ConsoleOfCluster : IAsyncDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -15,13 +15,13 @@ internal sealed partial class ConsoleOfCluster : IAsyncDisposable
 
     public CoterieProcess Supervisor { get; }
 
-    /// <summary>Of all nodes, a directory for each.</summary>
+    /// <summary>The cluster's data directory, with one subdirectory for each node.</summary>
     public string Directory => _directory.Path;
 
     public HttpClient Client { get; } = new(new SocketsHttpHandler { UseProxy = false });
 
-    /// <param name="page">That has the token.</param>
-    /// <param name="options">Of the command.</param>
+    /// <param name="page">The console page to read the token from.</param>
+    /// <param name="options">Extra options for <c>coterie dev</c>.</param>
     public static async Task<ConsoleOfCluster> StartAsync(string page, params IEnumerable<string> options)
     {
         var console = new ConsoleOfCluster(options);

@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Dev;
 
-/// <summary>The console beside real processes.</summary>
+/// <summary>Tests the console with real node processes.</summary>
 public sealed class ConsoleTests : IDisposable
 {
     private const int Port = 9080;

@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Dev;
 
-/// <summary>Where something listens already, <c>coterie dev</c> says so at once and takes nobody else's cluster for its own.</summary>
+/// <summary>If a port is in use, <c>coterie dev</c> reports it at once and never mistakes another cluster for its own.</summary>
 public sealed class TakenPortsTests
 {
     [Fact]

@@ -6,8 +6,8 @@ using Coterie.Processes.Fixtures;
 namespace Coterie.Processes.Dev;
 
 /// <summary>
-/// The tour of README.md, with the commands that are printed there. Only the addresses differ, so that it can run beside a user's own cluster.
-/// <c>./test.sh --long Packages.clone</c> follows it word for word, in a fresh clone with a network of its own.
+/// Runs the commands of the tour in README.md. Only the addresses differ, so that it can run next to a user's own cluster. <c>./test.sh
+/// --long Packages.clone</c> runs the tour verbatim, in a fresh clone with its own network.
 /// </summary>
 [Quick]
 public sealed partial class TourTests : IDisposable
@@ -30,13 +30,15 @@ public sealed partial class TourTests : IDisposable
         await RunAsync(1);
         await RunAsync(2);
         Assert.Matches(@"(?s)\|  1 \| tea    \|.*\|  2 \| coffee \|.*\(2 rows\)", await RunAsync(3));
-        await Until.TrueAsync("both others see it down", async () => (await CoterieCommand.RunAsync("status", "--contact", $"{_first}")).Output.Split('|').Any(static cell => string.Concat(cell.Trim().Order()) == "?DD"));
+        await Until.TrueAsync("both others see it down", async () =>
+            (await CoterieCommand.RunAsync("status", "--contact", $"{_first}"))
+            .Output.Split('|').Any(static cell => string.Concat(cell.Trim().Order()) == "?DD"));
         Assert.StartsWith("Unavailable: Cannot achieve consistency level ALL: 3 replicas are required, 2 are alive", await RunAsync(4, exitCode: 1), StringComparison.Ordinal);
 
         await using var node2 = new CoterieProcess(Shell($"exec {_commands[5].TrimEnd('&')} --exit-with-parent"));
         await node2.LineAsync(" Up: ");
 
-        // The README waits with curl, which a machine may not have.
+        // The README polls with curl, which may not be installed.
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var readiness = Moved(_commands[6]).Split(' ', ';').Single(static word => word.StartsWith("http", StringComparison.Ordinal));
         await Until.TrueAsync("it is ready", async () => (await http.GetAsync(readiness)).IsSuccessStatusCode);
@@ -46,7 +48,7 @@ public sealed partial class TourTests : IDisposable
         Assert.Equal(0, await dev.ExitAsync());
     }
 
-    /// <summary>After a prompt, to the end of the line; a quoted text may go on in the next lines.</summary>
+    /// <summary>Matches a command from its prompt to the end of the line. A quoted string may continue on the following lines.</summary>
     [GeneratedRegex("""^    \$ ((?:[^"\n]|"[^"]*")+)""", RegexOptions.Multiline)]
     private static partial Regex Command();
 

@@ -5,8 +5,8 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Disk;
 
-/// <summary>Writes that a cluster has acknowledged, to be looked for after whatever happens to it.</summary>
-/// <param name="firstId">Rows are numbered from here.</param>
+/// <summary>Writes rows and records which ones the cluster acknowledged, so that a test can verify them after a fault.</summary>
+/// <param name="firstId">The id of the first row.</param>
 internal sealed class AcknowledgedWrites(IPEndPoint node, int firstId = 0)
 {
     private readonly List<int> _acknowledged = [];
@@ -14,8 +14,11 @@ internal sealed class AcknowledgedWrites(IPEndPoint node, int firstId = 0)
 
     public int Count => _acknowledged.Count;
 
-    /// <summary>Writes rows of the table <c>shop.cart</c> one after another until one is refused. Like a driver, it gives them timestamps: a node with a full disk runs out of its own.</summary>
-    /// <returns>The refusal; null if the process went away.</returns>
+    /// <summary>
+    /// Writes rows to <c>shop.cart</c> one at a time until a write is refused. Like a driver, it supplies its own timestamps, because a
+    /// node with a full disk runs out of timestamps to assign.
+    /// </summary>
+    /// <returns>The error, or null if the process exited.</returns>
     public async Task<CqlErrorException?> UntilRefusedAsync(int valueBytes, ConsistencyLevel level, int most = int.MaxValue)
     {
         await using var client = await Client.ConnectAsync(node);
@@ -53,7 +56,7 @@ internal sealed class AcknowledgedWrites(IPEndPoint node, int firstId = 0)
         }
     }
 
-    /// <summary>Every acknowledged write is readable.</summary>
+    /// <summary>Asserts that every acknowledged write is readable.</summary>
     public async Task VerifyAsync(CqlClientConnection client, ConsistencyLevel level)
     {
         var stored = (await client.AllRowsAsync("SELECT id FROM shop.cart", level)).Select(row => Client.Int(row[0])).ToHashSet();

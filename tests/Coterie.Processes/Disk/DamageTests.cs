@@ -4,7 +4,10 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Disk;
 
-/// <summary>One byte flipped in the files of a stopped node: refused with file and place, had back from the others where there are some, never a silent loss.</summary>
+/// <summary>
+/// Flips one byte in a stopped node's files. The node must report the file and offset, recover the data from other replicas if there are
+/// any, and never lose data silently.
+/// </summary>
 public sealed class DamageTests : IDisposable
 {
     private const int StorageExitCode = 74;
@@ -42,7 +45,7 @@ public sealed class DamageTests : IDisposable
             Assert.DoesNotContain(damaged.Lines, line => line.Contains(" Up: ", StringComparison.Ordinal));
         }
 
-        // Refusing has changed nothing: with the byte as it was, all is there.
+        // The refused start changed nothing: with the byte restored, all data is there.
         Flip(log);
         await using var mended = await node.StartUpAsync();
         await using var reader = await Client.ConnectAsync(node.Cql);
@@ -71,7 +74,7 @@ public sealed class DamageTests : IDisposable
         var aside = Assert.Single(Directory.EnumerateDirectories(nodes[2].DataDirectory, "store.corrupt-*"));
         Assert.True(File.Exists(Path.Combine(aside, Path.GetFileName(log))));
 
-        // Damaged again so soon: the disk is to be looked at.
+        // If the store is damaged again so soon, the node stays down so that an operator checks the disk.
         damaged.Signal(PosixSignalNumber.Kill);
         await damaged.ExitAsync();
         Flip(Largest(nodes[2], "*.log"));
@@ -104,14 +107,15 @@ public sealed class DamageTests : IDisposable
         {
             await through.EventuallyAsync("SELECT v FROM shop.cart WHERE id = -1", ConsistencyLevel.Quorum);
 
-            // The only quorum needs the damaged rows: an error, and not an answer without them.
+            // The only possible quorum needs the damaged rows, so the read must fail instead of omitting them.
             var failure = await Assert.ThrowsAsync<CqlErrorException>(() => through.AllRowsAsync("SELECT id, v FROM shop.cart"));
             Assert.Equal("ReadFailure", failure.CodeName);
             var said = await damaged.LineAsync("will be set aside once");
             Assert.Contains(Path.GetFileName(table), said, StringComparison.Ordinal);
             Assert.Contains("offset", said, StringComparison.Ordinal);
 
-            // One replica is away, and might be the only other one that has something: what is intact is served, and writes are taken.
+            // The replica that is down might hold the only other copy of a row, so this node keeps serving intact data and accepting
+            // writes.
             await through.AskAsync("INSERT INTO shop.cart (id, v) VALUES (-2, 'tea')");
             Assert.Single((await through.AskAsync("SELECT v FROM shop.cart WHERE id = -2")).Rows);
             Assert.False(damaged.HasExited);
@@ -135,13 +139,13 @@ public sealed class DamageTests : IDisposable
         await Task.WhenAll(first.LineAsync(" Up: "), second.LineAsync(" Up: "), third.LineAsync(" Up: "));
         var writes = await WriteAsync(nodes[0], 500, 1_000);
 
-        // A leaf that waits to be read would be read, and its damage found, before the scrub comes to it.
+        // A dirty Merkle tree leaf would be rehashed, which would find the damage before the scrub does.
         await Until.TrueAsync("the trees of the third have been read", async () => await NodeMetrics.OfAsync(nodes[2], NodeMetrics.DirtyLeaves) == 0);
         third.Signal(PosixSignalNumber.Terminate);
         Assert.Equal(0, await third.ExitAsync());
         await third.DisposeAsync();
 
-        // Intact: read to its end, and nothing is left behind.
+        // On an intact store the scrub runs to the end and leaves no files behind.
         await using (var scrubbed = await nodes[2].StartUpAsync("--Repair:Enabled=false", "--Trees:ScrubInterval=1s"))
         {
             await scrubbed.LineAsync("every block is intact");
@@ -183,7 +187,7 @@ public sealed class DamageTests : IDisposable
             Assert.DoesNotContain(process.Lines, static line => line.Contains(" Up: ", StringComparison.Ordinal));
         }
 
-        // One of them is restored: the others find it, and have everything back from it.
+        // Restore one node's store. The others find that node and recover all data from it.
         processes[0].Signal(PosixSignalNumber.Terminate);
         Assert.Equal(0, await processes[0].ExitAsync());
         await processes[0].DisposeAsync();
@@ -196,7 +200,7 @@ public sealed class DamageTests : IDisposable
             await process.DisposeAsync();
         }
 
-        // All is lost for good: a new cluster, when each that was a member is told to.
+        // All data is lost for good. A new cluster is bootstrapped only when every former member has FormNewCluster set.
         foreach (var node in nodes)
         {
             Directory.Delete(node.StoreDirectory, recursive: true);
@@ -229,7 +233,7 @@ public sealed class DamageTests : IDisposable
         return writes;
     }
 
-    /// <summary>The node has become complete; without the others, which are killed, it has every write.</summary>
+    /// <summary>Waits until the node has recovered, kills the other nodes, and verifies that the node alone has every write.</summary>
     private static async Task IsRefilledAsync(NodeConfiguration node, AcknowledgedWrites writes, params CoterieProcess[] others)
     {
         await Until.TrueAsync("the node serves, and is complete", async () => await NodeMetrics.OfAsync(node, NodeMetrics.IncompleteGroups) == 0);

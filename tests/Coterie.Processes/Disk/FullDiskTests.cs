@@ -5,7 +5,10 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Disk;
 
-/// <summary>A node without space refuses writes, says why, reads on, and writes again when there is space. Nothing acknowledged is lost.</summary>
+/// <summary>
+/// A node with a full disk refuses writes with a reason, keeps serving reads, and accepts writes again once there is space. No acknowledged
+/// write is lost.
+/// </summary>
 public sealed class FullDiskTests
 {
     private const int Megabytes = 128;
@@ -91,7 +94,7 @@ public sealed class FullDiskTests
 
         await writes.WriteAsync(300, 1_000, ConsistencyLevel.Quorum);
 
-        // The full node as coordinator: it reads on.
+        // The node with the full disk can still coordinate reads.
         await using var full = await Client.ConnectAsync(nodes[2].Cql);
         await writes.VerifyAsync(full, ConsistencyLevel.Quorum);
         third.FreeSpace();

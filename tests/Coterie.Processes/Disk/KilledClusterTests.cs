@@ -3,7 +3,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Disk;
 
-/// <summary>kill -9 of every node in the middle of writes.</summary>
+/// <summary>Kills every node with SIGKILL in the middle of writes.</summary>
 public sealed class KilledClusterTests
 {
     [Fact]
@@ -39,7 +39,7 @@ public sealed class KilledClusterTests
             await using var client = await cluster.ConnectAsync(node: 2);
             await client.EventuallyAsync("SELECT id FROM shop.cart WHERE id = 0", ConsistencyLevel.All);
 
-            // What was acknowledged by one replica only is found by asking all.
+            // Read at ALL to find writes that only one replica acknowledged.
             foreach (var writer in writers)
             {
                 await writer.VerifyAsync(client, ConsistencyLevel.All);

@@ -5,8 +5,8 @@ using Coterie.Processes.Fixtures;
 namespace Coterie.Processes.Disk;
 
 /// <summary>
-/// Nodes that acknowledge before the sync. No process can lose the machine under itself, so the machine "goes down" by a file that says which boot this is, and
-/// takes the end of a log with it.
+/// Tests nodes that acknowledge writes before the fsync. A test cannot crash the machine, so it simulates a power failure by changing the
+/// boot id file and corrupting the end of a log.
 /// </summary>
 public sealed class UnsyncedTests : IDisposable
 {
@@ -72,7 +72,7 @@ public sealed class UnsyncedTests : IDisposable
             await Until.TrueAsync("the node is complete", async () => await NodeMetrics.OfAsync(node, NodeMetrics.IncompleteGroups) == 0);
         }
 
-        // Nothing was torn, so nothing is lost; what the power takes from everybody at once is gone.
+        // No log was torn, so nothing is lost. Writes that a real power failure took from all replicas at once would be gone.
         await using (var client = await Client.ConnectAsync(nodes[0].Cql))
         {
             await writes.VerifyAsync(client, ConsistencyLevel.All);
@@ -118,7 +118,7 @@ public sealed class UnsyncedTests : IDisposable
         Assert.InRange(rows.Count, 1, 499);
     }
 
-    /// <returns>Where the system "says" which boot this is.</returns>
+    /// <returns>The path of the fake boot id file.</returns>
     private string Boot(string id)
     {
         var file = Path.Combine(_directory.Path, "boot_id");
@@ -148,7 +148,7 @@ public sealed class UnsyncedTests : IDisposable
         await process.ExitAsync();
     }
 
-    /// <summary>A page near the end that never reached the disk, though what comes after it did.</summary>
+    /// <summary>Simulates a torn write: a page near the end of the log never reached the disk, although later pages did.</summary>
     private static void TearLargestLog(NodeConfiguration node)
     {
         const int Page = 4096;

@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Drops;
 
-/// <summary><c>coterie undrop</c>: what is dropped or truncated comes back with its rows, and what cannot is refused with the reason.</summary>
+/// <summary><c>coterie undrop</c> restores dropped or truncated tables with their rows, or explains why it cannot.</summary>
 public sealed class UndropTests
 {
     [Fact]
@@ -21,7 +21,7 @@ public sealed class UndropTests
         await InsertAsync(client, "bank.account", "rich");
         await InsertAsync(client, "shop.cart", "first");
 
-        // Truncated, and written to again: both are there afterwards.
+        // Truncate and write again. After the undrop, both the old and the new rows exist.
         await client.AskAsync("TRUNCATE shop.cart");
         await InsertAsync(client, "shop.cart", "second");
         Assert.Contains("already exists: give another name with --as", await RefusedAsync(cluster, "shop.cart"), StringComparison.Ordinal);
@@ -29,7 +29,7 @@ public sealed class UndropTests
         Assert.Equal("first", await ReadAsync(client, "shop.before"));
         Assert.Equal("second", await ReadAsync(client, "shop.cart"));
 
-        // The name is free at once, and the last of several is meant.
+        // A dropped table's name is free at once, and undrop picks the most recent drop of that name.
         await client.AskAsync("DROP TABLE shop.cart");
         Assert.Empty((await client.AskAsync("SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'shop' AND table_name = 'cart'")).Rows);
         await client.AskAsync("CREATE TABLE shop.cart (id int PRIMARY KEY, v text)");
@@ -40,7 +40,7 @@ public sealed class UndropTests
         await UndropAsync(cluster, "shop.cart", "--as", "indexed");
         Assert.Equal("second", Client.Text(Assert.Single((await client.AskAsync("SELECT v FROM shop.indexed WHERE v = 'second'")).Rows)[0]));
 
-        // A keyspace, beside another of its name.
+        // Undrop a keyspace while a new one with the same name exists.
         await client.AskAsync("DROP KEYSPACE shop");
         await client.AskAsync("CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
         Assert.Contains("keyspace with 4 tables", (await RunAsync(cluster)).Output, StringComparison.Ordinal);
@@ -49,14 +49,14 @@ public sealed class UndropTests
         Assert.Equal("third", await ReadAsync(client, "old.cart"));
         Assert.Equal(3, (await client.AskAsync("SELECT n FROM old.visits WHERE id = 1")).Rows[0][0]!.Value.Span[^1]);
 
-        // Leader-based, one table alone of a keyspace that is gone.
+        // Undrop a single table of a dropped leader-based keyspace.
         await client.AskAsync("DROP KEYSPACE bank");
         await UndropAsync(cluster, "bank.account");
         Assert.Equal("rich", await ReadAsync(client, "bank.account"));
         await InsertAsync(client, "bank.account", "richer");
         Assert.Equal("richer", await ReadAsync(client, "bank.account"));
 
-        // Gone for good when an operator says so.
+        // With --forget, the table is deleted for good.
         await client.AskAsync("DROP TABLE old.cart");
         Assert.Contains("gone for good", (await RunAsync(cluster, "old.cart", "--forget")).Output, StringComparison.Ordinal);
         Assert.Contains("nothing named old.cart was dropped", await RefusedAsync(cluster, "old.cart"), StringComparison.Ordinal);

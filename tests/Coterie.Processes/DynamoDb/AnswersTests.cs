@@ -9,7 +9,10 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.DynamoDb;
 
-/// <summary>The requests in <c>Answers/</c> get the answers that DynamoDB gives. They are sent without an SDK, which would refuse many of them.</summary>
+/// <summary>
+/// Checks that the requests in <c>Answers/</c> get the same responses as from DynamoDB. They are sent without an SDK, which would reject
+/// many of them.
+/// </summary>
 [Quick]
 public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<AnswersTests.ThreeNodes>, IAsyncDisposable
 {
@@ -102,7 +105,7 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
         return (null, answer);
     }
 
-    /// <summary>All pages, also of the following segments, as one answer.</summary>
+    /// <summary>Fetches all pages, including those of later scan segments, and merges them into one response.</summary>
     private async Task<(string? Error, JsonObject Answer)> AllPagesAsync(Exchange exchange, JsonObject request)
     {
         var (rows, last, start) = exchange.Operation == "ListTables" ? ("TableNames", "LastEvaluatedTableName", "ExclusiveStartTableName") : ("Items", "LastEvaluatedKey", "ExclusiveStartKey");
@@ -144,7 +147,7 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
 
     private Task<(string? Error, JsonObject Answer)> SendAsync(string operation, JsonObject request) => SendAsync(operation, request.ToJsonString(Unescaped));
 
-    /// <returns>The error's type and status or null, and the answer without the error's type and message.</returns>
+    /// <returns>The error's type and HTTP status (null on success), and the response without the error's type and message.</returns>
     private async Task<(string? Error, JsonObject Answer)> SendAsync(string operation, string body)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/") { Content = new StringContent(body, Encoding.UTF8, "application/x-amz-json-1.0") };

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 
 namespace Coterie.Processes.DynamoDb;
 
-/// <summary>A request and DynamoDB's answer, from a file in <c>Answers/</c>. README.md there describes the format.</summary>
-/// <param name="Error">The type and the status, or null.</param>
+/// <summary>A request and DynamoDB's response, read from a file in <c>Answers/</c>. The README.md there describes the format.</summary>
+/// <param name="Error">The expected error's type and HTTP status, or null for success.</param>
 internal sealed partial record Exchange(int Line, Dictionary<string, string> Options, string Operation, string Request, string? Error, string Answer)
 {
     private static readonly string[] KnownOptions = ["raw", "pages", "segments", "until", "unordered", "save"];
@@ -21,7 +21,7 @@ internal sealed partial record Exchange(int Line, Dictionary<string, string> Opt
         where text.Length > 0
         select Parse(text, line: file.AsSpan(0, block.Index).Count('\n') + 1);
 
-    /// <summary>Parses JSON, and replaces its short forms.</summary>
+    /// <summary>Parses JSON and expands the shorthand for variables and repetition.</summary>
     public static JsonObject SpellOut(string json, IReadOnlyDictionary<string, string> variables)
     {
         return Spelled(JsonNode.Parse(json.Trim().Length == 0 ? "{}" : json))!.AsObject();
@@ -42,7 +42,7 @@ internal sealed partial record Exchange(int Line, Dictionary<string, string> Opt
             Run().Replace(text, static run => string.Concat(Enumerable.Repeat(run.Groups[1].Value, int.Parse(run.Groups[2].Value, CultureInfo.InvariantCulture))));
     }
 
-    /// <summary>Whether an answer is the expected one, as far as DynamoDB promises.</summary>
+    /// <summary>Returns true if the response matches the expected one in everything that DynamoDB guarantees.</summary>
     public bool IsAnsweredBy(string? error, JsonObject answer)
     {
         var whole = SpellOut(Answer, new Dictionary<string, string>());

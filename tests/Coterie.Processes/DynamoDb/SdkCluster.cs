@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.DynamoDb;
 
-/// <summary>One node under <c>coterie dev</c>, and Amazon's client with nothing changed but the endpoint.</summary>
+/// <summary>A one-node <c>coterie dev</c> cluster, and Amazon's SDK client with only the endpoint changed.</summary>
 public sealed class SdkCluster : IAsyncLifetime
 {
     private DevCluster? _cluster;
@@ -14,13 +14,13 @@ public sealed class SdkCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        // The SDK would otherwise ask a metadata address for what it has not been told.
+        // Otherwise the SDK would query the EC2 instance metadata service for missing settings.
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
         _cluster = await DevCluster.StartAsync("--nodes", "1");
         Client = new AmazonDynamoDBClient(new BasicAWSCredentials("dummy", "dummy"), new AmazonDynamoDBConfig { ServiceURL = $"http://{_cluster.First}:8000", AuthenticationRegion = "us-east-1" });
     }
 
-    /// <summary>With the text <c>Customer</c> and the number <c>Number</c> as its key, and a global index <c>ByState</c>.</summary>
+    /// <summary>Creates a table with the key (<c>Customer</c> string, <c>Number</c> number) and a global index <c>ByState</c>.</summary>
     public Task CreateOrdersAsync(string name) => Client.CreateTableAsync(new CreateTableRequest
     {
         TableName = name,

@@ -6,7 +6,7 @@ using Amazon.DynamoDBv2.Model;
 
 namespace Coterie.Processes.DynamoDb;
 
-/// <summary>The three layers of AWSSDK.DynamoDBv2, unmodified: the client, the document model and the object mapper.</summary>
+/// <summary>Tests the three layers of an unmodified AWSSDK.DynamoDBv2: the client, the document model and the object mapper.</summary>
 public sealed class SdkTests(SdkCluster cluster) : IClassFixture<SdkCluster>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -6,7 +6,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>What tests ask of a CQL connection, with a deadline on everything.</summary>
+/// <summary>Test helpers for CQL connections. Every call has a timeout.</summary>
 internal static class Client
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
@@ -17,7 +17,9 @@ internal static class Client
         return await CqlClientConnection.ConnectAsync(node, maxWait.Token);
     }
 
-    /// <remarks>A node that waits a second for its disk has no timestamps to give. It has then done nothing, and is asked again.</remarks>
+    /// <remarks>
+    /// A node that has waited a second for its disk runs out of timestamps. The request then has no effect, so it is retried.
+    /// </remarks>
     public static async Task<CqlResult> AskAsync(this CqlClientConnection client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
         using var maxWait = new CancellationTokenSource(MaxWait);
@@ -34,7 +36,7 @@ internal static class Client
         }
     }
 
-    /// <summary>All rows, page by page.</summary>
+    /// <summary>Reads all rows, page by page.</summary>
     public static async Task<List<ReadOnlyMemory<byte>?[]>> AllRowsAsync(
         this CqlClientConnection client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
@@ -57,7 +59,7 @@ internal static class Client
         await client.AskAsync($"CREATE TABLE shop.cart (id int PRIMARY KEY, v text){options}");
     }
 
-    /// <summary>Asks until it is answered: a node that has just come up is not seen by all others at once.</summary>
+    /// <summary>Retries until the statement succeeds, because other nodes do not immediately see a node that has just started.</summary>
     public static async Task<CqlResult> EventuallyAsync(this CqlClientConnection client, string statement, ConsistencyLevel level)
     {
         CqlResult? answer = null;
@@ -81,7 +83,7 @@ internal static class Client
     public static string Text(ReadOnlyMemory<byte>? value) => Encoding.UTF8.GetString(value!.Value.Span);
 }
 
-/// <summary>Waits for a condition, with a deadline, instead of for a time.</summary>
+/// <summary>Polls for a condition with a timeout, instead of sleeping for a fixed time.</summary>
 internal static class Until
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);

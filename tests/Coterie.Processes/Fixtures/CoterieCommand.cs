@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>How a run of the command ended, and what it said.</summary>
+/// <summary>The exit code and output of a finished command.</summary>
 internal sealed record CommandResult(int ExitCode, string Output, string Error)
 {
     public string[] ErrorLines => Error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -10,14 +10,14 @@ internal sealed record CommandResult(int ExitCode, string Output, string Error)
     public override string ToString() => $"exit code {ExitCode}\n{Output}\n{Error}";
 }
 
-/// <summary>The built <c>coterie</c> command: the one of the same build as these tests, or another that the environment names.</summary>
+/// <summary>Runs the <c>coterie</c> executable from the same build as these tests, or the one named by COTERIE_COMMAND.</summary>
 internal static class CoterieCommand
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
     public static string Path { get; } = Environment.GetEnvironmentVariable("COTERIE_COMMAND") is { Length: > 0 } named ? named : OfThisBuild();
 
-    /// <summary>Runs it to its end.</summary>
+    /// <summary>Runs the command and waits for it to exit.</summary>
     public static Task<CommandResult> RunAsync(params string[] arguments) => RunAsync(arguments, input: null, environment: []);
 
     public static async Task<CommandResult> RunAsync(
@@ -51,7 +51,9 @@ internal static class CoterieCommand
         return new CommandResult(process.ExitCode, await output, await error);
     }
 
-    /// <remarks>With the signals of a process in the foreground: whoever runs the tests in the background has it ignore Ctrl+C, and all that it starts.</remarks>
+    /// <remarks>
+    /// Resets the signals to their defaults. A background test run ignores Ctrl+C, and its child processes would inherit that.
+    /// </remarks>
     public static ProcessStartInfo StartInfo(string file, IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo
@@ -71,7 +73,7 @@ internal static class CoterieCommand
         return start;
     }
 
-    // artifacts/bin/Coterie.Processes/debug/ and artifacts/bin/Coterie.Cli/debug/coterie
+    // The tests are in artifacts/bin/Coterie.Processes/debug/, and the executable is artifacts/bin/Coterie.Cli/debug/coterie.
     private static string OfThisBuild()
     {
         var configuration = new DirectoryInfo(AppContext.BaseDirectory);

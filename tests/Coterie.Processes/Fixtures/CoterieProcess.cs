@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Coterie.Processes.Fixtures;
 
 /// <summary>
-/// A running process of the command, with what it has said so far. It is started with <c>--exit-with-parent</c> and ends when its input does,
-/// so it is gone even if the test run is killed.
+/// A running <c>coterie</c> process and its output so far. It is started with <c>--exit-with-parent</c> and exits when its standard input
+/// closes, so it does not outlive a killed test run.
 /// </summary>
 internal sealed partial class CoterieProcess : IAsyncDisposable
 {
@@ -26,7 +26,7 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
 
     public bool HasExited => _process.HasExited;
 
-    /// <summary>Output and error, as they came.</summary>
+    /// <summary>The lines of standard output and standard error, in order of arrival.</summary>
     public IReadOnlyList<string> Lines
     {
         get
@@ -40,7 +40,7 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
 
     public static CoterieProcess Start(params string[] arguments) => new(CoterieCommand.StartInfo(CoterieCommand.Path, arguments));
 
-    /// <summary>Waits until it has said a line of which this is true, and returns the first such.</summary>
+    /// <summary>Waits until the process has printed a line that matches the predicate, and returns the first such line.</summary>
     public async Task<string> LineAsync(Func<string, bool> isIt)
     {
         using var maxWait = new CancellationTokenSource(MaxWait);
@@ -70,7 +70,7 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
 
     public Task<string> LineAsync(string part) => LineAsync(line => line.Contains(part, StringComparison.Ordinal));
 
-    /// <summary>Waits for its end; the exit code, or 128 and the signal that killed it.</summary>
+    /// <summary>Waits for the process to exit. Returns its exit code, or 128 plus the number of the signal that killed it.</summary>
     public async Task<int> ExitAsync()
     {
         try
@@ -91,7 +91,7 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
     {
         if (!_process.HasExited)
         {
-            // The end of its input asks it to stop; what does not is killed with its children.
+            // Closing standard input asks the process to stop. If it does not, it is killed with its children.
             _process.StandardInput.Close();
             if (await Task.WhenAny(_process.WaitForExitAsync(), Task.Delay(TimeSpan.FromSeconds(15))) is { IsCompleted: true } && !_process.HasExited)
             {
@@ -119,7 +119,7 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
     }
 }
 
-/// <summary>The signals of Linux that the tests send.</summary>
+/// <summary>The Linux signals that the tests send.</summary>
 internal enum PosixSignalNumber
 {
     Interrupt = 2,

@@ -4,7 +4,7 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>A cluster under <c>coterie dev</c>.</summary>
+/// <summary>A cluster started with <c>coterie dev</c>.</summary>
 internal sealed class DevCluster : IAsyncDisposable
 {
     private readonly TemporaryDirectory? _ownDirectory;
@@ -23,10 +23,10 @@ internal sealed class DevCluster : IAsyncDisposable
 
     public string Data { get; }
 
-    /// <summary>Starts one in a directory of its own and waits until it is ready.</summary>
+    /// <summary>Starts a cluster in a new temporary directory and waits until it is ready.</summary>
     public static Task<DevCluster> StartAsync(params string[] options) => StartAsync([], options);
 
-    /// <summary>The same, with settings that its nodes take from the environment.</summary>
+    /// <summary>Starts a cluster in a new temporary directory, with extra environment variables for its nodes.</summary>
     public static async Task<DevCluster> StartAsync(Dictionary<string, string> environment, params string[] options)
     {
         var directory = new TemporaryDirectory();
@@ -41,10 +41,10 @@ internal sealed class DevCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts one in a given directory, which stays.</summary>
+    /// <summary>Starts a cluster in the given directory, which is not deleted afterwards.</summary>
     public static Task<DevCluster> StartAsync(IPAddress first, string data, params string[] options) => StartAsync(first, data, null, [], options);
 
-    /// <summary>The same, with settings that its nodes take from the environment.</summary>
+    /// <summary>Starts a cluster in the given directory, with extra environment variables for its nodes.</summary>
     public static Task<DevCluster> StartAsync(IPAddress first, string data, Dictionary<string, string> environment, params string[] options) => StartAsync(first, data, null, environment, options);
 
     public IPEndPoint Cql(int node) => new(Addresses.Following(First, node - 1), Addresses.CqlPort);
@@ -56,7 +56,7 @@ internal sealed class DevCluster : IAsyncDisposable
 
     public Task<CqlClientConnection> ConnectAsync(int node = 1) => Client.ConnectAsync(Cql(node));
 
-    /// <summary>The shell, talking to a node of this cluster.</summary>
+    /// <summary>Runs the CQL shell against the first node of this cluster.</summary>
     public Task<CommandResult> ShellAsync(params string[] arguments) => CoterieCommand.RunAsync(["cql", "--contact", Cql(1).ToString(), .. arguments]);
 
     public async ValueTask DisposeAsync()
