@@ -4,7 +4,7 @@ namespace Coterie.Quorum.Tests;
 
 public sealed class QuorumMathTests
 {
-    /// <summary>By counting: every set of R replicas meets every set of W of the N exactly when R + W > N.</summary>
+    /// <summary>Checks by enumeration that every R of N replicas overlap every W of them exactly when R + W > N.</summary>
     [Fact]
     public void Quorums_meet_exactly_when_the_arithmetic_says_so()
     {

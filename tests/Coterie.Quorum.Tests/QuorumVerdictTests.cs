@@ -72,7 +72,7 @@ public sealed class QuorumVerdictTests
         Assert.Equal(new DeadVerdict(reads, writes, lost), verdict.WithDead());
     }
 
-    /// <summary>Against all writes that could have been acknowledged, and all reads that those alive can answer.</summary>
+    /// <summary>Compares with every write quorum, and every read quorum among the live replicas.</summary>
     [Theory]
     [InlineData("5", "3", "3")]
     [InlineData("5", "2", "4")]
@@ -118,7 +118,7 @@ public sealed class QuorumVerdictTests
         Assert.Equal(name, verdict.Question.Read.CqlLevel is { } level ? ConsistencyLevelNames.Format(level) : null);
     }
 
-    /// <summary>Naming a number and reading the name give the number again.</summary>
+    /// <summary>Converting a count to a consistency level and back gives the same count.</summary>
     [Fact]
     public void Levels_and_numbers_lead_back_to_each_other()
     {
@@ -138,9 +138,12 @@ public sealed class QuorumVerdictTests
     }
 
     [Theory]
-    [InlineData("3", "2", "2", "R + W = 2 + 2 = 4 is more than N = 3: the 2 replicas that answer a read and the 2 replicas that took the latest write have at least 1 in common, no matter which they are.")]
+    [InlineData("3", "2", "2", "R + W = 2 + 2 = 4 is more than N = 3: the 2 replicas that answer a read and the 2 replicas "
+        + "that took the latest write have at least 1 in common, no matter which they are.")]
     [InlineData("3", "1", "2", "R + W = 1 + 2 = 3 is not more than N = 3: a read may be answered by 1 replica that the latest write has not reached yet.")]
-    [InlineData("3,3", "LOCAL_QUORUM", "LOCAL_QUORUM", "A read is answered by 2 of the 3 in dc1, and the latest write was taken by 2 of the 3 in dc1: they have at least 1 in common, no matter which they are. A read from a different data centre may miss it.")]
+    [InlineData("3,3", "LOCAL_QUORUM", "LOCAL_QUORUM",
+        "A read is answered by 2 of the 3 in dc1, and the latest write was taken by 2 of the 3 in dc1: "
+        + "they have at least 1 in common, no matter which they are. A read from a different data centre may miss it.")]
     public void The_reason_is_a_sentence(string replicas, string read, string write, string sentence) =>
         Assert.Equal(sentence, QuorumSentences.Why(Verdict(new QuorumWords { Replicas = replicas, Read = read, Write = write })));
 
@@ -158,7 +161,7 @@ public sealed class QuorumVerdictTests
     {
         var report = QuorumReport.Of(Verdict(new QuorumWords()), null);
 
-        // Two or three of three down, each with one chance in a hundred: 3 · 0.01² · 0.99 + 0.01³.
+        // Two or all three replicas are down, each with probability 0.01: 3 · 0.01² · 0.99 + 0.01³.
         Assert.Equal(0.000298, report.Reads.Unavailability, 1e-15);
         Assert.Equal(3.5258, report.Reads.Nines!.Value, 1e-4);
         Assert.Equal(13.0611, report.Reads.MinutesDownAMonth, 1e-4);

@@ -3,7 +3,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Quorum.Tests;
 
-/// <summary>What is worked out from counts, against all sets of replicas, one by one.</summary>
+/// <summary>Checks the quorum formulas against an enumeration of all sets of replicas.</summary>
 public sealed class RequestQuorumTests
 {
     private static readonly ConsistencyLevel[] Levels =
@@ -67,7 +67,7 @@ public sealed class RequestQuorumTests
         }
     }
 
-    /// <summary>By adding up the exact chance of every set of replicas, in whole numbers.</summary>
+    /// <summary>The expected value sums the exact probability of every set of replicas, in integer arithmetic.</summary>
     [Theory]
     [InlineData(999, 1000)]
     [InlineData(99, 100)]
@@ -132,7 +132,7 @@ public sealed class RequestQuorumTests
 
     private static IEnumerable<NodeSet> AllSets(ReplicaLayout layout) => Enumerable.Range(0, 1 << layout.Replicas).Select(static bits => new NodeSet((ulong)bits));
 
-    /// <summary>What CQL says of the levels, once more.</summary>
+    /// <summary>An independent implementation of CQL's consistency levels.</summary>
     private static bool IsMet(ReplicaLayout layout, ConsistencyLevel level, int datacenter, NodeSet set)
     {
         var local = set.Nodes().Count(node => layout.DatacenterOf(node) == datacenter);

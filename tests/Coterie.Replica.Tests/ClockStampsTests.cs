@@ -6,7 +6,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests;
 
-/// <summary>What a replica says of the stamps that nodes' clocks have given before.</summary>
+/// <summary>Tests how a replica reports newer timestamps that nodes' clocks have already issued.</summary>
 public sealed class ClockStampsTests
 {
     private const long Step = 3_000_000;
@@ -45,7 +45,7 @@ public sealed class ClockStampsTests
         Assert.Null(Take(Restart(), "b", (RowKey(1), Value(101 + Step, "x"))));
     }
 
-    /// <summary>One clock that is far ahead must not let the ceiling fall when the others write.</summary>
+    /// <summary>After a write from a clock that is far ahead, writes from other clocks must not lower the ceiling.</summary>
     [Fact]
     public void The_ceiling_only_rises()
     {
@@ -54,7 +54,7 @@ public sealed class ClockStampsTests
         Assert.Equal(10 * Step, new LocalState(_replica.Engine, _replica).StampCeiling());
     }
 
-    /// <summary>A ceiling that did not reach the disk is written again with the next stamp.</summary>
+    /// <summary>A ceiling that did not reach the disk is written again with the next timestamp.</summary>
     [Fact]
     public void A_ceiling_is_put_until_it_is_durable()
     {

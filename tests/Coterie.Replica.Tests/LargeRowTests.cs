@@ -6,7 +6,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Tests;
 
-/// <summary>A row with a large map is remembered without the last writes to it: of it, too, a read of some columns must be answered as from the store.</summary>
+/// <summary>A large row is cached with its latest writes unmerged. A read of some columns must still match the store.</summary>
 public sealed class LargeRowTests
 {
     private static readonly ColumnId Number = new(1);
@@ -42,7 +42,8 @@ public sealed class LargeRowTests
                     Apply((ref RowWriter writer) => writer.SimpleColumn(Number, new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(_timestamp) }));
                     break;
                 case 3:
-                    Apply((ref RowWriter writer) => writer.SimpleColumn(Text, new Cell { Kind = CellKind.Expiring, Timestamp = new WriteTimestamp(_timestamp), ExpiresAtSeconds = 1_001, TtlSeconds = 9 }));
+                    Apply((ref RowWriter writer) => writer.SimpleColumn(Text,
+                        new Cell { Kind = CellKind.Expiring, Timestamp = new WriteTimestamp(_timestamp), ExpiresAtSeconds = 1_001, TtlSeconds = 9 }));
                     break;
                 case 4:
                     Apply((ref RowWriter writer) => writer.Marker(Plain("")));
@@ -68,7 +69,7 @@ public sealed class LargeRowTests
         Assert.True(_replica.Rows.Lookups.Hits > 1_000, $"{_replica.Rows.Lookups}");
     }
 
-    /// <summary>What comes in on the same connection would wait for it: heartbeats, too.</summary>
+    /// <summary>Other messages on the same connection, including heartbeats, would have to wait.</summary>
     [Fact]
     public void The_thread_that_receives_does_not_walk_through_it()
     {

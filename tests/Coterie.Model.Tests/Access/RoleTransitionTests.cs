@@ -9,7 +9,8 @@ public sealed class RoleTransitionTests
     private static readonly Resource Carts = Resource.OfTable("shop", "carts");
 
     private ClusterMetadata _metadata = TestSchema.After(
-        ClusterMetadata.Empty with { FormatLevel = RoleChange.Since }, TestSchema.Bootstrap with { FormatLevel = RoleChange.Since }, new CreateKeyspace(TestSchema.Keyspace("shop"), false), New("ann"), New("staff"));
+        ClusterMetadata.Empty with { FormatLevel = RoleChange.Since }, TestSchema.Bootstrap with { FormatLevel = RoleChange.Since },
+            new CreateKeyspace(TestSchema.Keyspace("shop"), false), New("ann"), New("staff"));
 
     [Fact]
     public void What_is_granted_on_a_thing_is_allowed_on_what_it_stands_for()
@@ -36,7 +37,9 @@ public sealed class RoleTransitionTests
     {
         Apply(New("boss"), new ChangeMembership("staff", "boss", IsRevoked: false), new ChangeMembership("boss", "ann", IsRevoked: false), Grant(Permissions.Drop, Resource.AllKeyspaces, "staff"));
         Assert.True(Ann.Has(Permissions.Drop, Carts));
-        Assert.Equal("staff is a member of ann", Refusal(new ChangeMembership("ann", "staff", IsRevoked: false)).Replace("ann is a member of staff", "staff is a member of ann", StringComparison.Ordinal));
+        Assert.Equal("staff is a member of ann",
+            Refusal(new ChangeMembership("ann", "staff", IsRevoked: false))
+            .Replace("ann is a member of staff", "staff is a member of ann", StringComparison.Ordinal));
         Apply(new DropRole("boss", IfExists: false));
         Assert.False(Ann.Has(Permissions.Drop, Carts));
     }
@@ -50,7 +53,7 @@ public sealed class RoleTransitionTests
         Assert.Empty(_metadata.Roles["ann"].Grants);
     }
 
-    /// <summary>Else a node could not read again what it has written.</summary>
+    /// <summary>Otherwise a node could not decode the metadata that it has written.</summary>
     [Fact]
     public void Who_has_permissions_on_as_much_as_there_can_be_makes_nothing_more_unless_a_superuser()
     {
@@ -69,7 +72,7 @@ public sealed class RoleTransitionTests
         Assert.True(Ann.Has(Permissions.Authorize, Carts));
         Assert.False(Ann.Has(Permissions.Select, Resource.OfTable("shop", "others")));
 
-        // It was there already: somebody else has made it.
+        // The table already exists, so the new role is not its creator.
         Apply(new DropRole("ann", false), New("ann"), new MadeBy(new CreateTable(TestSchema.Table("shop", "carts"), IfNotExists: true), "ann"));
         Assert.Empty(_metadata.Roles["ann"].Grants);
     }
@@ -106,7 +109,8 @@ public sealed class RoleTransitionTests
 
     private RoleAuthority Ann => new(_metadata, "ann");
 
-    private static CreateRole New(string name, bool? isSuperuser = null) => new(name, new Guid(name.Length, 0, 0, new byte[8]), RoleSettings.None with { IsSuperuser = isSuperuser }, IfNotExists: false);
+    private static CreateRole New(string name, bool? isSuperuser = null) =>
+        new(name, new Guid(name.Length, 0, 0, new byte[8]), RoleSettings.None with { IsSuperuser = isSuperuser }, IfNotExists: false);
 
     private static CreateTable Table(string name) => new(TestSchema.Table("shop", name), IfNotExists: false);
 

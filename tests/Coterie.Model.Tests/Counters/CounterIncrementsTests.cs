@@ -238,11 +238,11 @@ public sealed class CounterIncrementsTests
         return merged.WrittenSpan.ToArray();
     }
 
-    /// <summary>Ids in the order of their keys, other than <see cref="Id"/>, that go over into the sum of the replica in the first place of three.</summary>
+    /// <summary>Ids other than <see cref="Id"/>, in key order, that the first of three replicas folds.</summary>
     private static List<byte[]> OwnedByFirst(int count) =>
         [.. Enumerable.Range(100, 1_000).Select(static id => CounterElement.KeyOf(new Guid(id, 0, 0, new byte[8]))).Where(static key => IdFold.OwnerOf(key, 3) == 0).Take(count)];
 
-    /// <summary>The elements of a row, with their values; null: deleted.</summary>
+    /// <summary>The row's elements and their values. The value of a deleted element is null.</summary>
     private static Dictionary<string, long?> Parts(byte[] row)
     {
         var parts = new Dictionary<string, long?>(StringComparer.Ordinal);

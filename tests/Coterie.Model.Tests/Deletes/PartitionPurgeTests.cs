@@ -8,7 +8,7 @@ using CsCheck;
 
 namespace Coterie.Model.Tests.Deletes;
 
-/// <summary>A partition is a dictionary here, swept one action at a time; after each, readers must see what they saw before.</summary>
+/// <summary>Sweeps a partition, modelled as a dictionary, step by step. No step may change what readers see.</summary>
 public sealed class PartitionPurgeTests
 {
     private const int Iterations = 3_000;
@@ -96,7 +96,7 @@ public sealed class PartitionPurgeTests
         return entries;
     }
 
-    /// <summary>All rows as a reader sees them, as text, with what the horizon allows to be swept left out.</summary>
+    /// <summary>Renders the rows as a reader sees them, without the data that is purgeable at the horizon.</summary>
     private static string Visible(SortedDictionary<byte[], byte[]> entries, CreationTime horizon)
     {
         var purge = Shown(entries, default);

@@ -11,7 +11,7 @@ public sealed class RowPurgeTests
 {
     private const int Iterations = 10_000;
 
-    /// <summary>About the formations (0 to 2 ms) and the expiries (0 to 2 s) of generated rows.</summary>
+    /// <summary>Horizons around the creation times (0 to 2 ms) and expiry times (0 to 2 s) of generated rows.</summary>
     private static readonly Gen<CreationTime> Horizons =
         Gen.OneOf(0L, 1, 2, 3, 1000, 1001, 2001, long.MaxValue).Select(milliseconds => new CreationTime(milliseconds));
 
@@ -30,7 +30,7 @@ public sealed class RowPurgeTests
             },
             Iterations);
 
-    /// <summary>Where a log orders writes, what is not yet applied must find everything that is newer still there.</summary>
+    /// <summary>Where a log orders writes, a write that is not yet applied must still find all newer tombstones.</summary>
     [Fact]
     public void Nothing_with_a_later_timestamp_than_the_limit_goes() =>
         Gen.Select(RowGen.Rows, Horizons, Gen.OneOf(long.MinValue, -1L, 0, 1, 2, 3, 5, long.MaxValue)).ForAll(

@@ -23,7 +23,9 @@ public sealed class UndropTests
         new CreateType((UserType)CqlTypeParser.Parse(Phone), false),
         new CreateTable(TestSchema.Table("shop", "orders"), false),
         new CreateIndex("shop", "orders", new IndexSchema("", "tags", IndexTarget.Values, default, null, ImmutableSortedDictionary<string, string>.Empty), false),
-        new CreateTable(TestSchema.Table("shop", "people", [TestSchema.Column("id", ColumnKind.PartitionKey, "int", 0), TestSchema.Column("phone", ColumnKind.Regular, $"frozen<{Phone}>", 0)]), false));
+        new CreateTable(TestSchema.Table("shop", "people",
+            [TestSchema.Column("id", ColumnKind.PartitionKey, "int", 0), TestSchema.Column("phone", ColumnKind.Regular, $"frozen<{Phone}>", 0)]),
+            false));
 
     private static readonly TableSchema Orders = Shop.Table("shop", "orders")!;
 
@@ -149,7 +151,7 @@ public sealed class UndropTests
         Assert.Equal(Noon.AddSeconds(5), things[0].DroppedAt);
     }
 
-    /// <summary>Its rows cannot follow where a keyspace without tables may go.</summary>
+    /// <summary>A keyspace without tables can be altered in ways that the dropped tables' rows could not follow.</summary>
     [Fact]
     public void A_keyspace_whose_tables_were_dropped_can_be_altered_as_if_it_never_had_any()
     {
@@ -162,11 +164,12 @@ public sealed class UndropTests
         Assert.Equal(Orders.StorageId, back.Table("old", "orders")!.StorageId);
     }
 
-    /// <summary>Its ranges go on where they were on their way to, and a new keyspace of the name knows nothing of them.</summary>
+    /// <summary>A pending range movement continues after the drop, and does not affect a new keyspace of the same name.</summary>
     [Fact]
     public void Ranges_of_a_dropped_keyspace_move_with_the_others()
     {
-        var moving = After(Shop, new AlterKeyspace("shop", false, new SimpleStrategy(1), null, null), Begin(Shop), new DropKeyspace("shop", false), new CreateKeyspace(TestSchema.Keyspace("shop"), false));
+        var moving = After(Shop, new AlterKeyspace("shop", false, new SimpleStrategy(1), null, null), Begin(Shop),
+            new DropKeyspace("shop", false), new CreateKeyspace(TestSchema.Keyspace("shop"), false));
         var name = Assert.Single(moving.DroppedKeyspaces).Key;
 
         var moved = After(moving, new StepRingChange(moving.Ring.Epoch, RingMove.Join));
@@ -201,7 +204,7 @@ public sealed class UndropTests
 
     private static string Refusal(ClusterMetadata metadata, MetadataChange change) => MetadataTransition.Apply(metadata, change).Message;
 
-    /// <summary>As changes are proposed: each a second after the one before. What comes of it is the same when it was stored meanwhile.</summary>
+    /// <summary>Applies the changes one second apart, and checks that the metadata survives encoding after each.</summary>
     private static ClusterMetadata After(ClusterMetadata metadata, params ReadOnlySpan<MetadataChange> changes)
     {
         foreach (var change in changes)

@@ -8,14 +8,14 @@ using Coterie.Model.Tests.Golden;
 namespace Coterie.Model.Tests.Fuzz;
 
 /// <summary>
-/// What comes from another node may be damaged in any way. A decoder takes it or says <see cref="MalformedDataException"/>, never anything else, and
-/// reserves no more than what it was given could need.
+/// Bytes from another node may be corrupt in any way. A decoder must accept them or throw <see cref="MalformedDataException"/>, and must
+/// not allocate more than input of that size could need.
 /// </summary>
 public sealed class DecoderFuzzTests
 {
     private const int DamagesEach = 4_000;
 
-    // A decoded thing is larger than its bytes, since every part becomes an object: but by a factor, not by what a length claims.
+    // Decoded objects are larger than their bytes, but only by a constant factor, whatever a length field claims.
     private const int BytesForEach = 400;
     private const int BytesAlways = 16 * 1024;
 
@@ -40,7 +40,7 @@ public sealed class DecoderFuzzTests
             }
         }
 
-        // Were nothing ever refused, or nothing taken, the damage would not be what is meant.
+        // If all inputs or none were accepted, the corruption would not be testing anything.
         Assert.InRange(taken, 1, (DamagesEach * seeds.Count) - 1);
     }
 
@@ -77,7 +77,7 @@ public sealed class DecoderFuzzTests
         _ => (Golden("../Metadata/golden-metadata.txt"), source => MetadataCodec.DecodeMetadata(source)),
     };
 
-    /// <summary>The last word of each line, of those lines whose first word is among the names, if names are given.</summary>
+    /// <summary>Decodes the last word of each line. If names are given, only lines that start with one of them are used.</summary>
     private static IReadOnlyList<byte[]> Golden(string file, params string[] names) =>
         [.. GoldenFile.Read(file).Where(w => w[^1].Length > 2 && (names.Length == 0 || names.Contains(w[0]))).Select(w => Convert.FromHexString(w[^1]))];
 
@@ -103,7 +103,7 @@ public sealed class DecoderFuzzTests
         return digest.WrittenSpan.ToArray();
     }
 
-    /// <summary>What was validated must be read to its end without another word.</summary>
+    /// <summary>A mutation that passes validation must be readable to its end without an exception.</summary>
     private static void ReadMutation(byte[] source)
     {
         MutationReader.Validate(source);

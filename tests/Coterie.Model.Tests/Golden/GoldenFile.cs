@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Coterie.Model.Tests.Golden;
 
 /// <summary>
-/// Formats written down: lines of name and bytes in hexadecimal, or whatever is to stay as it is. A file that is not there is written and
-/// the test fails, so that whoever made it looks at it; one that differs is a change of format.
+/// Golden files pin formats, usually as lines of a name and hex bytes. A missing file is written and the test fails, so that the author
+/// reviews it. A difference means that the format has changed.
 /// </summary>
 internal static class GoldenFile
 {
@@ -21,7 +21,7 @@ internal static class GoldenFile
         Assert.Equal(File.ReadAllText(path), actual);
     }
 
-    /// <summary>The lines that are not comments, each in its words.</summary>
+    /// <summary>Reads the lines that are not comments, split into words.</summary>
     public static IReadOnlyList<string[]> Read(string name) =>
         [.. File.ReadLines(PathOf(name)).Where(line => !line.StartsWith('#')).Select(line => line.Split(' '))];
 

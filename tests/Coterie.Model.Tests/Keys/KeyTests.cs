@@ -189,7 +189,7 @@ public sealed class KeyTests
         GoldenFile.Check("keys.txt", lines);
     }
 
-    /// <summary>A bound over the first value alone stands before, or after, every row with that value.</summary>
+    /// <summary>A bound on the first clustering value alone sorts before, or after, every row with that value.</summary>
     private static void AssertBoundsHold(ColumnSchema first, byte[] value, byte[] row, int order)
     {
         byte[] Bound(bool after) => Written(to =>
@@ -202,7 +202,7 @@ public sealed class KeyTests
         Assert.Equal(order < 0, Bound(after: true).AsSpan().SequenceCompareTo(row) <= 0);
     }
 
-    /// <summary>The same for a bound over all clustering values, which has a row of its own.</summary>
+    /// <summary>Checks the ordering of a bound on all clustering values, which matches exactly one row.</summary>
     private static void AssertWholeKeyBoundsHold(byte[] key, byte[] row, int order)
     {
         Assert.Equal(order <= 0, Written(to => { to.Write(key); EntryKey.EndBound(false, to); }).AsSpan().SequenceCompareTo(row) <= 0);

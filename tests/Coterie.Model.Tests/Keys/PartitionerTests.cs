@@ -5,7 +5,7 @@ namespace Coterie.Model.Tests.Keys;
 
 public sealed class PartitionerTests
 {
-    /// <summary>Golden/tokens.txt was computed by a stock driver, so that a token-aware one finds the replica.</summary>
+    /// <summary>Golden/tokens.txt was computed by a stock driver. Tokens must match for token-aware routing to work.</summary>
     [Fact]
     public void Tokens_are_those_that_drivers_compute()
     {

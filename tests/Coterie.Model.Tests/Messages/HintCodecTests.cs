@@ -9,7 +9,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Tests.Messages;
 
-/// <summary>The bytes of docs/formats.md, and what becomes of other bytes.</summary>
+/// <summary>Checks hints and batch records against docs/formats.md, and that malformed bytes are refused.</summary>
 public sealed class HintCodecTests
 {
     private static readonly NodeId Node = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"));
@@ -74,7 +74,7 @@ public sealed class HintCodecTests
         Assert.Equal(summary, HintSummary.Read(new HintSummary(summary).ToBytes()).Targets);
     }
 
-    /// <summary>Every cut and every changed byte of a record is decoded or refused, and never anything else.</summary>
+    /// <summary>Every truncation and bit flip of a record is either decoded or refused as malformed.</summary>
     [Fact]
     public void Other_bytes_are_refused_and_nothing_worse()
     {
@@ -111,7 +111,7 @@ public sealed class HintCodecTests
         }
         catch (MalformedDataException)
         {
-            // As it should be.
+            // The only exception that a decoder may throw.
         }
     }
 

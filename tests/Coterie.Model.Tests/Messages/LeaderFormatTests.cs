@@ -8,7 +8,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Tests.Messages;
 
-/// <summary>What is said between coordinators and members of groups, byte by byte.</summary>
+/// <summary>Checks the exact bytes of the messages between coordinators and Raft group members.</summary>
 public sealed class LeaderFormatTests
 {
     private static readonly byte[] Rows = [1, 0, 0];

@@ -9,7 +9,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Tests.Messages;
 
-/// <summary>Messages about tables and trees, byte by byte as docs/formats.md has them, and read back from these bytes.</summary>
+/// <summary>Checks the bytes of messages about tables and Merkle trees against docs/formats.md, and decodes them again.</summary>
 public sealed class MessageFormatTests
 {
     private const string First = "00000001000000000000000000000000";
@@ -155,7 +155,7 @@ public sealed class MessageFormatTests
             $"{First} 0000000000000001 0000000000000002 0000000000000003 0000000000000004", new HintSummary(summary).ToBytes())).Targets);
     }
 
-    /// <summary>The bytes that were written down, which are those that were written.</summary>
+    /// <summary>Asserts that the written bytes equal the expected hex, and returns them.</summary>
     private static byte[] Golden(string bytes, byte[] written)
     {
         var golden = bytes.Replace(" ", "", StringComparison.Ordinal);

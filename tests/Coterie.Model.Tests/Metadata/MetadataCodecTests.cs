@@ -12,27 +12,30 @@ public sealed class MetadataCodecTests
 {
     private static readonly ClusterMetadata Full = TestSchema.After(ClusterMetadata.Empty, TestSchema.OneOfEach.Take(6));
     private static readonly ClusterMetadata FullAtLevelOne = Full with { FormatLevel = new FormatLevel(1) };
-    private static readonly ClusterMetadata WithDropped = TestSchema.After(Full with { FormatLevel = new FormatLevel(4) }, [.. TestSchema.OneOfEach.OfType<AlterTable>(), .. TestSchema.OneOfEach.Where(static change => change is CreateType or AlterType or CreateIndex)]);
+    private static readonly ClusterMetadata WithDropped = TestSchema.After(
+        Full with { FormatLevel = new FormatLevel(4) },
+        [.. TestSchema.OneOfEach.OfType<AlterTable>(), .. TestSchema.OneOfEach.Where(static change => change is CreateType or AlterType or CreateIndex)]);
 
-    private static readonly ClusterMetadata WithRoles = TestSchema.After(Full with { FormatLevel = RoleChange.Since }, TestSchema.OneOfEach.OfType<RoleChange>().Where(static change => change is not AlterRole { Settings.RequestLimits: not null }));
+    private static readonly ClusterMetadata WithRoles = TestSchema.After(Full with { FormatLevel = RoleChange.Since },
+        TestSchema.OneOfEach.OfType<RoleChange>().Where(static change => change is not AlterRole { Settings.RequestLimits: not null }));
 
     private static readonly ClusterMetadata WithRoleLimits = TestSchema.After(WithRoles, TestSchema.OneOfEach.OfType<AlterRole>());
 
-    /// <summary>Ranges move to a third node, and one is to leave.</summary>
+    /// <summary>Metadata in which ranges are moving to a third node.</summary>
     private static readonly ClusterMetadata WithRing = TestSchema.After(
         WithRoles with { FormatLevel = MembershipChange.Since },
         new AddNode(TestSchema.Node(3, "dc1", "r2")),
         new RemoveNode(TestSchema.Node(9, "", "").Id, IsGone: false),
         new BeginRingChange(Epoch.Zero, WithRoles.Nodes.Values.Append(TestSchema.Node(3, "dc1", "r2", 15)).ToImmutableSortedDictionary(static node => node.Id, static node => node.Tokens)));
 
-    /// <summary>A table and the keyspace of another were dropped.</summary>
+    /// <summary>Metadata with a dropped table and a dropped keyspace that has a table.</summary>
     private static readonly ClusterMetadata WithDrops = TestSchema.After(
         WithRing,
         new DropTable("shop", "carts", false) { DroppedAt = DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_123) },
         new CreateTable(TestSchema.Table("wide", "events"), false),
         new DropKeyspace("wide", false) { DroppedAt = DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_124) });
 
-    /// <summary>A node is on its way to the place of another in the group that keeps a leader-based keyspace.</summary>
+    /// <summary>Metadata in which one node is replacing another in the Raft group of a leader-based keyspace.</summary>
     private static readonly ClusterMetadata WithSeats = Seated();
 
     private static readonly ClusterMetadata WithParts = Divided();
@@ -76,7 +79,8 @@ public sealed class MetadataCodecTests
         Assert.Equal(2, MetadataCodec.DecodeMetadata(MetadataCodec.Encode(WithRoles)).Roles.Count);
         Assert.Equal(new RoleLimits(1_000, 64), MetadataCodec.DecodeMetadata(MetadataCodec.Encode(WithRoleLimits)).Roles["staff"].RequestLimits);
         Assert.Equal(3, MetadataCodec.DecodeMetadata(MetadataCodec.Encode(WithRing)).Ring.Change!.Tokens.Count);
-        Assert.Equal(WithRing.Ring.Tenures["shop"].Spans.Select(static span => (span.End, span.Tenure.Name)), MetadataCodec.DecodeMetadata(MetadataCodec.Encode(WithRing)).Ring.Tenures["shop"].Spans.Select(static span => (span.End, span.Tenure.Name)));
+        Assert.Equal(WithRing.Ring.Tenures["shop"].Spans.Select(static span => (span.End, span.Tenure.Name)),
+            MetadataCodec.DecodeMetadata(MetadataCodec.Encode(WithRing)).Ring.Tenures["shop"].Spans.Select(static span => (span.End, span.Tenure.Name)));
         Assert.Equal(6, read.Epoch.Value);
         Assert.Equal(Full.Voters, read.Voters);
         Assert.Equal(Full.SchemaVersion, read.SchemaVersion);
@@ -84,12 +88,15 @@ public sealed class MetadataCodecTests
         Assert.Equal("née", read.Table("shop", "orders")?.Options.Comment);
     }
 
-    /// <summary>The formats that are on disks and between nodes. Changing one needs a new version, not a new expectation.</summary>
+    /// <summary>These formats are stored on disk and sent between nodes. A change needs a new version, not a new golden file.</summary>
     [Fact]
     public void The_bytes_are_golden()
     {
         AssertGolden("golden-changes.txt", TestSchema.OneOfEach.Select(MetadataCodec.Encode));
-        AssertGolden("golden-metadata.txt", [MetadataCodec.Encode(ClusterMetadata.Empty), MetadataCodec.Encode(Full), MetadataCodec.Encode(FullAtLevelOne), MetadataCodec.Encode(WithDropped), MetadataCodec.Encode(WithRoles), MetadataCodec.Encode(WithRoleLimits), MetadataCodec.Encode(WithRing), MetadataCodec.Encode(WithDrops), MetadataCodec.Encode(WithSeats), MetadataCodec.Encode(WithParts)]);
+        AssertGolden("golden-metadata.txt",
+            [MetadataCodec.Encode(ClusterMetadata.Empty), MetadataCodec.Encode(Full), MetadataCodec.Encode(FullAtLevelOne),
+            MetadataCodec.Encode(WithDropped), MetadataCodec.Encode(WithRoles), MetadataCodec.Encode(WithRoleLimits),
+            MetadataCodec.Encode(WithRing), MetadataCodec.Encode(WithDrops), MetadataCodec.Encode(WithSeats), MetadataCodec.Encode(WithParts)]);
     }
 
     [Fact]
@@ -180,7 +187,7 @@ public sealed class MetadataCodecTests
         Assert.NotEqual(created.SchemaVersion, TestSchema.After(created, new DropTable("shop", "carts", false)).SchemaVersion);
     }
 
-    /// <summary>Members of two versions work it out side by side, and drivers wait until they agree.</summary>
+    /// <summary>Nodes of different releases compute it independently, and drivers wait for schema agreement.</summary>
     [Fact]
     public void The_schema_version_of_a_level_never_changes()
     {
@@ -188,10 +195,12 @@ public sealed class MetadataCodecTests
         Assert.Equal(Guid.Parse("f3f9e14c-ae7f-871c-8879-889f76bd0573"), FullAtLevelOne.SchemaVersion);
     }
 
-    /// <summary>Of two parts one has begun.</summary>
+    /// <summary>Metadata in which a Raft group is being split into two parts, one of which has started.</summary>
     private static ClusterMetadata Divided()
     {
-        var bank = TestSchema.After(WithRing, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false), new CreateTable(TestSchema.Table("bank", "accounts"), false));
+        var bank = TestSchema.After(WithRing,
+            new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false),
+            new CreateTable(TestSchema.Table("bank", "accounts"), false));
         var group = bank.Ring.Leaders!.Groups.First().Key;
         var ends = bank.Ring.Leaders.Keyspaces["bank"].Where(span => span.Group == group).Select(static span => new Token(span.End.Value - 10)).ToList();
         var divided = TestSchema.After(bank, new DivideGroup(group, [new Token(ends[0].Value - 10), ends[0]]));
@@ -201,12 +210,14 @@ public sealed class MetadataCodecTests
 
     private static ClusterMetadata Seated()
     {
-        var bank = TestSchema.After(WithRing, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false), new CreateTable(TestSchema.Table("bank", "accounts"), false));
+        var bank = TestSchema.After(WithRing,
+            new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false),
+            new CreateTable(TestSchema.Table("bank", "accounts"), false));
         var (group, roster) = bank.Ring.Leaders!.Groups.First();
         return TestSchema.After(bank, new MoveRaftMembers([new MemberMove(group, roster.Nodes[0], TestSchema.Node(3, "dc1", "r2").Id)]));
     }
 
-    /// <summary>To write the files anew: delete them and run the test, which fails once and leaves them in the source tree.</summary>
+    /// <summary>To regenerate a file, delete it and run the test, which writes it to the source tree and fails once.</summary>
     private static void AssertGolden(string file, IEnumerable<byte[]> values, [System.Runtime.CompilerServices.CallerFilePath] string here = "")
     {
         var path = Path.Combine(Path.GetDirectoryName(here) ?? "", file);

@@ -12,12 +12,13 @@ public sealed class MetadataTransitionTests
     private static readonly ClusterMetadata WithShop = TestSchema.After(TestSchema.Bootstrapped, new CreateKeyspace(TestSchema.Keyspace("shop"), false));
     private static readonly ClusterMetadata WithCarts = TestSchema.After(WithShop, new CreateTable(TestSchema.Table("shop", "carts"), false));
 
-    /// <summary>But for <see cref="TakeOver"/>, which leaves out those that others may have used.</summary>
+    /// <summary>The exception is <see cref="TakeOver"/>, which skips epochs that other nodes may have used.</summary>
     [Fact]
     public void Every_entry_takes_one_epoch_refused_or_not()
     {
         var metadata = ClusterMetadata.Empty;
-        MetadataChange[] changes = [new DropKeyspace("nothing", false), .. TestSchema.OneOfEach.Where(static change => change is not TakeOver), TestSchema.Bootstrap, new DropKeyspace("nothing", true)];
+        MetadataChange[] changes = [new DropKeyspace("nothing", false), .. TestSchema.OneOfEach.Where(static change => change is not TakeOver),
+            TestSchema.Bootstrap, new DropKeyspace("nothing", true)];
         foreach (var change in changes)
         {
             var next = MetadataTransition.Apply(metadata, change).Metadata;
@@ -146,7 +147,8 @@ public sealed class MetadataTransitionTests
     [Fact]
     public void A_keyspace_with_tables_keeps_its_consistency_and_its_replication()
     {
-        AssertRefused(WithCarts, new AlterKeyspace("shop", false, null, null, KeyspaceConsistency.Global), ChangeRefusal.Invalid, "The consistency of keyspace 'shop' cannot be altered: it has tables");
+        AssertRefused(WithCarts, new AlterKeyspace("shop", false, null, null, KeyspaceConsistency.Global), ChangeRefusal.Invalid,
+            "The consistency of keyspace 'shop' cannot be altered: it has tables");
         AssertRefused(WithCarts, new AlterKeyspace("shop", false, new SimpleStrategy(2), null, null), ChangeRefusal.Invalid, "The replication of keyspace 'shop'");
         Assert.False(TestSchema.After(WithCarts, new AlterKeyspace("shop", false, null, false, KeyspaceConsistency.Eventual)).Keyspaces["shop"].DurableWrites);
     }
@@ -189,7 +191,7 @@ public sealed class MetadataTransitionTests
         AssertRefused(WithShop, new CreateTable(TestSchema.Table("shop", name), false), ChangeRefusal.Invalid, "name");
     }
 
-    /// <summary>Longer ones have been made only since all members know them: the others would have refused what these take.</summary>
+    /// <summary>Longer names need level 4: older members would refuse a change that newer members accept.</summary>
     [Fact]
     public void Since_level_4_tables_and_indexes_have_names_as_long_as_in_Cassandra()
     {
@@ -200,7 +202,8 @@ public sealed class MetadataTransitionTests
         metadata = TestSchema.After(metadata, new CreateTable(table, false));
 
         const string column = "owner";
-        metadata = TestSchema.After(metadata, new CreateIndex("shop", table.Name, new IndexSchema("", column, IndexTarget.Values, default, null, ImmutableSortedDictionary<string, string>.Empty), false));
+        metadata = TestSchema.After(metadata, new CreateIndex("shop", table.Name,
+            new IndexSchema("", column, IndexTarget.Values, default, null, ImmutableSortedDictionary<string, string>.Empty), false));
         Assert.Equal([$"{table.Name}_{column}_idx"], metadata.Table("shop", table.Name)!.Indexes.Keys);
     }
 

@@ -45,7 +45,7 @@ internal static class TestSchema
         ? new ColumnSchema(name, kind, CqlTypeParser.Parse(type), number, false, default)
         : new ColumnSchema(name, kind, CqlTypeParser.Parse(type), 0, false, new ColumnId((ushort)number));
 
-    /// <summary>One of each kind of change, all of which apply in this order, but for the last: the other form of the first.</summary>
+    /// <summary>One change of each kind. They apply in this order, except for the second form of the bootstrap change.</summary>
     public static ImmutableArray<MetadataChange> OneOfEach { get; } =
     [
         Bootstrap,
@@ -76,7 +76,8 @@ internal static class TestSchema
         new AlterType("shop", "phone", true, new RenameFields([("number", "digits")], true)),
         new DropType("shop", "phone", false),
         new CreateIndex("shop", "orders", new IndexSchema("orders_tags", "tags", IndexTarget.Values, default, null, ImmutableSortedDictionary<string, string>.Empty), true),
-        new CreateIndex("shop", "orders", new IndexSchema("orders_places", "places", IndexTarget.Full, default, "sai", ImmutableSortedDictionary<string, string>.Empty.Add("case_sensitive", "false")), false),
+        new CreateIndex("shop", "orders", new IndexSchema("orders_places", "places", IndexTarget.Full, default, "sai",
+            ImmutableSortedDictionary<string, string>.Empty.Add("case_sensitive", "false")), false),
         new DropIndex("shop", "orders_places", true),
         new CreateRole("ann", new Guid(7, 0, 0, new byte[8]), new RoleSettings(true, null, "$2a$10$", DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_123)), true),
         new CreateRole("staff", new Guid(8, 0, 0, new byte[8]), RoleSettings.None, false),

@@ -14,7 +14,9 @@ public sealed class TypeChangesTests
         new CreateKeyspace(TestSchema.Keyspace("shop"), false),
         Create(Phone),
         Create($"shop.\"person\"{{\"phones\" list<frozen<{Phone}>>}}"),
-        new CreateTable(TestSchema.Table("shop", "people", [TestSchema.Column("id", ColumnKind.PartitionKey, "int", 0), TestSchema.Column("who", ColumnKind.Regular, $"frozen<tuple<int, frozen<{Phone}>>>", 0)]), false));
+        new CreateTable(TestSchema.Table("shop", "people",
+            [TestSchema.Column("id", ColumnKind.PartitionKey, "int", 0),
+            TestSchema.Column("who", ColumnKind.Regular, $"frozen<tuple<int, frozen<{Phone}>>>", 0)]), false));
 
     [Fact]
     public void A_changed_type_is_changed_wherever_it_is_used()
@@ -35,7 +37,9 @@ public sealed class TypeChangesTests
         var changed = TestSchema.After(WithTypes, new AlterType("shop", "phone", false, new RenameFields([("country", "land")], false)), new CreateTable(table, false));
 
         Assert.Equal("shop.\"phone\"{\"land\" int}", changed.Table("shop", "late")!.Column("phone")!.Type.Definition);
-        Assert.Contains("does not exist", Refusal(TestSchema.After(WithTypes, new DropTable("shop", "people", false), new DropType("shop", "person", false), new DropType("shop", "phone", false)), new CreateTable(table, false)), StringComparison.Ordinal);
+        Assert.Contains("does not exist",
+            Refusal(TestSchema.After(WithTypes, new DropTable("shop", "people", false), new DropType("shop", "person", false),
+            new DropType("shop", "phone", false)), new CreateTable(table, false)), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -52,14 +56,15 @@ public sealed class TypeChangesTests
         Assert.Contains("still used by person, people", Refusal(WithTypes, new DropType("shop", "phone", false)), StringComparison.Ordinal);
         Assert.Contains("already exists", Refusal(WithTypes, Create(Phone)), StringComparison.Ordinal);
         Assert.Contains("Duplicate field", Refusal(WithTypes, Create("shop.\"twice\"{\"a\" int, \"a\" text}")), StringComparison.Ordinal);
-        Assert.Contains("circular", Refusal(WithTypes, new AlterType("shop", "phone", false, new AddField("owner", WithTypes.Keyspaces["shop"].Types["person"].AsFrozen(), false))), StringComparison.Ordinal);
+        Assert.Contains("circular", Refusal(WithTypes, new AlterType("shop", "phone", false,
+            new AddField("owner", WithTypes.Keyspaces["shop"].Types["person"].AsFrozen(), false))), StringComparison.Ordinal);
         Assert.Contains("Unknown field", Refusal(WithTypes, new AlterType("shop", "phone", false, new RenameFields([("none", "some")], false))), StringComparison.Ordinal);
 
         var keyed = TestSchema.After(WithTypes, new CreateTable(TestSchema.Table("shop", "keyed", [TestSchema.Column("id", ColumnKind.PartitionKey, $"frozen<{Phone}>", 0)]), false));
         Assert.Contains("partition key of table keyed", Refusal(keyed, new AlterType("shop", "phone", false, new AddField("number", NativeType.Text, false))), StringComparison.Ordinal);
     }
 
-    /// <summary>Each type holds the one before twenty times: without a limit the tenth would fill the memory.</summary>
+    /// <summary>Each type contains the previous one twenty times. Without a limit, the tenth would exhaust memory.</summary>
     [Fact]
     public void Types_that_use_each_other_cannot_grow_without_end()
     {

@@ -17,7 +17,7 @@ public sealed class MutationShiftTests
     private static readonly FrozenSet<ColumnId> NoLists = FrozenSet<ColumnId>.Empty;
     private static readonly FrozenSet<ColumnId> Lists = FrozenSet.ToFrozenSet([new ColumnId(2)]);
 
-    /// <summary>Rows whose timestamps are far enough from either end to be moved.</summary>
+    /// <summary>Rows whose timestamps can be shifted without overflow.</summary>
     private static readonly Gen<byte[]> Movable = RowGen.Encoded.Where(static row => NewestTimestamp.Of(row) != WriteTimestamp.None && AreWithin(row, long.MaxValue / 2));
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class PooledBufferTests
         Assert.Equal(1, buffer.LargerArrays);
     }
 
-    /// <summary>How often what is written lies in another array than before.</summary>
+    /// <summary>Counts how often the buffer grows into a new array that is larger than the large value.</summary>
     private sealed class CountingBuffer : IBufferWriter<byte>
     {
         private int _capacity;

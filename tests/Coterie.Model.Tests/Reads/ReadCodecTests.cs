@@ -235,7 +235,7 @@ public sealed class ReadCodecTests
                 }
                 catch (MalformedDataException)
                 {
-                    // As it should be; any other exception fails the test.
+                    // Expected. Any other exception fails the test.
                 }
             }
         }

@@ -8,13 +8,15 @@ using static Coterie.Model.Tests.Ring.TestRing;
 
 namespace Coterie.Model.Tests.Ring;
 
-/// <summary>Nodes 1 to 3 keep three copies of everything, each with one token; 4 and 5 may come.</summary>
+/// <summary>Starts with nodes 1 to 3, one token each, at replication factor 3. Nodes 4 and 5 may join.</summary>
 public sealed class MembershipTransitionTests
 {
-    /// <summary>Nodes 1 and 2 are in one rack, 3 and 4 in another, and each has one of two copies.</summary>
+    /// <summary>Nodes 1 and 2 are in one rack, 3 and 4 in another. Each rack holds one of two replicas.</summary>
     private static readonly ClusterMetadata TwoRacks = TestSchema.After(
         ClusterMetadata.Empty,
-        new FormCluster(TestSchema.Bootstrap.ClusterId, "test", [Node(1, 100), Node(2, 200), Node(3, 300) with { Rack = "r2" }, Node(4, 400) with { Rack = "r2" }]) { FormatLevel = MembershipChange.Since },
+        new FormCluster(TestSchema.Bootstrap.ClusterId, "test",
+            [Node(1, 100), Node(2, 200), Node(3, 300) with { Rack = "r2" }, Node(4, 400) with { Rack = "r2" }])
+            { FormatLevel = MembershipChange.Since },
         new CreateKeyspace(TestSchema.Keyspace("shop") with { Replication = new NetworkTopologyStrategy(ImmutableSortedDictionary<string, int>.Empty.Add("dc1", 2)) }, false),
         new CreateTable(TestSchema.Table("shop", "carts"), false));
 
@@ -46,7 +48,7 @@ public sealed class MembershipTransitionTests
         Assert.Contains("1 2 3 > 2 3 4 Filling", Keepers(Step(joint, RingMove.GoBack)));
     }
 
-    /// <summary>Node 3 is down: what it is to give up stays where it is, and all else goes on.</summary>
+    /// <summary>Node 3 is down: the ranges that it would give up stay in place, and the others move.</summary>
     [Fact]
     public void Ranges_that_need_an_absent_member_move_later()
     {
@@ -64,7 +66,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal((null, true), (finished.Ring.Change, finished.Ring.IsHoldingBack));
         Assert.Equal(Keepers(finished), Keepers(MetadataCodec.DecodeMetadata(MetadataCodec.Encode(finished))));
 
-        // It is back.
+        // Node 3 is back.
         var later = TestSchema.After(finished, begin with { Ring = finished.Ring.Epoch });
         Assert.Equal(Keepers(finished), Keepers(later));
         Assert.Equal(finished.Ring.TenuresOf("shop").HeldBack.Select(static tenure => tenure.Name), later.Ring.TenuresOf("shop").HeldBack.Select(static tenure => tenure.Name));
@@ -99,7 +101,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal((new SimpleStrategy(2), null), (altered.Keyspaces["shop"].Replication, altered.Keyspaces["shop"].PendingReplication));
     }
 
-    /// <summary>With it there will be more copies than now, and without it as many.</summary>
+    /// <summary>With the absent node there will be more replicas than before, and without it just as many.</summary>
     [Fact]
     public void One_more_copy_does_not_wait_for_the_node_that_is_to_have_it()
     {
@@ -112,7 +114,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal(["1 2 4", "2 4 > 2 3 4 Filling", "2 3 > 1 2 3 Filling", "1 3 4"], Keepers(altered));
     }
 
-    /// <summary>Node 3 is to have a part of what node 5 keeps, and node 1 has it until node 3 is back.</summary>
+    /// <summary>Node 3 should take over a range from node 5. Node 1 holds that range until node 3 is back.</summary>
     [Fact]
     public void Who_leaves_does_not_wait_for_an_absent_heir()
     {
@@ -133,7 +135,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal(["1 2 4", "2 3 4", "1 2 3", "1 3 4"], Keepers(Step(Step(later, RingMove.Join), RingMove.Finish)));
     }
 
-    /// <summary>Ranges take steps by entries of their own, and are kept by the same nodes in between, whoever is told to go or to stay.</summary>
+    /// <summary>Only the log entries for ring steps change a range's replicas. Removing or keeping a node does not.</summary>
     [Fact]
     public void What_is_held_back_stays_so_when_the_absent_one_is_removed()
     {
@@ -146,7 +148,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal(Keepers(joint), Keepers(TestSchema.After(joint, new RemoveNode(Id(1), IsGone: false))));
     }
 
-    /// <summary>It has given up what it could, and still answers for the rest.</summary>
+    /// <summary>The leaving node has handed over the ranges that it could, and still serves the rest.</summary>
     [Fact]
     public void Who_leaves_stays_where_there_would_be_fewer_copies()
     {
@@ -211,7 +213,7 @@ public sealed class MembershipTransitionTests
         Assert.Contains(problem, outcome.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Three nodes and three copies: none could be removed alone.</summary>
+    /// <summary>With three nodes and replication factor 3, no node could be removed without a replacement.</summary>
     [Fact]
     public void A_new_member_takes_the_place_of_one_that_is_gone()
     {
@@ -245,7 +247,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal((new SimpleStrategy(1), null), (finished.Keyspaces["shop"].Replication, finished.Keyspaces["shop"].PendingReplication));
     }
 
-    /// <summary>Two operators give opposite orders: the last one counts, and what the first one began does not get in its way.</summary>
+    /// <summary>Two operators give opposite orders. The last one wins, and the movement that the first began does not block it.</summary>
     [Fact]
     public void Copies_that_are_not_wanted_any_more_are_not_made()
     {
@@ -257,7 +259,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal(new SimpleStrategy(1), TestSchema.After(joint, Copies(1)).Keyspaces["shop"].PendingReplication);
     }
 
-    /// <summary>Nodes join, which can take hours; the keyspace waits for the next change.</summary>
+    /// <summary>A join can take hours. The new replication waits for the next ring change.</summary>
     [Fact]
     public void A_keyspace_that_is_altered_while_ranges_move_does_not_stop_them()
     {
@@ -312,12 +314,13 @@ public sealed class MembershipTransitionTests
         Assert.Equal(MetadataCodec.Encode(taken), MetadataCodec.Encode(MetadataCodec.DecodeMetadata(MetadataCodec.Encode(taken))));
     }
 
-    /// <summary>Its log may have let the other go already, and needs this one to take that back.</summary>
+    /// <summary>The Raft log may already have removed the old member, and needs the new one to undo that.</summary>
     [Fact]
     public void Who_was_to_come_into_a_group_and_is_not_any_more_takes_part_until_its_log_knows()
     {
         var global = TestSchema.After(
-            Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false), new CreateTable(TestSchema.Table("bank", "accounts"), false), new AddNode(Node(4)));
+            Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false),
+                new CreateTable(TestSchema.Table("bank", "accounts"), false), new AddNode(Node(4)));
         var four = Step(Step(TestSchema.After(global, Begin(global, (1, 100), (2, 200), (3, 300), (4, 150))), RingMove.Join), RingMove.Finish);
         var group = Assert.Single(four.Ring.Leaders!.Groups).Key;
         var back = TestSchema.After(four, new MoveRaftMembers([new MemberMove(group, Id(1), Id(4))]), new MoveRaftMembers([new MemberMove(group, Id(4), Id(1))]));
@@ -334,7 +337,8 @@ public sealed class MembershipTransitionTests
     public void A_group_is_divided_and_neither_it_nor_its_parts_move_until_these_have_begun()
     {
         var global = TestSchema.After(
-            Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false), new CreateTable(TestSchema.Table("bank", "accounts"), false), new AddNode(Node(4)));
+            Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false),
+                new CreateTable(TestSchema.Table("bank", "accounts"), false), new AddNode(Node(4)));
         var four = Step(Step(TestSchema.After(global, Begin(global, (1, 100), (2, 200), (3, 300), (4, 150))), RingMove.Join), RingMove.Finish);
         var group = Assert.Single(four.Ring.Leaders!.Groups).Key;
         Assert.False(MetadataTransition.Apply(four, new DivideGroup(group, [])).Changed);
@@ -430,7 +434,7 @@ public sealed class MembershipTransitionTests
     [Fact]
     public void Ranges_that_come_to_the_same_nodes_from_others_keep_tenures_of_their_own()
     {
-        // 2, 3 and 4 come to keep what 1, 2 and 3 had, and already keep something else for longer.
+        // Nodes 2, 3 and 4 take over a range from 1, 2 and 3, and have held another range for longer.
         var four = Joined(4, 150);
         var before = four.Ring.TenuresOf("shop").Of(new Token(0)).Name;
         var joined = TestSchema.After(four, new AddNode(Node(5)));

@@ -6,10 +6,10 @@ using static Coterie.Model.Tests.Ring.TestRing;
 
 namespace Coterie.Model.Tests.Ring;
 
-/// <summary>Two operators give opposite orders: each has a clear answer, and there is always a way on.</summary>
+/// <summary>Two operators give opposite orders. Each gets a clear answer, and the cluster is never stuck.</summary>
 public sealed class OppositeOrderTests
 {
-    /// <summary>Node 4 keeps its share beside the first three.</summary>
+    /// <summary>A ring in which node 4 has joined the first three and holds its ranges.</summary>
     private static readonly ClusterMetadata Four = Joined(4, 150);
 
     private static readonly ClusterMetadata Leaving = TestSchema.After(Four, Leave(4));
@@ -43,7 +43,7 @@ public sealed class OppositeOrderTests
         Assert.False(MetadataTransition.Apply(kept, Begin(Leaving, (1, 100), (2, 200), (3, 300))).Changed);
     }
 
-    /// <summary>Others have its ranges, and wait only for those of leader-based keyspaces.</summary>
+    /// <summary>The node's ranges have moved, except for those of leader-based keyspaces.</summary>
     [Fact]
     public void A_node_that_has_given_its_ranges_away_is_given_a_share_again()
     {
@@ -71,7 +71,8 @@ public sealed class OppositeOrderTests
     [Fact]
     public void A_node_that_was_removed_does_not_stay_and_does_not_have_to_leave()
     {
-        foreach (var removed in new[] { TestSchema.After(Four, Remove(4)), TestSchema.After(Leaving, Remove(4)), TestSchema.After(Four, new AddNode(Node(5), Id(4))), TestSchema.After(Leaving, new AddNode(Node(5), Id(4))) })
+        foreach (var removed in new[] { TestSchema.After(Four, Remove(4)), TestSchema.After(Leaving, Remove(4)),
+            TestSchema.After(Four, new AddNode(Node(5), Id(4))), TestSchema.After(Leaving, new AddNode(Node(5), Id(4))) })
         {
             Refused(removed, Keep(4), "was removed for good, and any data that only it held is given up");
             var left = MetadataTransition.Apply(removed, Leave(4));
@@ -109,7 +110,7 @@ public sealed class OppositeOrderTests
         Assert.True(MetadataTransition.Apply(TestSchema.After(kept, Copies(3)), Leave(4)).Changed);
     }
 
-    /// <summary>Node 1 may leave only because node 4 has come.</summary>
+    /// <summary>Node 1 may leave only because node 4 is joining.</summary>
     [Fact]
     public void A_node_that_joins_for_one_that_leaves_does_so_until_that_one_stays()
     {
@@ -123,7 +124,7 @@ public sealed class OppositeOrderTests
         Assert.DoesNotContain(Id(4), TestSchema.After(kept, Leave(4)).Nodes.Keys);
     }
 
-    /// <summary>Without it there would be fewer nodes than copies, and the one whose place it takes does not come back: another takes its place in turn.</summary>
+    /// <summary>Removing node 4 would leave fewer nodes than replicas, and node 1 is gone for good. So node 5 replaces node 4.</summary>
     [Fact]
     public void A_node_that_replaces_another_can_be_replaced_itself()
     {
@@ -139,7 +140,7 @@ public sealed class OppositeOrderTests
         var joined = TestSchema.After(Three, new AddNode(Node(4)));
         Refused(TestSchema.After(joined, Leave(4)), Keep(4), "is not a member");
 
-        // While ranges move to it, it goes when they are at rest.
+        // While ranges are moving to the node, it leaves only when the movement ends.
         var filling = TestSchema.After(joined, Begin(joined, (1, 100), (2, 200), (3, 300), (4, 150)));
         var told = TestSchema.After(filling, Leave(4));
         Assert.DoesNotContain(Id(4), Step(told, RingMove.Cancel).Nodes.Keys);

@@ -7,7 +7,7 @@ using static Coterie.Model.Tests.Ring.TestRing;
 
 namespace Coterie.Model.Tests.Ring;
 
-/// <summary>Nodes 1 to 7, of which the first five vote.</summary>
+/// <summary>Nodes 1 to 7, of which the first five are voters.</summary>
 public sealed class TakeOverTests
 {
     private static readonly ClusterMetadata Seven = TestSchema.After(
@@ -45,7 +45,7 @@ public sealed class TakeOverTests
         Assert.Equal("None of the remaining members holds any data", Without(1, 2, 3, 4, 5, 6, 7).Problem(Seven));
     }
 
-    /// <summary>Where three copies are wanted and one node is left, it has the only one, until others join.</summary>
+    /// <summary>With replication factor 3 and one node left, that node has the only replica until others join.</summary>
     [Fact]
     public void A_single_node_may_be_left()
     {

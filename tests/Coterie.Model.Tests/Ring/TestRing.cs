@@ -7,7 +7,7 @@ using Coterie.Model.Tests.Metadata;
 
 namespace Coterie.Model.Tests.Ring;
 
-/// <summary>Small rings that change step by step. Nodes 1 to 3 keep three copies of everything, each with one token; 4 and 5 may come.</summary>
+/// <summary>Builds small rings step by step. Nodes 1 to 3 have one token each, at replication factor 3; 4 and 5 may join.</summary>
 internal static class TestRing
 {
     public static ClusterMetadata Three { get; } = TestSchema.After(
@@ -35,7 +35,7 @@ internal static class TestRing
     public static BeginRingChange Begin(ClusterMetadata metadata, params (int Node, long Token)[] tokens) =>
         new(metadata.Ring.Epoch, tokens.ToImmutableSortedDictionary(static one => Id(one.Node), static one => ImmutableArray.Create(new Token(one.Token))));
 
-    /// <summary>Each different way in which a range is kept, in order of tokens.</summary>
+    /// <summary>The distinct replica sets in token order, as "1 2 3", or as "1 2 3 > 1 2 4 Step" for a moving range.</summary>
     public static List<string> Keepers(ClusterMetadata metadata, string keyspace = "shop") =>
     [
         .. PlacedRange.AllOf(metadata, metadata.Keyspaces[keyspace])

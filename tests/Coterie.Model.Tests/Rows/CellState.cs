@@ -3,7 +3,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Tests.Rows;
 
-/// <summary>A cell as an ordinary object, compared by a list of numbers and a string: slow, and nothing like the code under test.</summary>
+/// <summary>A slow reference model of a cell, compared by a list of numbers and a string, unlike the code under test.</summary>
 internal sealed record CellState(CellKind Kind, long Timestamp, long ExpiresAt, int Ttl, long Created, string ValueHex)
 {
     public static CellState Greater(CellState left, CellState right) => left.IsLess(right) ? right : left;
@@ -35,7 +35,7 @@ internal sealed record CellState(CellKind Kind, long Timestamp, long ExpiresAt, 
             }
         }
 
-        // Of two hexadecimal strings in capitals the ordinal order is that of the bytes.
+        // Upper-case hex strings sort ordinally in the same order as their bytes.
         return string.CompareOrdinal(ValueHex, other.ValueHex) < 0;
     }
 }

@@ -15,7 +15,7 @@ public sealed class MeaningHashTests
             (x, y) => Assert.Equal(WithoutFlag(x).AsSpan().SequenceEqual(WithoutFlag(y)), Of(x) == Of(y)),
             Iterations);
 
-    /// <summary>A later format may keep a row in several records, or several rows in one: the sum stays.</summary>
+    /// <summary>A later format may split a row into several records, or pack rows into one. The sum of hashes must not change.</summary>
     [Fact]
     public void A_row_in_many_records_has_the_hash_of_the_row_in_one() =>
         RowGen.Encoded.ForAll(

@@ -4,7 +4,7 @@ using CsCheck;
 
 namespace Coterie.Model.Tests.Rows;
 
-/// <summary>Rows that meet often: few columns, few elements, few timestamps, and now and then an extreme.</summary>
+/// <summary>Generates rows that often collide: few columns, elements and timestamps, with occasional extreme values.</summary>
 internal static class RowGen
 {
     private static readonly Gen<long> Timestamps = Gen.Frequency(
@@ -30,12 +30,12 @@ internal static class RowGen
 
     private static readonly Gen<string> Keys = Gen.OneOf("", "00", "01", "7F", "80", "0000", "0001");
 
-    /// <summary>A deletion that may be none, and is later than little else.</summary>
+    /// <summary>Generates a deletion, or none in two cases out of three, so that little data is shadowed.</summary>
     public static readonly Gen<Deletion> Deletions = Gen.Frequency(
         (2, Gen.Const(Deletion.None)),
         (1, Gen.Select(Timestamps, Times).Select((timestamp, created) => new Deletion(new WriteTimestamp(timestamp), new CreationTime(created)))));
 
-    /// <summary>Any state, normal or not.</summary>
+    /// <summary>Any row state, normalized or not.</summary>
     public static readonly Gen<RowState> States = Gen.Select(
         Gen.Int[0, 5],
         Deletions,
@@ -43,7 +43,7 @@ internal static class RowGen
         Gen.Select(Columns, Cells).Array[0, 5],
         Gen.Select(Columns, Deletions, Gen.Select(Keys, Cells).Array[0, 5]).Array[0, 3]).Select(Build);
 
-    /// <summary>A state whose encoding says something.</summary>
+    /// <summary>A row state that is not empty after normalization.</summary>
     public static readonly Gen<RowState> Rows = States.Where(state => !state.Normal().IsEmpty);
 
     public static readonly Gen<byte[]> Encoded = Rows.Select(state => state.Encode());

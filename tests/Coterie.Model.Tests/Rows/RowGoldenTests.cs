@@ -7,7 +7,7 @@ using System.Globalization;
 
 namespace Coterie.Model.Tests.Rows;
 
-/// <summary>The encoding that is on disks and between nodes. A change here is a change of format.</summary>
+/// <summary>Pins the row encoding used on disk and between nodes. Any change here is a format change.</summary>
 public sealed class RowGoldenTests
 {
     private const long Now = 1_795_478_400_000_000;
@@ -37,7 +37,7 @@ public sealed class RowGoldenTests
         Assert.Equal(100 + 13, row.Length);
     }
 
-    /// <summary>Replicas compare these: they are as much of the format as the bytes.</summary>
+    /// <summary>Replicas compare these hashes, so they are as much a part of the format as the bytes.</summary>
     [Fact]
     public void What_rows_mean_is_golden() => GoldenFile.Check(
         "meanings.txt", All().Select(static row => $"{row.Name} {(MeaningHash.TryOfRow(7, row.Row, out var hash) ? hash.ToString("X32", CultureInfo.InvariantCulture) : "nothing")}"));

@@ -33,7 +33,7 @@ public sealed class RowSelectionTests
             },
             Iterations);
 
-    /// <summary>Replicas are held against each other by what they send: where that is equal, what a merge of their whole rows shows must be the same.</summary>
+    /// <summary>Replicas are compared by their replies. If those are equal, merging the full rows must give the same result.</summary>
     [Fact]
     public void Rows_of_which_the_same_is_selected_show_the_same_when_they_are_merged()
     {
@@ -41,7 +41,7 @@ public sealed class RowSelectionTests
         Gen.Select(RowGen.Rows, RowGen.Rows, Columns).ForAll(
             (one, unwanted, columns) =>
             {
-                // The same wanted columns beside others.
+                // A row with the same wanted columns and different other columns.
                 var another = Wanted(one, columns);
                 Fill(another, unwanted, columns);
                 byte[] left = one.Encode(), right = another.Encode();

@@ -51,7 +51,7 @@ internal sealed class RowState
         return joined;
     }
 
-    /// <summary>Without what is shadowed by the row's own deletions and by an outer one.</summary>
+    /// <summary>The row without the data that its own deletions or an outer deletion shadow.</summary>
     public RowState Normal(long outer = long.MinValue)
     {
         var normal = new RowState { HasRanges = HasRanges, Deletion = Deletion.Timestamp.Microseconds > outer ? Deletion : Deletion.None };

@@ -86,14 +86,17 @@ public sealed class HybridClockTests
         Assert.Equal(ahead, clock.Latest);
         Assert.Equal(ahead.Microseconds + 1, clock.Next().Microseconds);
 
-        // Not by the latest stamp, which is a second ahead itself: else two nodes could lead one another away.
+        // The limit is measured from the wall clock, not the latest timestamp. Otherwise two nodes could push each other ever further
+        // ahead.
         Assert.False(clock.Observe(new WriteTimestamp(_time.Microseconds + 1_000_001)));
         Assert.False(clock.Observe(new WriteTimestamp(long.MaxValue)));
         Assert.True(clock.Observe(new WriteTimestamp(5)));
         Assert.Equal(ahead.Microseconds + 1, clock.Latest.Microseconds);
     }
 
-    /// <summary>0 a stamp, 1 the wall moves, 2 the ceiling is raised, 3 another clock is seen, 4 a crash and a restart.</summary>
+    /// <summary>
+    /// Steps: 0 takes a timestamp, 1 moves the wall clock, 2 raises the ceiling, 3 observes a clock, 4 crashes and restarts.
+    /// </summary>
     [Fact]
     public void No_stamp_is_given_twice_or_goes_back_whatever_happens()
     {

@@ -2,7 +2,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Tests.Time;
 
-/// <summary>A wall clock that says what it is told to.</summary>
+/// <summary>A wall clock that the test moves by hand.</summary>
 internal sealed class SettableTime : TimeProvider
 {
     private DateTimeOffset _now = new(2026, 11, 23, 0, 0, 0, TimeSpan.Zero);

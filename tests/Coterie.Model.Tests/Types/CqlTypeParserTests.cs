@@ -45,7 +45,7 @@ public sealed class CqlTypeParserTests
     [InlineData("k.\"a")]
     public void What_is_no_type_is_refused(string name) => Assert.Throws<MalformedDataException>(() => CqlTypeParser.Parse(name));
 
-    /// <summary>What the metadata holds of a user-defined type says all of it.</summary>
+    /// <summary>The definition stored in the metadata describes a user-defined type completely.</summary>
     [Theory]
     [InlineData("shop.\"address\"{\"street\" text, \"phones\" map<text, frozen<shop.\"phone\"{\"country\" int}>>}", "address")]
     [InlineData("frozen<shop.\"The \"\"best\"\"\"{\"a\" int}>", "frozen<\"The \"\"best\"\"\">")]
@@ -78,7 +78,7 @@ public sealed class CqlTypeParserTests
                 }
                 catch (MalformedDataException)
                 {
-                    // As it should be.
+                    // The only exception that the parser may throw.
                 }
             },
             iterations: 20_000);

@@ -115,7 +115,7 @@ public sealed class CqlTypeTests
         Gen.Select(Gen.Double, Gen.Double).ForAll(
             (x, y) =>
             {
-                // .NET puts NaN first and takes the zeros for equal; both are in the samples.
+                // .NET sorts NaN first and treats both zeros as equal. The fixed samples cover those cases.
                 if (!double.IsNaN(x) && !double.IsNaN(y) && (x != 0 || y != 0))
                 {
                     AssertOrder(NativeType.Double, TypeSamples.Double(x), TypeSamples.Double(y), x.CompareTo(y));
@@ -208,7 +208,8 @@ public sealed class CqlTypeTests
         var map = CqlTypeParser.Parse("map<text, frozen<set<int>>>");
         Assert.Equal(
             TypeSamples.Collection(2, "a"u8.ToArray(), TypeSamples.Collection(1, TypeSamples.Int(1), TypeSamples.Int(2)), "b"u8.ToArray(), TypeSamples.Collection(1)),
-            Normal(map, TypeSamples.Collection(2, "b"u8.ToArray(), TypeSamples.Collection(1, TypeSamples.Int(7)), "a"u8.ToArray(), TypeSamples.Collection(1, TypeSamples.Int(2), TypeSamples.Int(1)), "b"u8.ToArray(), TypeSamples.Collection(1))));
+            Normal(map, TypeSamples.Collection(2, "b"u8.ToArray(), TypeSamples.Collection(1, TypeSamples.Int(7)),
+                "a"u8.ToArray(), TypeSamples.Collection(1, TypeSamples.Int(2), TypeSamples.Int(1)), "b"u8.ToArray(), TypeSamples.Collection(1))));
 
         Assert.False(CqlTypeParser.Parse("frozen<list<int>>").HasNormalForm);
     }
@@ -231,7 +232,8 @@ public sealed class CqlTypeTests
         byte[] one = [0, 0, 0, 0, 1];
         byte[] same = [0, 0, 0, 2, 100];
         byte[] more = [0, 0, 0, 1, 11];
-        foreach (var (type, of) in ((string, Func<byte[], byte[]>)[])[("decimal", static value => value), ("frozen<map<text, decimal>>", static value => TypeSamples.Collection(2, "a"u8.ToArray(), value))])
+        foreach (var (type, of) in ((string, Func<byte[], byte[]>)[])[("decimal", static value => value),
+            ("frozen<map<text, decimal>>", static value => TypeSamples.Collection(2, "a"u8.ToArray(), value))])
         {
             var compared = CqlTypeParser.Parse(type);
             Assert.True(compared.HasSpellings);

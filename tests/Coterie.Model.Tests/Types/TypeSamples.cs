@@ -5,10 +5,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Model.Tests.Types;
 
-/// <summary>For every type that a key may have, values strictly ascending in Cassandra's order, with the corners of each.</summary>
+/// <summary>Sample values of every key type, including edge cases, strictly ascending in Cassandra's order.</summary>
 internal static class TypeSamples
 {
-    /// <summary>By name, so that a failing case says which.</summary>
+    /// <summary>Keyed by type name, so that a failing test case names its type.</summary>
     public static readonly SortedDictionary<string, byte[][]> Ascending = new(StringComparer.Ordinal)
     {
         ["ascii"] = [[], Ascii("\0"), Ascii("\0\0"), Ascii("\0a"), Ascii("a"), Ascii("a\0"), Ascii("aa"), Ascii("b"), Ascii("\u007f")],
@@ -39,7 +39,8 @@ internal static class TypeSamples
         ["double"] =
         [
             [],
-            .. new[] { double.NegativeInfinity, double.MinValue, -1, -double.Epsilon, -0d, 0d, double.Epsilon, 1, double.MaxValue, double.PositiveInfinity }.Select(Double), Long(0x7FF8_0000_0000_0000),
+            .. new[] { double.NegativeInfinity, double.MinValue, -1, -double.Epsilon, -0d, 0d, double.Epsilon, 1, double.MaxValue, double.PositiveInfinity }
+                .Select(Double), Long(0x7FF8_0000_0000_0000),
         ],
         ["uuid"] =
         [
@@ -56,8 +57,10 @@ internal static class TypeSamples
             Uuid("ffffffff-0000-1000-8000-000000000000"), Uuid("00000000-0001-1000-8000-000000000000"), Uuid("00000000-0000-1001-8000-000000000000"),
         ],
         ["inet"] = [[], [0, 0, 0, 0], [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1], [127, 0, 0, 1], [127, 0, 0, 2], [.. Enumerable.Repeat((byte)0xFF, 4)], [.. Enumerable.Repeat((byte)0xFF, 16)]],
-        ["frozen<list<int>>"] = [Collection(1), Collection(1, [[]]), Collection(1, [], Int(1)), Collection(1, Int(-1)), Collection(1, Int(0)), Collection(1, Int(0), Int(-5)), Collection(1, Int(0), Int(0)), Collection(1, Int(1))],
-        ["frozen<set<text>>"] = [Collection(1), Collection(1, [[]]), Collection(1, [], [0]), Collection(1, [0]), Collection(1, Utf8("a")), Collection(1, Utf8("a"), Utf8("b")), Collection(1, Utf8("b"))],
+        ["frozen<list<int>>"] = [Collection(1), Collection(1, [[]]), Collection(1, [], Int(1)), Collection(1, Int(-1)),
+            Collection(1, Int(0)), Collection(1, Int(0), Int(-5)), Collection(1, Int(0), Int(0)), Collection(1, Int(1))],
+        ["frozen<set<text>>"] = [Collection(1), Collection(1, [[]]), Collection(1, [], [0]), Collection(1, [0]),
+            Collection(1, Utf8("a")), Collection(1, Utf8("a"), Utf8("b")), Collection(1, Utf8("b"))],
         ["frozen<map<text, bigint>>"] =
         [
             Collection(2), Collection(2, Utf8("a"), Long(-1)), Collection(2, Utf8("a"), Long(1)), Collection(2, Utf8("a"), Long(1), Utf8("b"), Long(0)), Collection(2, Utf8("b"), Long(0)),
@@ -82,7 +85,8 @@ internal static class TypeSamples
     };
 
     private static BigInteger[] Integers =>
-        [.. new[] { long.MinValue, -65536, -32769, -32768, -257, -256, -255, -129, -128, -127, -2, -1, 0, 1, 2, 127, 128, 129, 255, 256, 32767, 32768, 65535, long.MaxValue }.Select(one => new BigInteger(one))];
+        [.. new[] { long.MinValue, -65536, -32769, -32768, -257, -256, -255, -129, -128, -127, -2, -1,
+            0, 1, 2, 127, 128, 129, 255, 256, 32767, 32768, 65535, long.MaxValue }.Select(one => new BigInteger(one))];
 
     public static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 

@@ -7,7 +7,7 @@ public sealed class DelayTests
 {
     private const int Draws = 1_000_001;
 
-    // Kolmogorov and Smirnov: with a right sampler a larger distance comes once in 10¹⁴ seeds.
+    // Kolmogorov-Smirnov bound: a correct sampler exceeds this distance for one seed in 10¹⁴.
     private static readonly double DistanceMost = 4 / Math.Sqrt(Draws);
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class DelayTests
         }
     }
 
-    /// <summary>The largest that is taken of each form, and mixtures whose parts are as unlike as can be.</summary>
+    /// <summary>The cases are the largest accepted parameters of each distribution, and the most lopsided mixtures.</summary>
     [Theory]
     [InlineData("1e6")]
     [InlineData("uniform(0,1e6)")]

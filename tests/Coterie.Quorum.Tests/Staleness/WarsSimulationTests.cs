@@ -8,7 +8,9 @@ public sealed class WarsSimulationTests
 {
     private const int Trials = 400_000;
 
-    /// <summary>What the paper gives for N = 3 (Bailis and others, VLDB 2012, §5.3, §5.4): its tails were fitted, so ours run up to a fifth beside them.</summary>
+    /// <summary>
+    /// Figures for N = 3 from Bailis et al., VLDB 2012, §5.3 and §5.4. Its tails were fitted, so ours differ by up to 20 %.
+    /// </summary>
     [Theory]
     [InlineData("lnkd-ssd", "1", "1", null, 1.85)]
     [InlineData("lnkd-disk", "1", "1", 0.439, 45.5)]
@@ -25,9 +27,10 @@ public sealed class WarsSimulationTests
     }
 
     /// <summary>
-    /// What another program for the same model gives, with as many trials: the chance to see the write at once, when 99.9 % see it, and the 99.9th
-    /// percentiles of read and write. Both estimate, so what is compared is the share that lies below the other's percentile: its standard error is
-    /// √(0.999 · 0.001 / 400,000) on either side, whatever the distribution, and five of both together are 0.00035.
+    /// Figures from another implementation of the model, with as many trials: the chance of seeing a write at once, the time until 99.9 %
+    /// of reads see it, and the 99.9th percentile read and write latencies. Both sides are estimates, so the test compares the share of our
+    /// trials below the other's percentile. For any distribution, its standard error is √(0.999 · 0.001 / 400,000) on each side. Five
+    /// combined standard errors are 0.00035.
     /// </summary>
     [Theory]
     [InlineData("lnkd-ssd", "1", "1", 0.9731, 1.9399, 0.6621, 0.6513)]
@@ -52,8 +55,8 @@ public sealed class WarsSimulationTests
     }
 
     /// <summary>
-    /// Only the write's way takes time, with a memory of nothing: when the W-th replica has it, each of the others still lacks it t later with chance
-    /// exp(−t/mean). A read asks R replicas, any of them.
+    /// Only the write's delivery takes time, and it is memoryless: at time t after the W-th replica has the write, each of the others is
+    /// still missing it with probability exp(−t/mean). A read asks any R replicas.
     /// </summary>
     [Theory]
     [InlineData(3, 1, 1)]
@@ -68,7 +71,7 @@ public sealed class WarsSimulationTests
             Assert.Equal(expected, result.SeenAfter(t), 0.004);
         }
 
-        // At once, with sets that know nothing of each other.
+        // At t = 0 the read set and the write set are independent random sets.
         Assert.Equal(1 - QuorumMath.MissesBlindly(replicas, read, write), result.SeenAfter(0), 0.004);
     }
 
@@ -107,7 +110,7 @@ public sealed class WarsSimulationTests
         var local = Run("3,3", "LOCAL_QUORUM", "LOCAL_QUORUM", "wars=1", remote: 75);
         Assert.Equal((2, 2), (local.ReadPercentile(.5), local.WritePercentile(.5)));
 
-        // Written here, read there: the write is under way for 76 ms, was acknowledged after 2, and the read takes 1 to arrive.
+        // Write in dc1, read in dc2: the write travels for 76 ms and is acknowledged after 2. The read takes 1 ms to arrive.
         var across = Run("3,3", "LOCAL_QUORUM", "LOCAL_QUORUM", "wars=1", remote: 75, readFrom: "dc2");
         Assert.Equal(73, across.SeenWithin(.999));
         Assert.Equal((0, 1), (across.SeenAfter(72.9), across.SeenAfter(73)));
@@ -129,14 +132,14 @@ public sealed class WarsSimulationTests
         var one = new RequestQuorum(layout, new ReplicaRequirement(RequirementScope.Anywhere, 1));
         var result = new WarsSimulation(new DelayModel("measured", "", measured, measured, measured, measured), one, one).Run(Trials, 3);
 
-        // 1 + 1 in nine of sixteen, 1 + 9 in six, 9 + 9 in one.
+        // The round trip is 1 + 1 in nine cases out of sixteen, 1 + 9 in six, and 9 + 9 in one.
         Assert.Equal((2, 10, 18), (result.ReadPercentile(.56), result.ReadPercentile(.57), result.ReadPercentile(.94)));
     }
 
     [Fact]
     public void Round_trips_that_were_measured_come_out_as_they_were_measured()
     {
-        // Reads usually take 2, so an acknowledgement takes 1, and the write itself the rest: 3 or 9, or half of 1.
+        // Reads usually take 2 ms, so an acknowledgement takes 1 and the write's delivery the rest: 3, 9, or half of 1.
         var model = DelayModel.OfRoundTrips([1, 4, 4, 10], [2, 2, 2, 6], "measured");
         var layout = ReplicaLayout.Of(1);
         var one = new RequestQuorum(layout, new ReplicaRequirement(RequirementScope.Anywhere, 1));
@@ -180,7 +183,7 @@ public sealed class WarsSimulationTests
         Assert.Equal(report.Curve.Select(static point => point.Seen).Order(), report.Curve.Select(static point => point.Seen));
     }
 
-    /// <summary>The chance that R replicas of N, of which W surely have the write and each other lacks it with this chance, all lack it.</summary>
+    /// <summary>The chance that a read of R replicas misses a write that W have, and each other is missing with the given chance.</summary>
     private static double ExpectedMiss(int replicas, int read, int write, double lacks) =>
         QuorumMath.MissesBlindly(replicas, read, write) * Math.Pow(lacks, read);
 

@@ -34,7 +34,7 @@ public sealed class DroppedColumnTests
         await StepAsync(store, dropped);
         Assert.Equal((3_000, 6_000, 3_000), Live(store));
 
-        // Nodes that do not know of the drop yet may still write.
+        // The cleanup waits, because nodes that have not seen the drop yet may still write.
         store.Time.Advance(TimeSpan.FromMinutes(2));
         await StepAsync(store, dropped);
         Assert.Equal((0, 0, 3_000), Live(store));

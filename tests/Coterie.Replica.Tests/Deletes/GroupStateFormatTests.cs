@@ -6,7 +6,7 @@ using Coterie.Replica.Deletes;
 
 namespace Coterie.Replica.Tests.Deletes;
 
-/// <summary>The state of deletes, byte by byte as docs/formats.md has it, and read back from these bytes.</summary>
+/// <summary>Checks the bytes of <see cref="GroupState"/> against docs/formats.md, and decodes them again.</summary>
 public sealed class GroupStateFormatTests
 {
     private const string First = "00000001000000000000000000000000";

@@ -30,7 +30,7 @@ public sealed class HorizonsTests
         await ExchangeAsync(Third);
         Assert.Equal(0, _replica.Horizons.Index.HorizonOf(Table, new Token(5)).Milliseconds);
 
-        // The pair of the two others is heard of.
+        // This node learns the cut between the other two replicas.
         var others = PairCuts.None(3).Raise(1, 2, Cut);
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, others, default);
         Assert.Equal(Cut, _replica.Horizons.Index.HorizonOf(Table, new Token(5)));
@@ -75,7 +75,7 @@ public sealed class HorizonsTests
     [Fact]
     public async Task Mutations_from_below_the_floor_are_refused_whatever_this_nodes_clock_says()
     {
-        // The driver's clock is a minute ahead.
+        // The clock of the node that drives the exchange is a minute ahead.
         const int Minute = 60_000;
         Assert.Equal(ReplyStatus.Ok, _replica.Mutate(Mutation("a", Floored(Minute - 1), (RowKey(1), Value(1, "x")))));
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, new CreationTime(Now.Milliseconds + Minute), null, default);
@@ -142,7 +142,7 @@ public sealed class HorizonsTests
         Assert.Equal(ReplyStatus.Ok, _replica.Apply("a", (RowKey(2), Value(1, "y"))));
         Assert.Equal(ReplyStatus.Stale, _replica.Repair(Now, Mutation("a", (RowKey(1), Value(1, "x")))));
 
-        // These begin while a coordinator may still wait for what was lost: whoever heard of a cut of theirs would take this node for complete.
+        // A coordinator may still be waiting on a lost write, so these exchanges produce no cut. A cut would make this node look complete.
         foreach (var peer in new[] { Second, Third })
         {
             await _replica.Horizons.Exchanges.BeginAsync(Table, Group, peer, Now, null, default);
@@ -185,7 +185,7 @@ public sealed class HorizonsTests
         await _replica.Horizons.RecordDataLossAsync(1_000);
         Assert.Equal(2_001, _replica.Horizons.Index.StateOf(Table, Group)!.Deletes.Cuts.Incarnations()[0]);
 
-        // A peer that knows of a later one than it has itself makes it begin another.
+        // If a peer knows a later incarnation of this node than the node itself does, the node starts a new one.
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, PairCuts.None(3).WithIncarnation(0, 3_000), default);
         var restarted = _replica.Restarted();
         await restarted.RecordDataLossAsync(1_000);

@@ -10,7 +10,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests.Deletes;
 
-/// <summary>Sweeps of a table of many leaves, which are read in passes.</summary>
+/// <summary>Tests sweeps of a table with many Merkle tree leaves, which are read in several passes.</summary>
 public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
 {
     private const int Rows = 30_000;
@@ -33,7 +33,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
         Assert.Equal(0, _replica.Leaves.Survey.Describe(TreeFixture.Table.Value).Dirty);
         await AssertHashesAreTrueAsync();
 
-        // Where nothing was old nothing was read.
+        // Leaves without old tombstones were not read.
         var read = _counters.RowsRead.Value;
         Assert.InRange(read, Rows / 8, Rows * 3 / 4);
         Assert.True(await SweepAsync(new FixedRule(Horizon)));
@@ -64,7 +64,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
     {
         await FillAsync(static id => id % 2 == 0);
 
-        // What others are refused for is the horizon before: the rule has come to know of a later one meanwhile.
+        // Repairs are refused only up to the earlier horizon, so the sweep must ignore the later one that the rule has since learned.
         Assert.True(await SweepAsync(new FixedRule(Horizon) { Begun = Old }));
         Assert.Equal(Rows, Keys().Count);
     }
@@ -99,7 +99,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
         await CleanAsync();
         Assert.True(await SweepAsync(new FixedRule(Horizon)));
 
-        // Only where something was old was anything read.
+        // Only leaves with old tombstones were read.
         var left = Keys().ToHashSet();
         Assert.Contains(Convert.ToHexString(rows[0].Key), left);
         Assert.DoesNotContain(rows.Skip(2_501), row => left.Contains(Convert.ToHexString(row.Key)));
@@ -112,7 +112,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
         return _replica.Writer.TryEnqueue(write);
     }
 
-    /// <summary>In half of the ring one row in four.</summary>
+    /// <summary>Whether the row is an old tombstone. One row in four is, in half of the ring.</summary>
     private static bool IsOld(int id) => id % 4 == 0 && (TreeFixture.Key(id)[4] & 0x20) == 0;
 
     private static List<string> KeysWhere(Func<int, bool> isThere) =>

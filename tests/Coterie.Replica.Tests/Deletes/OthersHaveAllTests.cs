@@ -4,7 +4,7 @@ using Coterie.Replica.Deletes;
 
 namespace Coterie.Replica.Tests.Deletes;
 
-/// <summary>When a node may throw its store away: only if the others have what it holds.</summary>
+/// <summary>A node may discard its store only if the other replicas have all of its data.</summary>
 public sealed class OthersHaveAllTests
 {
     private static readonly NodeId[] Nodes = [.. Enumerable.Range(1, 3).Select(i => new NodeId(new Guid(i, 0, 0, new byte[8])))];

@@ -13,7 +13,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests.Deletes;
 
-/// <summary>What was taken and waits for the writer while the replica comes to refuse it.</summary>
+/// <summary>Tests writes that were accepted, but must be refused by the time they leave the writer's queue.</summary>
 public sealed class QueuedWritesTests
 {
     private static readonly DeletionRules Rules = new(TimeSpan.FromDays(10), TimeSpan.FromMinutes(10));
@@ -39,7 +39,7 @@ public sealed class QueuedWritesTests
         Assert.Equal((0, 1), (_replica.Counters.MutationsApplied.Value, _replica.Counters.MutationsTooOld.Value));
         Assert.Empty(_replica.Read(Single("a", Slice(0, 9))).Partitions);
 
-        // What is pooled forgets that it was refused.
+        // The pooled write object must not keep its refusal when it is reused.
         Assert.Equal(ReplyStatus.Ok, _replica.Mutate(Mutation("a", (RowKey(1), Value(1, "x")))));
     }
 

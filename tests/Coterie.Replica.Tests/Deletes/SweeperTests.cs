@@ -17,7 +17,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests.Deletes;
 
-/// <summary>The sweeper over the memory engine, the real writer and the real leaves.</summary>
+/// <summary>Tests the sweeper on the memory engine, with the real writer and real Merkle tree leaves.</summary>
 public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
 {
     private static readonly CreationTime Cut = new DeletionRules(TimeSpan.FromDays(10), TimeSpan.FromMinutes(10)).CutOf(Now);
@@ -214,7 +214,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         }
         while (swept[^1] > 0 && swept.Count < 5);
 
-        // With the last of them goes the header's flag.
+        // The header's flag is removed with the last range tombstone.
         Assert.Equal(0, swept[^1]);
         Assert.Equal(Ranges + (Ranges / 10) + 1, swept.Sum());
         Assert.Empty(Keys("r"));
@@ -248,7 +248,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         Assert.True(_writer.TryEnqueue(write));
         Assert.Equal(WriteResult.Durable, await write.Done);
 
-        // The third of them passes a megabyte.
+        // The third row takes the total past one megabyte.
         Assert.Equal((false, 3), (write.WasUnchanged, write.Settled));
         Assert.Equal(large, Row("a", RowKey(2)));
         Assert.NotEqual(large, Row("a", RowKey(3)));
@@ -267,7 +267,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         var leaf = AssertHashIsTrue(form, isClean: true);
         Assert.Equal((3, 1), (leaf.Count, leaf.Tombstones));
 
-        // Nothing is left that the horizon allows to be swept, and the leaf says so.
+        // The leaf records that nothing purgeable at the horizon is left.
         Assert.Equal(Cut.Milliseconds, leaf.OldestPurgeable);
     }
 
@@ -299,7 +299,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         var isFirst = true;
         _beforeSweep = () =>
         {
-            // What the leaf says between the step that removes rows and the one that removes the deletion.
+            // Checks the leaf between the step that removes the rows and the step that removes the partition tombstone.
             Assert.True(isFirst || AssertHashIsTrue(DigestForm.Meaning, isClean: true).OldestPurgeable < Cut.Milliseconds);
             isFirst = false;
         };
@@ -366,7 +366,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     private Task<bool> SweepLeavesAsync() =>
         new LeafSweep(_sweeper, _leaves, new MerkleCounters()).SweepAsync(_sweeper.RuleOf(Table, Group), KeyRange.Of(Table), CancellationToken.None);
 
-    /// <summary>Of the table's only leaf, in memory and on disk.</summary>
+    /// <summary>Checks the state and hash of the table's only leaf, in memory and on disk.</summary>
     /// <returns>The leaf on disk.</returns>
     private LeafView AssertHashIsTrue(DigestForm form, bool isClean)
     {

@@ -14,7 +14,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests.Hints;
 
-/// <summary>The stores of hints and of batches, as messages meet them.</summary>
+/// <summary>Tests the hint store and the batch log through their message handlers.</summary>
 public sealed class HintHandlerTests : IReplyChannel, IStorageWriter, IAsyncDisposable
 {
     private static readonly NodeId Self = new(new Guid(1, 0, 0, new byte[8]));

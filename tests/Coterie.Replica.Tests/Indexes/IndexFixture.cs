@@ -23,7 +23,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Replica.Tests.Indexes;
 
-/// <summary>A table with indexes over the memory engine, with a writer that commits at once, read by them and without.</summary>
+/// <summary>An indexed table on the memory engine, with a writer that commits at once. Reads run with and without indexes.</summary>
 internal sealed class IndexFixture : IMetadataView, IStorageWriter
 {
     public static readonly ColumnId State = new(1);
@@ -31,7 +31,7 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
     public static readonly ColumnId Counts = new(3);
     public static readonly ColumnId Price = new(4);
 
-    /// <summary>By the clock of the store, in seconds.</summary>
+    /// <summary>The current time by the store's clock, in Unix seconds.</summary>
     public static readonly long Now = new FakeTimeProvider().GetUtcNow().ToUnixTimeSeconds();
 
     private static readonly StorageId Table = new(7);
@@ -43,7 +43,7 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
     private readonly ReplicaRead _byIndex;
     private readonly ReplicaRead _byLooking;
 
-    /// <param name="rowsPerSecond">That the keeper builds.</param>
+    /// <param name="rowsPerSecond">The rate at which indexes are built.</param>
     public IndexFixture(MemoryDisk? disk = null, bool hasIndexes = true, int rowsPerSecond = 1_000_000)
     {
         Disk = disk ?? new MemoryDisk();
@@ -79,7 +79,7 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
 
     public LiveTables Tables { get; }
 
-    /// <summary>Called before each write that is not one of a row.</summary>
+    /// <summary>Called before each write that is not a row write.</summary>
     public Action BeforeKeeperWrites { get; set; } = static () => { };
 
     public IReadOnlyList<StorageId> Indexes => [.. Current.Keyspaces["ks"].Tables["t"].Indexes.Values.Select(static index => index.StorageId)];
@@ -89,7 +89,8 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
     public void DropColumns(params string[] names)
     {
         var (keyspace, table) = (Current.Keyspaces["ks"], Current.Keyspaces["ks"].Tables["t"]);
-        var dropped = table.Dropped.AddRange(names.Select(name => KeyValuePair.Create(name, new DroppedColumn(name, ColumnKind.Regular, table.Column(name)!.Type, table.Column(name)!.Id, Time.GetUtcNow()))));
+        var dropped = table.Dropped.AddRange(names.Select(name => KeyValuePair.Create(name,
+            new DroppedColumn(name, ColumnKind.Regular, table.Column(name)!.Type, table.Column(name)!.Id, Time.GetUtcNow()))));
         table = table.WithColumns([.. table.Columns.Where(column => !names.Contains(column.Name))], dropped);
         Current = Current with { Keyspaces = Current.Keyspaces.SetItem("ks", keyspace with { Tables = keyspace.Tables.SetItem("t", table) }) };
     }
@@ -113,9 +114,10 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
     }
 
     public void WriteState(string partition, int clustering, long timestamp, string state) => Write(
-        partition, clustering, timestamp, (ref RowWriter writer, WriteTimestamp at) => writer.SimpleColumn(State, new Cell { Kind = CellKind.Plain, Timestamp = at, Value = Encoding.UTF8.GetBytes(state) }));
+        partition, clustering, timestamp, (ref RowWriter writer, WriteTimestamp at) =>
+            writer.SimpleColumn(State, new Cell { Kind = CellKind.Plain, Timestamp = at, Value = Encoding.UTF8.GetBytes(state) }));
 
-    /// <summary>All rows that pass, page by page, by the indexes; and that they are those that a look at all rows finds.</summary>
+    /// <summary>Pages through the matching rows using the indexes, and asserts that a full scan finds the same rows.</summary>
     public List<string> Find(int limit, params RowFilter[] tests)
     {
         var found = Read(_byIndex, limit, tests);
@@ -176,7 +178,9 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
             var reader = new ReadCommandReader(encoded.WrittenSpan);
             Assert.True(read.TryRun(ref reader, default, isBrief: false, cachedOnly: false));
             var response = ReadResponse.Decode(read.Response);
-            found.AddRange(response.Partitions.SelectMany(static partition => partition.Rows.Select(row => $"{Encoding.UTF8.GetString(partition.PartitionKey.Span)} {BinaryPrimitives.ReadInt32BigEndian(row.EntryKey.Span[^4..]) ^ int.MinValue} {Convert.ToHexString(row.Row.Span)}")));
+            found.AddRange(response.Partitions.SelectMany(static partition => partition.Rows.Select(row =>
+                $"{Encoding.UTF8.GetString(partition.PartitionKey.Span)} "
+                + $"{BinaryPrimitives.ReadInt32BigEndian(row.EntryKey.Span[^4..]) ^ int.MinValue} {Convert.ToHexString(row.Row.Span)}")));
             after = response.StoppedAfter is { } stop ? new ResumePoint(stop.Token, stop.PartitionKey.ToArray(), stop.EntryKey.ToArray()) : null;
             read.Clear();
         }
@@ -210,7 +214,8 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
         var indexes = ImmutableSortedDictionary.Create<string, IndexSchema>(StringComparer.Ordinal);
         (string Column, IndexTarget Target)[] indexed =
         [
-            ("p", IndexTarget.Values), ("c", IndexTarget.Values), ("state", IndexTarget.Values), ("tags", IndexTarget.Values), ("counts", IndexTarget.Keys), ("counts", IndexTarget.Entries), ("price", IndexTarget.Values),
+            ("p", IndexTarget.Values), ("c", IndexTarget.Values), ("state", IndexTarget.Values),
+                ("tags", IndexTarget.Values), ("counts", IndexTarget.Keys), ("counts", IndexTarget.Entries), ("price", IndexTarget.Values),
         ];
         foreach (var (column, target) in indexed.Take(hasIndexes ? indexed.Length : 0))
         {

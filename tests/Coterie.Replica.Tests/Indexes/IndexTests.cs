@@ -72,7 +72,7 @@ public sealed class IndexTests
         Assert.Equal(2_000, store.EntriesOf(state));
         await store.KeepAsync();
 
-        // Some may be left where crowds of good ones and bad ones meet.
+        // A few stale entries may remain where a run of live entries meets a run of stale ones.
         Assert.InRange(store.EntriesOf(state), 1_000, 1_064);
         Assert.Empty(store.Find(100, Of("new")));
     }
@@ -85,7 +85,7 @@ public sealed class IndexTests
         store.WriteState("p", 1, 1, "new");
         store.WriteState("p", 1, 2, "done");
 
-        // The first write of a sweep comes before the look, the second removes what it has found.
+        // A sweep writes twice: once before it checks the rows, and once to remove the stale entries that it found.
         var writes = 0;
         store.BeforeKeeperWrites = () =>
         {
@@ -109,7 +109,7 @@ public sealed class IndexTests
             store.WriteState("p", i, 1, "done");
         }
 
-        // The second page goes on inside the partition, and finds nothing there.
+        // The second page resumes inside the partition, and finds nothing there.
         Assert.Single(store.Find(1, Of("new")));
         Assert.Equal(199, store.Find(1, Of("done")).Count);
     }
@@ -144,7 +144,8 @@ public sealed class IndexTests
         store.WriteState("p", 1, 1, "abc");
         store.WriteState("p", 2, 1, "abd");
         store.WriteState("p", 3, 1, "ac");
-        Assert.Equal(2, store.Find(10, Test(ColumnKind.Regular, IndexFixture.State.Value, TestedPart.Value, new ValueRange("ab"u8.ToArray(), true, new byte[] { (byte)'a', (byte)'b', 0xFF }, true))).Count);
+        Assert.Equal(2, store.Find(10, Test(ColumnKind.Regular, IndexFixture.State.Value, TestedPart.Value,
+            new ValueRange("ab"u8.ToArray(), true, new byte[] { (byte)'a', (byte)'b', 0xFF }, true))).Count);
     }
 
     private static RowFilter Of(string state) => Test(ColumnKind.Regular, IndexFixture.State.Value, TestedPart.Value, ValueRange.Of(Encoding.UTF8.GetBytes(state)));

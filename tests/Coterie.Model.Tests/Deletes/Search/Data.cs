@@ -7,17 +7,17 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Tests.Deletes.Search;
 
-/// <summary>What a replica holds of the one partition: a header and a row, encoded; empty where there is none. Interned: equal contents are one object.</summary>
+/// <summary>A replica's copy of the partition: an encoded header and row, each empty if absent. Instances are interned.</summary>
 internal sealed class Data
 {
     public required byte[] Header { get; init; }
 
     public required byte[] Row { get; init; }
 
-    /// <summary>The deletion is in it.</summary>
+    /// <summary>Whether the data contains the delete.</summary>
     public required bool HasDelete { get; init; }
 
-    /// <summary>A reader of this replica alone would see the deleted value.</summary>
+    /// <summary>Whether a read of this replica alone would return the deleted value.</summary>
     public required bool ShowsDeleted { get; init; }
 
     public required long OldestPurgeable { get; init; }
@@ -27,7 +27,7 @@ internal sealed class Data
     public override string ToString() => IsEmpty ? "nothing" : $"{(HasDelete ? "delete " : "")}{(ShowsDeleted ? "VALUE " : "")}{Convert.ToHexString(Header)}/{Convert.ToHexString(Row)}";
 }
 
-/// <summary>All contents met in one search, and what the model's own functions make of them.</summary>
+/// <summary>Interns the <see cref="Data"/> of one search, and applies the product's merge and purge functions to it.</summary>
 internal sealed class DataTable
 {
     public const long DeletedTimestamp = 1;
@@ -80,7 +80,7 @@ internal sealed class DataTable
         return merged;
     }
 
-    /// <summary>What is left at the horizon. What leaves a replica, and after a whole sweep what it holds.</summary>
+    /// <summary>The data purged at the horizon: what a replica sends, and what it holds after a full sweep.</summary>
     public Data At(Data data, CreationTime horizon, bool shadow = true, bool purge = true)
     {
         var key = (data, horizon.Milliseconds, shadow, purge);

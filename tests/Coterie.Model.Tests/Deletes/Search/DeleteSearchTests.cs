@@ -1,6 +1,6 @@
 namespace Coterie.Model.Tests.Deletes.Search;
 
-/// <summary>The promise of docs/decisions/0003-safe-deletes.md over all that can happen to three replicas, and each of its rules missed.</summary>
+/// <summary>Model-checks docs/decisions/0003-safe-deletes.md on three replicas, and shows that each rule is needed.</summary>
 public sealed class DeleteSearchTests(ITestOutputHelper output)
 {
     private const int StatesMax = 4_000_000;
@@ -20,10 +20,10 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         new("a loss, a read repair") { Losses = 1, ReadRepairs = 1, Hours = [0, 5, 6] },
     ];
 
-    /// <summary>The exhaustive searches take minutes. One of them, and all with a rule left out, also run outside the long tier.</summary>
+    /// <summary>The exhaustive searches take minutes. Only the first, and those that disable a rule, run outside the long tier.</summary>
     public static TheoryData<string> SceneNames => [.. Scenes.Select(scene => scene.Name).Take(Tier.Count(1, Scenes.Count))];
 
-    /// <summary>Each rule, and where it is missed. Every rule is here.</summary>
+    /// <summary>Every rule, with a scene that fails if the rule is disabled.</summary>
     public static TheoryData<Rule, string> Rules => new()
     {
         { Rule.Floor, "a stopped clock" },

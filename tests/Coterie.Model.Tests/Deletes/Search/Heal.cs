@@ -1,6 +1,6 @@
 namespace Coterie.Model.Tests.Deletes.Search;
 
-/// <summary>From any state: when all can talk again and time passes, replicas agree, and what agrees is not sent again.</summary>
+/// <summary>Checks convergence: once the network heals and time passes, replicas become equal and stop sending data.</summary>
 internal static class Heal
 {
     private const int Hours = 20;
@@ -8,7 +8,7 @@ internal static class Heal
 
     public static string? Wrong(World world, State state, Scene scene)
     {
-        // Only where something may differ; and after the delete, or there is nothing to agree about.
+        // Check only between exchanges, and only after the delete has been created.
         if (state.Session is not null || state.DeleteFormed < 0)
         {
             return null;

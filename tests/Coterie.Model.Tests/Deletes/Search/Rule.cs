@@ -1,12 +1,12 @@
 namespace Coterie.Model.Tests.Deletes.Search;
 
-/// <summary>The rules that keep deletes safe, each of which a search can leave out to see that it is missed.</summary>
+/// <summary>The rules that keep deletes safe. A search can disable one to show that it is needed.</summary>
 public enum Rule
 {
-    /// <summary>Nothing is left out.</summary>
+    /// <summary>No rule is disabled.</summary>
     None,
 
-    /// <summary>A mutation formed before the floor is refused.</summary>
+    /// <summary>A mutation created before the floor is refused.</summary>
     Floor,
 
     /// <summary>The floors are set before anything is compared.</summary>
@@ -15,63 +15,63 @@ public enum Rule
     /// <summary>A mutation that is too old by the receiver's clock is refused.</summary>
     Age,
 
-    /// <summary>A cut lies two skews of clocks behind the floor, not one.</summary>
+    /// <summary>A cut lies two clock skews behind the floor, not one.</summary>
     SecondSkew,
 
     /// <summary>The horizon is the least cut of all pairs.</summary>
     AllPairs,
 
-    /// <summary>A cut holds only when what each side lacked has arrived there.</summary>
+    /// <summary>A cut is valid only after both sides have received the data that they were missing.</summary>
     BothDirections,
 
-    /// <summary>A row with a tombstone from before the cut is compared, however lately it was written.</summary>
+    /// <summary>A row with a tombstone from before the cut is compared, however recently it was written.</summary>
     OldTombstones,
 
-    /// <summary>A read repair is refused by who has swept at a later horizon than it was read under.</summary>
+    /// <summary>A replica refuses a read repair that was read at an earlier horizon than the replica has swept at.</summary>
     RepairHorizon,
 
-    /// <summary>A row of an exchange is refused by who has swept at a later horizon than it was read under.</summary>
+    /// <summary>A replica refuses a row from an exchange that was read at an earlier horizon than the replica has swept at.</summary>
     ExchangeHorizon,
 
-    /// <summary>A read repair carries the least horizon of its sources.</summary>
+    /// <summary>A read repair carries the lowest horizon of its sources.</summary>
     LeastOfSources,
 
-    /// <summary>Who sweeps notes the horizon first.</summary>
+    /// <summary>A replica records the horizon before it sweeps.</summary>
     NoteSweep,
 
-    /// <summary>The deletion of a partition or range goes after what it shadows.</summary>
+    /// <summary>A partition or range tombstone is removed after the data that it shadows.</summary>
     OuterLast,
 
-    /// <summary>What a deletion shadows is left out of what is sent.</summary>
+    /// <summary>Data that a deletion shadows is not sent.</summary>
     ShadowBeforeSending,
 
-    /// <summary>What the horizon allows to be swept is left out of what is compared and sent.</summary>
+    /// <summary>Data that is purgeable at the horizon is neither compared nor sent.</summary>
     PurgeBeforeSending,
 
-    /// <summary>Cuts made with a store that is lost count for nothing.</summary>
+    /// <summary>A replica's cuts are void once it has lost its store.</summary>
     CutsOfLostStores,
 
-    /// <summary>Who has lost writes counts as swept at each horizon that it hears of.</summary>
+    /// <summary>A replica that has lost writes counts as having swept at every horizon that it learns of.</summary>
     HearingIsSweeping,
 
-    /// <summary>Who has lost writes takes no read repair until it is complete.</summary>
+    /// <summary>A replica that has lost writes accepts no read repair until it is complete.</summary>
     IncompleteTakesNoReadRepair,
 
-    /// <summary>A row of an exchange that began before the receiver lost writes is refused.</summary>
+    /// <summary>A row is refused if its exchange began before the receiver lost writes.</summary>
     Incarnation,
 
-    /// <summary>Who has lost writes answers no read until it is complete.</summary>
+    /// <summary>A replica that has lost writes serves no reads until it is complete.</summary>
     IncompleteAnswersNoRead,
 
-    /// <summary>Complete is who has exchanged with all others, not with one.</summary>
+    /// <summary>A replica is complete only after an exchange with every other replica, not just one.</summary>
     AllOthers,
 
     /// <summary>
-    /// An exchange that begins while coordinators may still wait for writes of which the one who lost them was among the first to answer makes
-    /// nobody complete.
+    /// An exchange does not make a replica complete if it begins while a coordinator may still be waiting on a write that the replica
+    /// acknowledged and then lost.
     /// </summary>
     WaitForWrites,
 
-    /// <summary>Nothing is left out of an exchange with who has lost writes, however lately it was written.</summary>
+    /// <summary>An exchange with a replica that has lost writes skips no row, however recently it was written.</summary>
     IncompleteComparesAll,
 }

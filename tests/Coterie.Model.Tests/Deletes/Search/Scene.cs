@@ -3,40 +3,40 @@ namespace Coterie.Model.Tests.Deletes.Search;
 /// <summary>How the value is deleted.</summary>
 public enum DeleteShape
 {
-    /// <summary>By a tombstone in its own row.</summary>
+    /// <summary>A tombstone in the value's row.</summary>
     Row,
 
-    /// <summary>By the deletion of its partition: another entry, which is swept by itself.</summary>
+    /// <summary>A partition tombstone, which is a separate entry and is swept separately.</summary>
     Partition,
 
-    /// <summary>Overwritten by a value that expires.</summary>
+    /// <summary>An overwrite with a value that expires.</summary>
     Expiry,
 }
 
-/// <summary>What is possible in a search. The smaller, the faster; each rule needs something of it to be missed.</summary>
+/// <summary>The events and faults that a search allows. Fewer make it faster, but each rule needs some to show its effect.</summary>
 public sealed record Scene(string Name)
 {
     public DeleteShape Shape { get; init; }
 
-    /// <summary>All clocks are ahead by the whole skew allowed, except that of the replica which deletes the value, and may lose its store.</summary>
+    /// <summary>All clocks are ahead by the maximum skew, except on the replica that deletes the value and may lose its store.</summary>
     public bool FastClock { get; init; }
 
-    /// <summary>The clock of the last replica stands still: its age check does nothing.</summary>
+    /// <summary>The last replica's clock is stopped, so its age check has no effect.</summary>
     public bool StoppedClock { get; init; }
 
     /// <summary>How many times a replica may lose its store.</summary>
     public int Losses { get; init; }
 
-    /// <summary>One more value may be written after the delete, with a timestamp older than it.</summary>
+    /// <summary>A second value may be written after the delete, with an older timestamp than the delete's.</summary>
     public bool OldTimestamp { get; init; }
 
-    /// <summary>Read repairs that may be formed, 0 or 1.</summary>
+    /// <summary>How many read repairs may be created: 0 or 1.</summary>
     public int ReadRepairs { get; init; }
 
-    /// <summary>Exchanges that may break off; what they have read may be delivered at any time later.</summary>
+    /// <summary>How many exchanges may be interrupted. The data that they have read may be delivered at any later time.</summary>
     public int Broken { get; init; }
 
-    /// <summary>The hours at which anything happens. Those at which nothing new can are left out.</summary>
+    /// <summary>The hours at which events happen. Hours at which nothing new can happen are omitted.</summary>
     public IReadOnlyList<int> Hours { get; init; } = [0, 1, 5, 6];
 
     public override string ToString() => Name;

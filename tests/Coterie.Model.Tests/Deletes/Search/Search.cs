@@ -1,6 +1,6 @@
 namespace Coterie.Model.Tests.Deletes.Search;
 
-/// <summary>Visits every state that can be reached, or stops at the first that is wrong. What happened on the way is kept, to be shown.</summary>
+/// <summary>Visits every reachable state, and stops at the first that violates an invariant. Keeps the path for the report.</summary>
 internal sealed class Search(Scene scene, Rule leftOut, int statesMax)
 {
     private readonly World _world = new(scene, leftOut);
@@ -10,7 +10,7 @@ internal sealed class Search(Scene scene, Rule leftOut, int statesMax)
 
     public int States => _met.Count;
 
-    /// <summary>The way to a wrong state, and what is wrong with it; null if none can be reached.</summary>
+    /// <summary>Returns the trace to a violation, with its description, or null if no violation is reachable.</summary>
     public string? Run()
     {
         var open = new Stack<State>();
@@ -41,7 +41,7 @@ internal sealed class Search(Scene scene, Rule leftOut, int statesMax)
         return null;
     }
 
-    /// <summary>Healing costs as much as a hundred states, and what it finds can be found from many.</summary>
+    /// <summary>Checks convergence in every tenth state: it costs as much as 100 states, and its failures show in many.</summary>
     private string? HealNowAndThen(State state) => _healed++ % 10 == 0 ? Heal.Wrong(_world, state, scene) : null;
 
     private string Tell(State state, string wrong)

@@ -3,20 +3,20 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Tests.Deletes.Search;
 
-/// <param name="Floor">In hours.</param>
-/// <param name="Exchanged">Bits of the others with whom an exchange has ended since it last lost its store.</param>
-/// <param name="Waits">It lost its store within this hour: what it acknowledged before may still be waited for by a coordinator.</param>
+/// <param name="Floor">The replica's floor, in hours.</param>
+/// <param name="Exchanged">Bitmask of the peers with which the replica has finished an exchange since it last lost its store.</param>
+/// <param name="Waits">The store was lost this hour, so a coordinator may still be waiting on a write it acknowledged.</param>
 internal sealed record Replica(Data Data, GroupDeletes Group, long Floor, int Exchanged, bool Waits);
 
-/// <summary>Data on its way to a replica, in the name of one that had it under a horizon.</summary>
-/// <param name="Target">Of a read repair: where the first half of it was read; -1 when it is whole, for whoever it meets.</param>
+/// <summary>Repair data in flight to a replica, with the horizon at which its source read it.</summary>
+/// <param name="Target">The receiver. For a read repair: the replica read first, or -1 once both are read and any may receive it.</param>
 internal sealed record Carried(Data Data, CreationTime Horizon, int Target, long Incarnation);
 
-/// <summary>An exchange under way. What is read is null until it is read.</summary>
-/// <param name="Cuts">As they were when it began: their incarnations are those that it is of.</param>
+/// <summary>An exchange in progress. The data of each side is null until it has been read.</summary>
+/// <param name="Cuts">The cuts when the exchange began. The exchange belongs to their incarnations.</param>
 internal sealed record Session(int Driver, int Peer, CreationTime Begun, CreationTime Horizon, PairCuts Cuts)
 {
-    /// <summary>It began after the driver had waited, and so may make it complete.</summary>
+    /// <summary>The exchange began after the driver's waiting period, so it counts towards making the driver complete.</summary>
     public bool CountsForDriver { get; init; }
 
     public bool CountsForPeer { get; init; }
@@ -30,21 +30,21 @@ internal sealed record Session(int Driver, int Peer, CreationTime Begun, Creatio
     public bool ArrivedAtDriver { get; init; }
 }
 
-/// <summary>One state of the world. A value: equal states are met once.</summary>
+/// <summary>One state of the model. It has value equality, so equal states are visited once.</summary>
 internal sealed record State(Replica First, Replica Second, Replica Third)
 {
     public int Hour { get; init; }
 
-    /// <summary>-1: not deleted yet. In hours, by the clock of its coordinator.</summary>
+    /// <summary>The delete's creation time, in hours by its coordinator's clock; -1 before the delete.</summary>
     public int DeleteFormed { get; init; } = -1;
 
-    /// <summary>-1: not written.</summary>
+    /// <summary>The creation time of the second value, in hours; -1 if it has not been written.</summary>
     public int LaterFormed { get; init; } = -1;
 
-    /// <summary>Bits of the replicas that have answered that they have the delete.</summary>
+    /// <summary>Bitmask of the replicas that have acknowledged the delete.</summary>
     public int Acknowledged { get; init; }
 
-    /// <summary>The delete has been swept somewhere.</summary>
+    /// <summary>Whether any replica has swept the delete.</summary>
     public bool Swept { get; init; }
 
     public Session? Session { get; init; }

@@ -5,8 +5,8 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Tests.Deletes.Search;
 
 /// <summary>
-/// Three replicas of one partition, and everything that may happen to them next. A value is written at hour 0, later it is deleted; messages arrive
-/// at any time or never, and again. What decides is the product's own: merging, sweeping, cuts, ages. One hour is the grace, and the skew of clocks.
+/// A model of three replicas of one partition. A value is written at hour 0 and deleted later. Messages arrive at any time, twice or never.
+/// Merging, sweeping, cuts and age checks use the product's code. The grace period and the clock skew are one hour each.
 /// </summary>
 internal sealed class World(Scene scene, Rule leftOut)
 {
@@ -27,7 +27,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         return new State(fresh, fresh, fresh) { ReadRepairs = scene.ReadRepairs, Broken = scene.Broken, Losses = scene.Losses };
     }
 
-    /// <summary>Every state that can come next, with what happened.</summary>
+    /// <summary>Every possible successor state, with a description of the step.</summary>
     public IEnumerable<(string What, State State)> Next(State state)
     {
         if (scene.Hours.FirstOrDefault(hour => hour > state.Hour) is var later and > 0)
@@ -47,7 +47,7 @@ internal sealed class World(Scene scene, Rule leftOut)
                 yield return ($"{replica} sweeps", swept);
             }
 
-            // Where clocks agree the replicas are alike, so one of them will do; and there must be something to lose.
+            // With equal clocks the replicas are symmetric, so one suffices. It must also have something to lose.
             if (state.Losses > 0 && replica == DeleteCoordinator && (state[replica].Data.HasDelete || state.Swept))
             {
                 yield return ($"{replica} loses its store", Lose(state, replica));
@@ -55,7 +55,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         }
     }
 
-    /// <summary>What is wrong with the state; null if nothing is.</summary>
+    /// <summary>Describes the invariant that the state violates; null if there is none.</summary>
     public string? Wrong(State state)
     {
         for (var i = 0; i < Replicas; i++)
@@ -96,7 +96,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         return state.With(replica, before with { Data = after, Group = group }) with { Swept = state.Swept || (before.Data.HasDelete && !after.HasDelete) };
     }
 
-    /// <summary>One exchange from its beginning to its end, undisturbed and leaving nothing out.</summary>
+    /// <summary>Runs one whole exchange, without faults and without skipping rows.</summary>
     public State ExchangeWhole(State state, int driver, int peer, out bool sent)
     {
         var begun = Begin(state, driver, peer);
@@ -152,7 +152,7 @@ internal sealed class World(Scene scene, Rule leftOut)
 
             if (state.DeleteFormed >= 0 && Deliver(state, replica, _data.Delete(scene.Shape, Time(state.DeleteFormed)), state.DeleteFormed) is { } deleted)
             {
-                // Coordinators wait for less than an hour; what arrives later counts for nobody.
+                // Coordinators wait for less than an hour, so a later acknowledgement does not count.
                 var counts = state.Hour == state.DeleteFormed ? 1 << replica : 0;
                 yield return ($"{replica} takes the delete", deleted with { Acknowledged = state.Acknowledged | counts });
             }
@@ -172,7 +172,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         return refused ? null : state.With(replica, there with { Data = _data.Merge(there.Data, data) });
     }
 
-    /// <summary>A repair is read at two replicas, not at the same time, and arrives at any, any time later, or never, or twice.</summary>
+    /// <summary>A repair is read from two replicas at different times, and reaches any replica late, twice or never.</summary>
     private IEnumerable<(string What, State State)> ReadRepairs(State state)
     {
         for (var i = 0; i < Replicas && state.ReadRepairs > 0; i++)
@@ -232,7 +232,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         }
     }
 
-    /// <summary>Others change nothing that a message cannot; leaving them out keeps the search small.</summary>
+    /// <summary>Whether the exchange can do more than a message could. Skipping the others keeps the search small.</summary>
     private bool IsOfUse(State state, int driver, int peer) =>
         CutOf(Time(Clock(state, driver))).CompareTo(state[driver].Group.Cuts.Of(driver, peer)) > 0
         || state[driver].Group.IsIncomplete || state[peer].Group.IsIncomplete;
@@ -328,7 +328,9 @@ internal sealed class World(Scene scene, Rule leftOut)
         }
     }
 
-    /// <summary>As if written a moment ago: any row, since a client may have given it any timestamp.</summary>
+    /// <summary>
+    /// Whether the row may be skipped as recently written. A client can choose any timestamp, so any row may look recent.
+    /// </summary>
     private bool MayBeLeftOut(State state, Session session, int replica) =>
         (leftOut == Rule.OldTombstones || state[replica].Data.OldestPurgeable >= CutOf(session.Begun).Milliseconds)
         && (leftOut == Rule.IncompleteComparesAll || !(state[session.Driver].Group.IsIncomplete || state[session.Peer].Group.IsIncomplete));
@@ -351,7 +353,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         : session.ReadOfPeer is { ShowsDeleted: true } && !session.ArrivedAtDriver ? ToDriver(session)
         : null;
 
-    /// <summary>Null: refused.</summary>
+    /// <summary>Delivers a row from an exchange. Returns null if the replica refuses it.</summary>
     private State? Take(State state, Carried carried)
     {
         var there = state[carried.Target];
