@@ -4,7 +4,7 @@ using Coterie.Cql.Syntax;
 namespace Coterie.Cql;
 
 /// <summary>Parses a table option that is stored as its original text (<see cref="Model.Schema.TableOptions.Extra"/>).</summary>
-public static class KeptOptionText
+internal static class KeptOptionText
 {
     /// <summary>Null if the option is not a constant.</summary>
     public static string? Constant(string text) => Read(text)?.Value?.Text;

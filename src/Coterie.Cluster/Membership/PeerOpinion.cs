@@ -1,7 +1,7 @@
 namespace Coterie.Cluster.Membership;
 
 /// <summary>What to do about a peer that could not be reached.</summary>
-public enum UnreachableAdvice
+internal enum UnreachableAdvice
 {
     /// <summary>No action: the peer's state has not changed.</summary>
     None,
@@ -23,7 +23,7 @@ public enum UnreachableAdvice
 /// becomes alive after one reply, a convicted one after several in a row. A peer that has never replied is not alive, so that writes do not
 /// wait for it.
 /// </remarks>
-public sealed class PeerOpinion(FailureDetectionOptions options)
+internal sealed class PeerOpinion(FailureDetectionOptions options)
 {
     private readonly PhiAccrualDetector _detector = new(options);
     private int _answersInARow;

@@ -11,7 +11,7 @@ namespace Coterie.Cluster.Membership;
 /// and the expected interval is used until real ones are known. Invariant: the sums cover exactly the intervals in the window (whole
 /// milliseconds, so they are exact).
 /// </remarks>
-public sealed class PhiAccrualDetector(FailureDetectionOptions options)
+internal sealed class PhiAccrualDetector(FailureDetectionOptions options)
 {
     private const int WindowIntervals = 100;
 

@@ -20,7 +20,7 @@ namespace Coterie.Cluster.Ring;
 /// tokens are relocated and others shift. Balance has priority there: if half the nodes leave, 1.1 times their share moves; if one of fifty
 /// does, two to four times.</para>
 /// </remarks>
-public static class TokenPlan
+internal static class TokenPlan
 {
     /// <summary>The imbalance at which rebalancing stops: 5 %, less a margin for rounding.</summary>
     private const double Near = 0.0495;

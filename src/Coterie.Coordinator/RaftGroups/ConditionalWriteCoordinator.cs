@@ -17,7 +17,7 @@ namespace Coterie.Coordinator.RaftGroups;
 /// the Raft leader to write if their hash is unchanged; otherwise it evaluates again on the new rows. If no rows are expected, as with IF
 /// NOT EXISTS, the first attempt assumes so and skips the read.
 /// </summary>
-public sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
+internal sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
 {
     private readonly ClusterContext _cluster;
     private readonly LeaderRequests _requests;

@@ -11,7 +11,7 @@ namespace Coterie.Coordinator.RaftGroups;
 /// made through this node. Other levels are linearizable: the Raft leader confirms its leadership, applies all earlier commits, and then
 /// serves the read.
 /// </summary>
-public sealed class LeaderReadCoordinator : IReadCoordinator
+internal sealed class LeaderReadCoordinator : IReadCoordinator
 {
     private static readonly ReplicaRequirement One = new(RequirementScope.Anywhere, 1);
 

@@ -9,7 +9,7 @@ namespace Coterie.Coordinator.RaftGroups;
 /// Coordinates writes to leader-based tables. A write goes to its Raft group's leader and succeeds once a majority has it on disk. Members
 /// apply it a moment later. Reads above ONE wait for that, and a write at ALL waits for it on every live member.
 /// </summary>
-public sealed class LeaderWriteCoordinator : IWriteCoordinator
+internal sealed class LeaderWriteCoordinator : IWriteCoordinator
 {
     private readonly ClusterContext _cluster;
     private readonly LeaderRequests _requests;

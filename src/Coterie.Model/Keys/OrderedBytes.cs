@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Coterie.Model.Keys;
 
 /// <summary>Building blocks of encodings whose unsigned lexicographic order is the order of the values.</summary>
-public static class OrderedBytes
+internal static class OrderedBytes
 {
     private const byte Escape = 0x00;
     private const byte EscapedZero = 0xFF;

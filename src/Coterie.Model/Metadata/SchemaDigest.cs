@@ -15,7 +15,7 @@ namespace Coterie.Model.Metadata;
 /// From format level 1, it hashes each non-default property by name, so a newer build with more properties gets the same version for the
 /// same schema. At level 0 it hashes the encoded bytes, for compatibility.
 /// </remarks>
-public static class SchemaDigest
+internal static class SchemaDigest
 {
     private static readonly KeyspaceSchema DefaultKeyspace = new("", new SimpleStrategy(1));
 

@@ -12,7 +12,7 @@ public enum DigestForm : byte
     Meaning = 1,
 }
 
-public static class DigestForms
+internal static class DigestForms
 {
     public static DigestForm Of(FormatLevel level) => level == FormatLevel.Zero ? DigestForm.Encoding : DigestForm.Meaning;
 }

@@ -8,7 +8,7 @@ namespace Coterie.Repair.Exchanges;
 /// A second pass over those keys sends any that still differ both ways, so both sides end up with all that either had. A recently written
 /// row is probably in flight, so it waits (<see cref="InFlightRows"/>), unless it holds a tombstone from before the cut.
 /// </remarks>
-public static class RowComparison
+internal static class RowComparison
 {
     /// <param name="local">The driving replica's rows, in key order.</param>
     /// <param name="unknown">The indexes into <paramref name="local"/> of rows that are missing or different on the peer.</param>
@@ -66,7 +66,7 @@ public static class RowComparison
 /// <param name="ToLocal">The keys of rows that the driving replica fetches.</param>
 /// <param name="LookAgain">The keys that may still differ after these transfers.</param>
 /// <param name="Waiting">The keys of recently written rows, which may differ only because a write is in flight.</param>
-public sealed record RowTransfers(
+internal sealed record RowTransfers(
     IReadOnlyList<byte[]> ToPeer, IReadOnlyList<byte[]> ToLocal, IReadOnlyList<byte[]> LookAgain, IReadOnlyList<byte[]> Waiting);
 
 internal sealed class KeyComparer : IEqualityComparer<byte[]>

@@ -3,7 +3,7 @@ using Coterie.Model.Ids;
 namespace Coterie.Repair.Schedule;
 
 /// <summary>Picks the next due comparison: those that a range move awaits, then the longest overdue. Times are monotonic.</summary>
-public sealed class RepairSchedule(NodeId self, RepairOptions options)
+internal sealed class RepairSchedule(NodeId self, RepairOptions options)
 {
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly AwaitedPairs _awaited = new(self);

@@ -6,7 +6,7 @@ using Coterie.Model.Schema;
 namespace Coterie.Repair.Schedule;
 
 /// <summary>A unit of repair: one table's rows in a replica group's ranges, compared with one other replica.</summary>
-public sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeId Peer)
+internal sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeId Peer)
 {
     /// <summary>How far away the peer is (<see cref="Neighbours.DistanceTo"/>).</summary>
     public int Distance { get; init; }

@@ -17,7 +17,7 @@ public enum EmptyCell
 
 /// <summary>Converts between CSV cells and values of the CQL protocol.</summary>
 /// <param name="nullText">The text that means null when it is unquoted, in addition to an empty cell.</param>
-public sealed class CellCodec(ValueFormat format, string nullText, EmptyCell empty)
+internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell empty)
 {
     private const int UnsetLength = -2;
 

@@ -8,7 +8,7 @@ namespace Coterie.Tools.Copy;
 /// <param name="RecordsBefore">The number of records before the data: title lines and the header.</param>
 /// <param name="FieldNames">The name of each field: that of its column, or else the text in the header.</param>
 /// <param name="Columns">The fields to import, each with its column.</param>
-public sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnlyList<string> FieldNames, IReadOnlyList<(int Field, TableColumn Column)> Columns)
+internal sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOnlyList<string> FieldNames, IReadOnlyList<(int Field, TableColumn Column)> Columns)
 {
     /// <summary>The column that holds the reason in a file of rejected rows. Imports skip it, so a corrected file can be loaded.</summary>
     public const string ReasonColumn = "refused";

@@ -11,7 +11,7 @@ namespace Coterie.Tools.Csv;
 /// An unclosed quote would turn the rest of the file into one record. So if a record's quotes are malformed, only its first line is
 /// returned, with a <see cref="Problem"/>, and reading resumes on the next line.
 /// </remarks>
-public sealed class CsvReader(Stream source, CsvDialect dialect)
+internal sealed class CsvReader(Stream source, CsvDialect dialect)
 {
     private const int BufferBytes = 256 * 1024;
 

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Coterie.Tools.Csv;
 
 /// <summary>Writes UTF-8 CSV records. Lines end with LF, which spreadsheets that prefer CR LF also accept.</summary>
-public sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dialect)
+internal sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dialect)
 {
     private static readonly SearchValues<byte> Special = SearchValues.Create([.. CsvDialect.Delimiters, (byte)'\n', (byte)'\r', 0]);
 

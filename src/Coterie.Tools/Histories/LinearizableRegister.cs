@@ -10,7 +10,7 @@ namespace Coterie.Tools.Histories;
 /// took effect before the first call that observed its value returned, and can be ignored if none did. A read of the current value can be
 /// linearized at once. A value must not be overwritten while calls that observe it remain.
 /// </remarks>
-public static class LinearizableRegister
+internal static class LinearizableRegister
 {
     /// <exception cref="ArgumentException">Two writes have the same value, or one writes zero.</exception>
     public static bool Holds(IEnumerable<RegisterCall> history) => new Search(Answered([.. history])).Run();

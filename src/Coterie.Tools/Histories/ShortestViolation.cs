@@ -1,7 +1,7 @@
 namespace Coterie.Tools.Histories;
 
 /// <summary>Shrinks a non-linearizable history to a minimal part that is still not linearizable.</summary>
-public static class ShortestViolation
+internal static class ShortestViolation
 {
     /// <summary>Returns the violating calls in the order in which they were sent, or null if the history is linearizable.</summary>
     /// <exception cref="ArgumentException">Two writes have the same value, or one writes zero.</exception>

@@ -10,7 +10,7 @@ namespace Coterie.Tools.Workloads;
 /// The shopping cart workload: each user has a set of items and a map of quantities. Successive changes to an item go through different
 /// nodes, and all changes to a cart merge in one row.
 /// </summary>
-public sealed class CartsWorkload(string table, int nodes) : IWorkload
+internal sealed class CartsWorkload(string table, int nodes) : IWorkload
 {
     private const int ReadsInFlight = 16;
     private const int ElementsOfMap = 2;

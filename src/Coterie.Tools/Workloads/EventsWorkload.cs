@@ -7,7 +7,7 @@ namespace Coterie.Tools.Workloads;
 /// The time-series workload: device readings, partitioned by device and day, sorted newest first and read by time range. Some devices'
 /// readings expire within seconds: a sample of them is read back at once, and none may remain after the TTL.
 /// </summary>
-public sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
+internal sealed class EventsWorkload(string table, TimeProvider time) : IWorkload
 {
     private const int ReadsInFlight = 16;
 

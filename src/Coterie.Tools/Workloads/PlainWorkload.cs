@@ -5,7 +5,7 @@ using Coterie.Tools.Lab;
 namespace Coterie.Tools.Workloads;
 
 /// <summary>A workload that inserts one row of about a hundred bytes per write, each with a new key.</summary>
-public sealed class PlainWorkload(string table) : IWorkload
+internal sealed class PlainWorkload(string table) : IWorkload
 {
     private const int ReadsInFlight = 64;
 

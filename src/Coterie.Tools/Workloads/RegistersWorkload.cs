@@ -7,7 +7,7 @@ using Coterie.Tools.Lab;
 namespace Coterie.Tools.Workloads;
 
 /// <summary>A workload that creates registers with <c>IF NOT EXISTS</c>, then updates them repeatedly by compare-and-set.</summary>
-public sealed class RegistersWorkload(string table) : IWorkload
+internal sealed class RegistersWorkload(string table) : IWorkload
 {
     private const int ReadsInFlight = 64;
 

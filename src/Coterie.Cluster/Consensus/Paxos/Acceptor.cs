@@ -5,7 +5,7 @@ namespace Coterie.Cluster.Consensus.Paxos;
 /// and reply. The caller must make the new state durable before it sends the reply: if an acceptor forgets a reply in a crash, two values
 /// can be chosen.
 /// </summary>
-public static class Acceptor
+internal static class Acceptor
 {
     /// <summary>
     /// Phase 1b. If <paramref name="ballot"/> exceeds every earlier promise, promises to reject lower ballots and reports the last accepted

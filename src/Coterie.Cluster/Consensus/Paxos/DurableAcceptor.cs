@@ -8,7 +8,7 @@ namespace Coterie.Cluster.Consensus.Paxos;
 /// Adds persistence to <see cref="Acceptor"/>: loads an instance's state, runs one step, and makes the new state durable before replying.
 /// Steps run one at a time. If the store fails, no reply is sent, so either the old or the new state is safe.
 /// </summary>
-public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
+internal sealed class DurableAcceptor(IMetadataStore store) : IDisposable
 {
     private readonly SemaphoreSlim _mutex = new(1, 1);
 
@@ -62,7 +62,7 @@ public sealed class DurableAcceptor(IMetadataStore store) : IDisposable
 }
 
 /// <summary>Identifies one Paxos instance, such as an epoch of the metadata log. Instances are independent.</summary>
-public readonly record struct InstanceKey(string Name)
+internal readonly record struct InstanceKey(string Name)
 {
     /// <summary>The instance that decides the metadata log entry for this epoch.</summary>
     public static InstanceKey Of(Epoch epoch) => new(epoch.ToString());

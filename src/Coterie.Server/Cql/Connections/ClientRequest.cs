@@ -211,7 +211,7 @@ public sealed class ClientRequest
 }
 
 /// <summary>Answers requests: writes exactly one frame into <see cref="ClientRequest.Response"/>, for every request and whatever happens.</summary>
-public interface IRequestDispatcher
+internal interface IRequestDispatcher
 {
     /// <summary>Never throws: an error is written as the response.</summary>
     ValueTask AnswerAsync(ClientRequest request);

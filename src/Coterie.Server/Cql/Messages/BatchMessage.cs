@@ -8,7 +8,7 @@ namespace Coterie.Server.Cql.Messages;
 public readonly record struct BatchStatement(string? Text, ReadOnlyMemory<byte> PreparedId, int FirstValue, int ValueCount);
 
 /// <summary>BATCH (native protocol v4 and v5 §4.1.7).</summary>
-public static class BatchMessage
+internal static class BatchMessage
 {
     /// <summary>Reads the statements, their values (appended to one list) and the batch's parameters.</summary>
     /// <exception cref="MalformedDataException">The message violates the protocol.</exception>

@@ -8,7 +8,7 @@ namespace Coterie.Server.Cql.Messages;
 /// The column or bind marker specifications of a statement, encoded once at compile time. If all belong to one table, its name is written
 /// only once (native protocol v4 §4.2.5.2, Global_tables_spec).
 /// </summary>
-public sealed class ColumnSpecs
+internal sealed class ColumnSpecs
 {
     public static ColumnSpecs Empty { get; } = new([]);
 

@@ -14,7 +14,7 @@ namespace Coterie.Server.Cql.Messages;
 /// Converts exceptions and failed outcomes into ERROR bodies (native protocol v4 §9, v5 §8). Messages that drivers and users know from
 /// Cassandra keep Cassandra's wording.
 /// </summary>
-public static class CqlErrors
+internal static class CqlErrors
 {
     /// <summary>The error code for an exception. <see cref="ErrorCode.Server"/> if the exception is unexpected.</summary>
     public static ErrorCode CodeOf(Exception exception) => exception switch

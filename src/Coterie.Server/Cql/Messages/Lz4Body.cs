@@ -11,7 +11,7 @@ namespace Coterie.Server.Cql.Messages;
 /// against the frame limit before a buffer is rented, and the output must match it exactly. Rented buffers are not cleared, so trusting the
 /// length would leak other requests' bytes (as in CVE-2022-29240).
 /// </summary>
-public static class Lz4Body
+internal static class Lz4Body
 {
     public const string Name = "lz4";
 

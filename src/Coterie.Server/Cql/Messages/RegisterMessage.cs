@@ -14,7 +14,7 @@ public enum EventTypes : byte
 }
 
 /// <summary>REGISTER (native protocol v4 §4.1.8): a [string list] of event types.</summary>
-public static class RegisterMessage
+internal static class RegisterMessage
 {
     /// <exception cref="MalformedDataException">The list is malformed, or names an unknown event type.</exception>
     public static EventTypes Read(ref BodyReader reader)

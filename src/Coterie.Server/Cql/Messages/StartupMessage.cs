@@ -5,7 +5,7 @@ namespace Coterie.Server.Cql.Messages;
 
 /// <summary>STARTUP (native protocol v4 §4.1.1), a [string map]. Unknown options only show in <c>system_views.clients</c>.</summary>
 /// <param name="Options">The options that are short enough to keep for the connection's lifetime.</param>
-public sealed record StartupMessage(string? CqlVersion, string? Compression, IReadOnlyDictionary<string, string> Options)
+internal sealed record StartupMessage(string? CqlVersion, string? Compression, IReadOnlyDictionary<string, string> Options)
 {
     private const int OptionsKeptMax = 32;
     private const int OptionCharactersKeptMax = 1_024;
