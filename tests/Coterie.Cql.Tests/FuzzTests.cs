@@ -115,7 +115,7 @@ public sealed class FuzzTests
         switch (plan)
         {
             case ModificationPlan modification:
-                var set = new MutationSet();
+                var set = new MutationSet(static _ => { });
                 modification.PriorReads(bound, 5);
                 modification.AppendTo(set, bound, new StampContext(new WriteTimestamp(5), new CreationTime(6)), []);
                 for (var i = 0; i < set.Count; i++)

@@ -113,7 +113,7 @@ public sealed class PlanTests
     [InlineData("UPDATE t SET l = null + l WHERE a = 1 AND b = '' AND c = 1", "")]
     public void A_statement_writes_these_entries(string text, string expected)
     {
-        var set = new MutationSet();
+        var set = new MutationSet(static _ => { });
         _db.Compile<ModificationPlan>(text).AppendTo(set, Values.Bind(), new StampContext(new WriteTimestamp(5), new CreationTime(6)), []);
         Assert.Equal(expected.Length == 0 ? 0 : 1, set.Count);
         Assert.Equal(expected, set.Count == 0 ? "" : Describe(set.Encoded(0).Span));
@@ -122,7 +122,7 @@ public sealed class PlanTests
     [Fact]
     public void An_overwrite_deletes_one_microsecond_before_itself()
     {
-        var set = new MutationSet();
+        var set = new MutationSet(static _ => { });
         _db.Compile<ModificationPlan>("UPDATE t USING TIMESTAMP 100 SET s = {'a'} WHERE a = 1 AND b = '' AND c = 1").AppendTo(
             set, Values.Bind(), new StampContext(new WriteTimestamp(5), new CreationTime(6)), []);
         var mutation = new MutationReader(set.Encoded(0).Span);
@@ -149,7 +149,7 @@ public sealed class PlanTests
     [Fact]
     public void Two_keys_of_one_table_are_two_mutations_however_many_there_are()
     {
-        var set = new MutationSet();
+        var set = new MutationSet(static _ => { });
         var plan = _db.Compile<ModificationPlan>("INSERT INTO o (k, v) VALUES (?, 'x')");
         for (var round = 0; round < 3; round++)
         {
@@ -174,7 +174,7 @@ public sealed class PlanTests
     {
         var plan = _db.Compile<ModificationPlan>("INSERT INTO t (a, b, c, v, x) VALUES (?, ?, ?, ?, ?) USING TTL ?");
         var values = Values.Bind(1, "key", 5L, "value", 3, 60);
-        var set = new MutationSet();
+        var set = new MutationSet(static _ => { });
         for (var i = 0; i < 100; i++)
         {
             Append(plan, values, set);
@@ -209,7 +209,7 @@ public sealed class PlanTests
     {
         var key = new ArrayBufferWriter<byte>();
         var table = _db.Metadata.Table("ks", "t")!;
-        var set = new MutationSet();
+        var set = new MutationSet(static _ => { });
         Append(_db.Compile<ModificationPlan>("INSERT INTO t (a, b, c, v, l, s) VALUES (1, 'b', 7, 'value', [1, 2], {'x', 'y'})"), Values.Bind(), set);
         var reader = new MutationReader(set.Encoded(0).Span);
         Assert.True(reader.MoveNext());

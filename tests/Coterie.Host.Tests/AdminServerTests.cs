@@ -28,7 +28,7 @@ public sealed class AdminServerTests : IAsyncLifetime
         };
         var gate = new AdminGate(static () => null, static () => ClusterMetadata.Empty, needsLogin: false, isLocal: true, file: null, metricsToken: null);
         var peers = new PeerAdminProxy(static () => ClusterMetadata.Empty, static () => null);
-        _server = new AdminServer(_address, new AdminRequests(new AdminEndpoints(routes, jobs), peers, gate, allowsAnyHost: false), 100, NullLoggerFactory.Instance);
+        _server = new AdminServer(_address, new AdminRequests(new AdminEndpoints(routes, jobs), peers, gate, allowsAnyHost: false, audit: null), 100, NullLoggerFactory.Instance);
         await _server.StartAsync(default);
     }
 

@@ -114,7 +114,7 @@ public sealed class RemoteServerTests : IDisposable
         };
         var service = new AdminEndpoints(routes, new Dictionary<string, AdminJob>()).ForMonitoring();
         var gate = new AdminGate(static () => null, static () => ClusterMetadata.Empty, needsLogin: false, isLocal: false, file: null, token);
-        var requests = new AdminRequests(service, peers: null, gate, allowsAnyHost: true);
+        var requests = new AdminRequests(service, peers: null, gate, allowsAnyHost: true, audit: null);
         var server = new HttpServer(_address, requests.AnswerAsync, listen => certificates?.Serve(listen, acceptsUserCertificates: true), AdminBody.DroppedBytesMax, connectionsMax: 10, NullLoggerFactory.Instance);
         await server.StartAsync(CancellationToken.None);
         return server;

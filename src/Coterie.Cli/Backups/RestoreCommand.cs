@@ -45,7 +45,7 @@ internal static class RestoreCommand
         }
 
         var output = new RestoreOutput(json);
-        var ended = await output.WatchAsync(told => run.FollowAsync($"/restore/{id}", BackupJson.Default.RestoreProgress, static progress => progress.Done, told, cancellationToken));
+        var ended = await output.WatchAsync(report => run.FollowAsync($"/restore/{id}", BackupJson.Default.RestoreProgress, static progress => progress.Done, report, cancellationToken));
         output.Show(ended);
         return ended.Failure is null ? ExitCodes.Success : ExitCodes.Failure;
     }

@@ -10,59 +10,42 @@ namespace Coterie.Cluster.Metadata;
 /// Updates this node's addresses in the metadata. A member is identified by its id and may restart at new addresses. Before serving
 /// clients, it checks that no other node replies under that id, and commits the change. See <c>docs/decisions/0015-addresses.md</c>.
 /// </summary>
-public sealed class AddressUpdater : IAsyncDisposable
+/// <param name="catchUp">Fetches newer metadata that a peer is known to have.</param>
+/// <param name="fail">Stops the node if another node takes its place while it runs.</param>
+public sealed class AddressUpdater(
+    BootstrapSettings settings,
+    MetadataService metadata,
+    MemberSearch search,
+    Func<ValueTask> catchUp,
+    TimeProvider time,
+    Action<Exception> fail,
+    ILogger<AddressUpdater> logger) : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long a refusal is retried: the address's old owner may be about to move, or this node may be behind.</summary>
     private static readonly TimeSpan RefusedMax = TimeSpan.FromSeconds(15);
 
-    private readonly BootstrapSettings _settings;
-    private readonly MetadataService _metadata;
-    private readonly MemberSearch _search;
-    private readonly Func<ValueTask> _catchUp;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly Action<Exception> _fail;
+    private readonly MetadataService _metadata = metadata;
     private readonly CancellationTokenSource _stopping = new();
     private readonly TrackedLock _gate = new();
     private Task _following = Task.CompletedTask;
 
-    /// <param name="catchUp">Fetches newer metadata that a peer is known to have.</param>
-    /// <param name="fail">Stops the node if another node takes its place while it runs.</param>
-    public AddressUpdater(
-        BootstrapSettings settings,
-        MetadataService metadata,
-        MemberSearch search,
-        Func<ValueTask> catchUp,
-        TimeProvider time,
-        Action<Exception> fail,
-        ILogger<AddressUpdater> logger)
-    {
-        _settings = settings;
-        _metadata = metadata;
-        _search = search;
-        _catchUp = catchUp;
-        _time = time;
-        _fail = fail;
-        _logger = logger;
-    }
-
     /// <summary>Whether the metadata has this node's current addresses, or does not list the node at all.</summary>
     public bool IsUpToDate => Known is not { } known || Self(known).Equals(known);
 
-    private NodeInfo? Known => _metadata.Current.Nodes.GetValueOrDefault(_settings.Self.Id);
+    private NodeInfo? Known => _metadata.Current.Nodes.GetValueOrDefault(settings.Self.Id);
 
     /// <summary>Completes when the metadata has this node's addresses. Waits indefinitely for a majority of the voters.</summary>
     /// <exception cref="BootstrapException">Another node replies under this member's id, or the cluster refuses the addresses.</exception>
     public async Task UpdateAsync(CancellationToken cancellationToken)
     {
         long? refusedSince = null;
-        var told = "";
+        var logged = "";
         while (!IsUpToDate)
         {
             var reached = await CheckAloneAsync(cancellationToken);
-            await _catchUp();
+            await catchUp();
             if (IsUpToDate)
             {
                 return;
@@ -74,19 +57,19 @@ public sealed class AddressUpdater : IAsyncDisposable
                 continue;
             }
 
-            if (problem != told)
+            if (problem != logged)
             {
-                _logger.AddressesWait(problem);
-                told = problem;
+                logger.AddressesWait(problem);
+                logged = problem;
             }
 
-            refusedSince = isRefusal ? refusedSince ?? _time.GetTimestamp() : null;
-            if (refusedSince is { } since && _time.GetElapsedTime(since) > RefusedMax)
+            refusedSince = isRefusal ? refusedSince ?? time.GetTimestamp() : null;
+            if (refusedSince is { } since && time.GetElapsedTime(since) > RefusedMax)
             {
                 throw new BootstrapException(problem);
             }
 
-            await Task.Delay(Pause, _time, cancellationToken);
+            await Task.Delay(Pause, time, cancellationToken);
         }
     }
 
@@ -140,7 +123,7 @@ public sealed class AddressUpdater : IAsyncDisposable
         }
         catch (BootstrapException problem)
         {
-            _fail(problem);
+            fail(problem);
         }
         catch (OperationCanceledException)
         {
@@ -151,9 +134,9 @@ public sealed class AddressUpdater : IAsyncDisposable
     /// <returns>The number of other nodes reached.</returns>
     private async Task<int> CheckAloneAsync(CancellationToken cancellationToken)
     {
-        var self = _settings.Self;
+        var self = settings.Self;
         var others = _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id).Select(static node => node.PeerAddress);
-        var (there, reached) = await _search.FindElsewhereAsync(self.Id, _settings.InitialNodes.Concat(others), cancellationToken);
+        var (there, reached) = await search.FindElsewhereAsync(self.Id, settings.InitialNodes.Concat(others), cancellationToken);
         return there is null ? reached : throw new BootstrapException(DuplicateMemberMessage(self.Id, there, self.PeerAddress));
     }
 
@@ -161,7 +144,7 @@ public sealed class AddressUpdater : IAsyncDisposable
     private async Task<(string? Problem, bool IsRefusal)> TryChangeAsync(int reached, CancellationToken cancellationToken)
     {
         var metadata = _metadata.Current;
-        var self = _settings.Self;
+        var self = settings.Self;
         if (reached == 0 && metadata.Nodes.Count > 1)
         {
             return ("This node's addresses have changed, and it will serve clients once the cluster has agreed on them: no other member has been reached.", false);
@@ -184,7 +167,7 @@ public sealed class AddressUpdater : IAsyncDisposable
                 return ($"The addresses of this node, {self.Id}, cannot be changed: {result.Outcome.Message}.", true);
             }
 
-            _logger.AddressesChanged(self.Id.ToString(), self.PeerAddress, self.CqlAddress, self.AdminAddress);
+            logger.AddressesChanged(self.Id.ToString(), self.PeerAddress, self.CqlAddress, self.AdminAddress);
             return (null, false);
         }
         catch (MetadataUnavailableException problem)
@@ -196,9 +179,9 @@ public sealed class AddressUpdater : IAsyncDisposable
     /// <summary>Returns this node's metadata record with its current addresses.</summary>
     private NodeInfo Self(NodeInfo known) => known with
     {
-        PeerAddress = _settings.Self.PeerAddress,
-        CqlAddress = _settings.Self.CqlAddress,
-        AdminAddress = _settings.Self.AdminAddress,
+        PeerAddress = settings.Self.PeerAddress,
+        CqlAddress = settings.Self.CqlAddress,
+        AdminAddress = settings.Self.AdminAddress,
     };
 
     internal static string DuplicateMemberMessage(NodeId member, IPEndPoint there, IPEndPoint here) =>

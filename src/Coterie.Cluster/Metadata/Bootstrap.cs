@@ -16,7 +16,9 @@ namespace Coterie.Cluster.Metadata;
 /// their tokens and a random cluster id. Any node may propose it; Paxos decides only one. A node that already has the entry, from its store
 /// or a peer, does nothing. No cluster is created if any node has been a member of one before.
 /// </summary>
-public sealed class Bootstrap : IRequestHandler
+public sealed class Bootstrap(
+    BootstrapSettings settings, MetadataService metadata, MemberSearch search, FormatLevelUpgrader formats, MetadataIo io, ILogger<Bootstrap> logger)
+    : IRequestHandler
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
@@ -35,41 +37,10 @@ public sealed class Bootstrap : IRequestHandler
     /// </summary>
     private static readonly TimeSpan ProposalStagger = TimeSpan.FromMilliseconds(300);
 
-    private readonly BootstrapSettings _settings;
-    private readonly MetadataService _metadata;
-    private readonly MemberSearch _search;
-    private readonly FormatLevelUpgrader _formats;
-    private readonly IMessenger _messenger;
-    private readonly TimeProvider _time;
-    private readonly Random _random;
-    private readonly IdSource _ids;
-    private readonly ILogger _logger;
+    private readonly MetadataService _metadata = metadata;
     private string _lastMissing = "";
     private int _round;
     private long? _formerReported;
-
-    /// <param name="random">Randomizes pauses. Must not be shared.</param>
-    public Bootstrap(
-        BootstrapSettings settings,
-        MetadataService metadata,
-        MemberSearch search,
-        FormatLevelUpgrader formats,
-        IMessenger messenger,
-        TimeProvider time,
-        Random random,
-        IdSource ids,
-        ILogger<Bootstrap> logger)
-    {
-        _settings = settings;
-        _metadata = metadata;
-        _search = search;
-        _formats = formats;
-        _messenger = messenger;
-        _time = time;
-        _random = random;
-        _ids = ids;
-        _logger = logger;
-    }
 
     /// <summary>The latest reason why this node has not joined yet; null if there is none so far.</summary>
     public string? Obstacle { get; private set; }
@@ -84,7 +55,7 @@ public sealed class Bootstrap : IRequestHandler
         }
         catch (MalformedDataException problem)
         {
-            _logger.RequestRefused(request.From.ToString(), problem.Message);
+            logger.RequestRefused(request.From.ToString(), problem.Message);
             request.Reply.Send(ReplyStatus.Failed, default);
         }
     }
@@ -96,7 +67,7 @@ public sealed class Bootstrap : IRequestHandler
     {
         if (!_metadata.Current.IsBootstrapped)
         {
-            ThrowIfAny([.. _settings.Problems()]);
+            ThrowIfAny([.. settings.Problems()]);
             var source = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             var formed = AwaitedAsync(source.Task);
             void OnChanged(ClusterMetadata before, ClusterMetadata after) => source.TrySetResult();
@@ -106,7 +77,7 @@ public sealed class Bootstrap : IRequestHandler
                 while (!_metadata.Current.IsBootstrapped)
                 {
                     await OneRoundAsync(formed, cancellationToken);
-                    await PauseAsync(RoundPause * Math.Max(1, _settings.InitialNodes.Length / WatchPlan.FullMeshMax), formed, cancellationToken);
+                    await PauseAsync(RoundPause * Math.Max(1, settings.InitialNodes.Length / WatchPlan.FullMeshMax), formed, cancellationToken);
                 }
             }
             finally
@@ -116,8 +87,8 @@ public sealed class Bootstrap : IRequestHandler
         }
 
         var metadata = _metadata.Current;
-        ThrowIfAny(BootstrapChecks.MembershipProblems(_settings, metadata));
-        _logger.Formed(metadata.ClusterName, metadata.ClusterId.ToString(), metadata.Nodes.Count);
+        ThrowIfAny(BootstrapChecks.MembershipProblems(settings, metadata));
+        logger.Formed(metadata.ClusterName, metadata.ClusterId.ToString(), metadata.Nodes.Count);
     }
 
     private async Task OneRoundAsync(Task formed, CancellationToken cancellationToken)
@@ -128,11 +99,11 @@ public sealed class Bootstrap : IRequestHandler
             return;
         }
 
-        ThrowIfAny(BootstrapChecks.Problems(_settings, answers));
+        ThrowIfAny(BootstrapChecks.Problems(settings, answers));
         if (BootstrapChecks.LostIdentity(answers) is { } lost)
         {
-            var (there, _) = await _search.FindElsewhereAsync(lost, _settings.InitialNodes, cancellationToken);
-            throw there is null ? new LostIdentityException(lost) : new BootstrapException(AddressUpdater.DuplicateMemberMessage(lost, there, _settings.Self.PeerAddress));
+            var (there, _) = await search.FindElsewhereAsync(lost, settings.InitialNodes, cancellationToken);
+            throw there is null ? new LostIdentityException(lost) : new BootstrapException(AddressUpdater.DuplicateMemberMessage(lost, there, settings.Self.PeerAddress));
         }
 
         var member = answers.FirstOrDefault(answer => answer.Hello.ClusterId != ClusterId.None);
@@ -140,21 +111,21 @@ public sealed class Bootstrap : IRequestHandler
         {
             // The cluster exists. Catch up if it was bootstrapped while this node was away; if it was bootstrapped without this node, join
             // it.
-            if (_settings.Joins || !await _metadata.CatchUpFromAsync(member.Address, cancellationToken))
+            if (settings.Joins || !await _metadata.CatchUpFromAsync(member.Address, cancellationToken))
             {
                 await TryJoinAsync(member.Address, cancellationToken);
             }
         }
-        else if (_settings.Joins)
+        else if (settings.Joins)
         {
             ReportMissing(answers);
         }
-        else if (BootstrapChecks.FormerMembers(_settings, answers) is { Count: > 0 } former)
+        else if (BootstrapChecks.FormerMembers(settings, answers) is { Count: > 0 } former)
         {
             ReportFormer(former);
             ReportMissing(answers);
         }
-        else if (answers.Count == _settings.InitialNodes.Length - 1)
+        else if (answers.Count == settings.InitialNodes.Length - 1)
         {
             await ProposeAsync(answers, formed, cancellationToken);
         }
@@ -168,7 +139,7 @@ public sealed class Bootstrap : IRequestHandler
     /// <exception cref="BootstrapException">The node can never join with its current configuration.</exception>
     private async Task TryJoinAsync(IPEndPoint member, CancellationToken cancellationToken)
     {
-        var reply = await _messenger.AskAsync(member, Verb.Join, Admission.Encode(_settings.Self with { Tokens = [] }, _settings.Replaces), JoinTimeout, cancellationToken);
+        var reply = await io.Messenger.AskAsync(member, Verb.Join, Admission.Encode(settings.Self with { Tokens = [] }, settings.Replaces), JoinTimeout, cancellationToken);
         if (reply.Status != ReplyStatus.Ok)
         {
             return;
@@ -189,21 +160,21 @@ public sealed class Bootstrap : IRequestHandler
             {
                 _lastMissing = problem;
                 Obstacle = $"{member} does not take it in: {problem}";
-                _logger.CannotJoin(member.ToString(), problem);
+                logger.CannotJoin(member.ToString(), problem);
             }
         }
         catch (Exception problem) when (problem is MalformedDataException or IOException)
         {
-            _logger.RequestRefused(member.ToString(), problem.Message);
+            logger.RequestRefused(member.ToString(), problem.Message);
         }
     }
 
     private async Task<List<(IPEndPoint Address, HelloMessage Hello)>> GreetAllAsync(CancellationToken cancellationToken)
     {
         var body = OwnHello(null).ToBytes();
-        var peers = _settings.HelloTargets(++_round);
+        var peers = settings.HelloTargets(++_round);
         var replies = await Task.WhenAll(
-            peers.Select(peer => _messenger.AskAsync(peer, Verb.Hello, body, AnswerTimeout, cancellationToken)));
+            peers.Select(peer => io.Messenger.AskAsync(peer, Verb.Hello, body, AnswerTimeout, cancellationToken)));
         var answers = new List<(IPEndPoint, HelloMessage)>();
         for (var i = 0; i < replies.Length; i++)
         {
@@ -224,17 +195,17 @@ public sealed class Bootstrap : IRequestHandler
         }
         catch (MalformedDataException problem)
         {
-            _logger.RequestRefused("a peer's hello", problem.Message);
+            logger.RequestRefused("a peer's hello", problem.Message);
             return null;
         }
     }
 
     private async Task ProposeAsync(List<(IPEndPoint Address, HelloMessage Hello)> answers, Task formed, CancellationToken cancellationToken)
     {
-        var place = _settings.InitialNodes.IndexOf(_settings.Self.PeerAddress);
+        var place = settings.InitialNodes.IndexOf(settings.Self.PeerAddress);
         if (place > 0)
         {
-            await PauseAsync((ProposalStagger * place) + (ProposalStagger * _random.NextDouble()), formed, cancellationToken);
+            await PauseAsync((ProposalStagger * place) + (ProposalStagger * io.Random.NextDouble()), formed, cancellationToken);
         }
 
         if (_metadata.Current.IsBootstrapped)
@@ -243,16 +214,16 @@ public sealed class Bootstrap : IRequestHandler
         }
 
         var known = answers.ToDictionary(answer => answer.Address, answer => answer.Hello.Node);
-        known[_settings.Self.PeerAddress] = _settings.Self;
-        var nodes = TokenAllocation.Even([.. _settings.InitialNodes.Select(address => known[address])]);
+        known[settings.Self.PeerAddress] = settings.Self;
+        var nodes = TokenAllocation.Even([.. settings.InitialNodes.Select(address => known[address])]);
         try
         {
-            var form = new FormCluster(new ClusterId(_ids.NextGuid()), _settings.ClusterName, nodes) { FormatLevel = _formats.LevelOfNew(nodes.Select(static node => node.Id)) };
+            var form = new FormCluster(new ClusterId(io.Ids.NextGuid()), settings.ClusterName, nodes) { FormatLevel = formats.LevelOfNew(nodes.Select(static node => node.Id)) };
             await _metadata.ChangeAsync(form, cancellationToken);
         }
         catch (MetadataUnavailableException problem)
         {
-            _logger.ProposingFailed(problem.Message);
+            logger.ProposingFailed(problem.Message);
         }
     }
 
@@ -261,28 +232,28 @@ public sealed class Bootstrap : IRequestHandler
         var metadata = _metadata.Current;
         var knows = receiver is not null && metadata.Nodes.ContainsKey(receiver.Id);
         var there = receiver is null ? null : metadata.Nodes.Values.FirstOrDefault(node => node.PeerAddress.Equals(receiver.PeerAddress));
-        var hasBeenMember = _settings.HasBeenMember && !metadata.IsBootstrapped;
+        var hasBeenMember = settings.HasBeenMember && !metadata.IsBootstrapped;
         return new HelloMessage(
-            _settings.Self with { Tokens = [] }, metadata.ClusterId, _settings.ClusterName, _settings.ListHash, knows, there?.Id, hasBeenMember);
+            settings.Self with { Tokens = [] }, metadata.ClusterId, settings.ClusterName, settings.ListHash, knows, there?.Id, hasBeenMember);
     }
 
     private void ReportFormer(List<IPEndPoint> former)
     {
-        if (_formerReported is null || _time.GetElapsedTime(_formerReported.Value) >= FormerReportPause)
+        if (_formerReported is null || io.Time.GetElapsedTime(_formerReported.Value) >= FormerReportPause)
         {
-            _formerReported = _time.GetTimestamp();
-            _logger.FormsNoCluster(string.Join(", ", former));
+            _formerReported = io.Time.GetTimestamp();
+            logger.FormsNoCluster(string.Join(", ", former));
         }
     }
 
     private void ReportMissing(List<(IPEndPoint Address, HelloMessage Hello)> answers)
     {
-        var missing = string.Join(", ", _settings.HelloTargets(_round).Except(answers.Select(answer => answer.Address)));
+        var missing = string.Join(", ", settings.HelloTargets(_round).Except(answers.Select(answer => answer.Address)));
         if (missing.Length > 0 && missing != _lastMissing)
         {
             _lastMissing = missing;
             Obstacle = $"it waits for {missing}";
-            _logger.WaitingFor(missing);
+            logger.WaitingFor(missing);
         }
     }
 
@@ -291,7 +262,7 @@ public sealed class Bootstrap : IRequestHandler
     {
         try
         {
-            await formed.WaitAsync(pause, _time, cancellationToken);
+            await formed.WaitAsync(pause, io.Time, cancellationToken);
         }
         catch (TimeoutException)
         {

@@ -16,9 +16,8 @@ namespace Coterie.Cluster.Metadata;
 /// only after applying e, and compares every applied entry's id with its own. So a change is never decided twice, nor reported as refused
 /// because of its own success, even if another node completed its decision.
 /// </remarks>
-/// <param name="random">Randomizes pauses. Must not be shared.</param>
 internal sealed class MetadataProposer(
-    NodeId self, MetadataLog log, MetadataCatchUp catchUp, IMessenger messenger, TimeProvider time, Random random, IdSource ids, ILogger logger, CancellationToken stopping)
+    NodeId self, MetadataLog log, MetadataCatchUp catchUp, MetadataIo io, ILogger logger, CancellationToken stopping)
 {
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan PauseFirst = TimeSpan.FromMilliseconds(20);
@@ -34,7 +33,7 @@ internal sealed class MetadataProposer(
     /// <exception cref="MetadataUnavailableException">No majority of the voters has agreed in time.</exception>
     public async Task<(ChangeOutcome Outcome, byte[]? Entry)> DecideAsync(MetadataChange change, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(ChangeTimeout, time);
+        using var timeout = new CancellationTokenSource(ChangeTimeout, io.Time);
         using var any = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token, stopping);
         var progress = new Progress(takesOver: change is TakeOver);
         try
@@ -57,7 +56,7 @@ internal sealed class MetadataProposer(
 
     private async Task<(ChangeOutcome Outcome, byte[]? Entry)> ProposeAsync(MetadataChange change, Progress progress, CancellationToken cancellationToken)
     {
-        var entry = new LogEntry(ids.NextGuid(), change).ToBytes();
+        var entry = new LogEntry(io.Ids.NextGuid(), change).ToBytes();
         CheckEncoding(entry);
         var awaited = log.Await(LogEntry.Read(entry).Id);
         try
@@ -71,7 +70,7 @@ internal sealed class MetadataProposer(
 
                 if (failures > 0)
                 {
-                    await Task.Delay(Pause(failures), time, cancellationToken);
+                    await Task.Delay(Pause(failures), io.Time, cancellationToken);
                 }
 
                 if (awaited.IsUnknown)
@@ -102,7 +101,7 @@ internal sealed class MetadataProposer(
         var metadata = log.Current;
         var (epoch, voters, quorum) = Electorate.Of(metadata, change);
         var proposer = new Proposer(self, voters.Length, quorum, entry, _tried.Epoch == epoch ? _tried.Round : 0);
-        var decision = new EpochDecision(new VotersByIdentity(messenger, metadata), epoch, voters, proposer, awaited.Offer);
+        var decision = new EpochDecision(new VotersByIdentity(io.Messenger, metadata), epoch, voters, proposer, awaited.Offer);
         ReadOnlyMemory<byte>? decided;
         try
         {
@@ -163,7 +162,7 @@ internal sealed class MetadataProposer(
     private TimeSpan Pause(int failures)
     {
         var most = Math.Min(PauseMost.Ticks, PauseFirst.Ticks << Math.Min(failures, 16));
-        return TimeSpan.FromTicks(random.NextInt64(1, most));
+        return TimeSpan.FromTicks(io.Random.NextInt64(1, most));
     }
 
     /// <summary>Tracks a change's progress, for the error message if it times out.</summary>

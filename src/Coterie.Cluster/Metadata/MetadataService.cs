@@ -42,24 +42,20 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     /// <summary>Replays the log from the store.</summary>
     /// <param name="initialVoters">The voters of the first entry, from the initial list. Ignored once it exists.</param>
-    /// <param name="random">Randomizes pauses. Must not be shared.</param>
     /// <exception cref="MalformedDataException">The log in the store is damaged; the message names the entry.</exception>
     public MetadataService(
         MetadataIdentity self,
         ImmutableArray<IPEndPoint> initialVoters,
         IMetadataStore store,
-        IMessenger messenger,
+        MetadataIo io,
         ILiveness liveness,
-        TimeProvider time,
-        Random random,
-        IdSource ids,
         ILogger<MetadataService> logger,
         MetadataLogOptions? options = null)
     {
         Check.That(initialVoters.Length is > 0 and <= Limits.VotersMax);
         _self = self;
-        _voters = new VoterSurvey(messenger, logger);
-        _time = time;
+        _voters = new VoterSurvey(io.Messenger, logger);
+        _time = io.Time;
         _logger = logger;
         _log = new MetadataLog(self.Id, store, ClusterMetadata.Empty with { Voters = initialVoters }, options ?? new MetadataLogOptions());
         _log.Broken += problem =>
@@ -67,10 +63,10 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             _logger.LogBroken(problem);
             Broken?.Invoke(problem);
         };
-        _catchUp = new MetadataCatchUp(_log, messenger, self, time, logger, _stopping.Token);
-        _refresh = new MetadataRefresh(_log, _catchUp, self, time, _stopping.Token);
-        _proposer = new MetadataProposer(self.Id, _log, _catchUp, messenger, time, random, ids, logger, _stopping.Token);
-        _announcer = new MetadataAnnouncer(messenger, liveness, time);
+        _catchUp = new MetadataCatchUp(_log, io.Messenger, self, io.Time, logger, _stopping.Token);
+        _refresh = new MetadataRefresh(_log, _catchUp, self, io.Time, _stopping.Token);
+        _proposer = new MetadataProposer(self.Id, _log, _catchUp, io, logger, _stopping.Token);
+        _announcer = new MetadataAnnouncer(io.Messenger, liveness, io.Time);
         _recovery = new VoterRecovery(store);
         _voter = new MetadataVoter(self, _log, _catchUp, new DurableAcceptor(store), _recovery, liveness, logger);
     }

@@ -170,5 +170,5 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     }
 
     /// <summary>After failures, alternates between the metadata's address and the announced one. Call under the lock.</summary>
-    private IPEndPoint NextAddress() => _failures % 2 == 1 && expected is { } node && context.Announced.Of(node) is { } told ? told : _remote;
+    private IPEndPoint NextAddress() => _failures % 2 == 1 && expected is { } node && context.Announced.Of(node) is { } announced ? announced : _remote;
 }

@@ -169,7 +169,7 @@ public enum Verb : byte
     [Message(IsPlaced = true)]
     PartitionAccept = 81,
     [Message(IsPlaced = true)]
-    PartitionSettle = 82,
+    PartitionCommit = 82,
 
     /// <summary>Lists the Paxos proposals that have long been pending on a replica. Sent by a coordinator to its own node.</summary>
     PartitionReview = 83,
@@ -178,7 +178,7 @@ public enum Verb : byte
     PartitionRecall = 84,
 
     /// <summary>Commits and applies the Paxos proposal that the replica has already accepted.</summary>
-    PartitionSettleAccepted = 85,
+    PartitionCommitAccepted = 85,
 
     /// <summary>Lists a replica's partitions with Paxos state, from a given key on, for a peer that has lost its store.</summary>
     PartitionNames = 86,
@@ -187,8 +187,8 @@ public enum Verb : byte
     /// Enter and leave the wait queue of conditional writes that contend for the same rows (<c>Coterie.Coordinator.Rivals</c>). The first
     /// is answered when the sender may proceed. Since format level 8.
     /// </summary>
-    LineJoin = 90,
-    LineLeave = 91,
+    WaitQueueJoin = 90,
+    WaitQueueLeave = 91,
 
     /// <summary>Increments counters on one of their replicas, which then writes its new sums to all. Since format level 5.</summary>
     [Message(IsPlaced = true)]

@@ -48,10 +48,10 @@ public sealed partial class MetricsCharts
         .Prepend("Each node takes a sample every 10 seconds while it runs.")
         .Concat(tracks.Count > TimeChart.ListedMax ? [$"Each chart lists the {TimeChart.ListedMax} nodes with the highest peaks."] : []));
 
-    private void Show(NodeTrack[] told, long askedAt)
+    private void Show(NodeTrack[] fetched, long askedAt)
     {
         var elapsed = Time.GetElapsedTime(_askedAt, askedAt);
-        List<NodeTrack> tracks = [.. told.Select(track => track.After(_tracks?.FirstOrDefault(known => known.Name == track.Name), elapsed))];
+        List<NodeTrack> tracks = [.. fetched.Select(track => track.After(_tracks?.FirstOrDefault(known => known.Name == track.Name), elapsed))];
         (_tracks, _askedAt) = (tracks, askedAt);
         _charts = [.. ChartTopic.All.Select(topic => TimeChart.Of(topic, tracks))];
         StateHasChanged();

@@ -28,9 +28,9 @@ internal sealed record NodeTrack(string Name, int Number, double PeriodSeconds, 
             return this;
         }
 
-        var told = Samples is [var first, ..] ? first.SecondsAgo + (PeriodSeconds / 2) : -1;
+        var covered = Samples is [var first, ..] ? first.SecondsAgo + (PeriodSeconds / 2) : -1;
         var kept = before.Samples.Select(sample => sample with { SecondsAgo = sample.SecondsAgo + elapsed.TotalSeconds })
-            .Where(sample => sample.SecondsAgo > told && sample.SecondsAgo <= ReachSeconds);
+            .Where(sample => sample.SecondsAgo > covered && sample.SecondsAgo <= ReachSeconds);
         return this with { PeriodSeconds = Math.Max(PeriodSeconds, before.PeriodSeconds), Samples = [.. kept, .. Samples] };
     }
 }

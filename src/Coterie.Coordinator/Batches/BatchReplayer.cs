@@ -20,7 +20,8 @@ namespace Coterie.Coordinator.Batches;
 /// Mutations are idempotent, so two nodes may replay a batch at once, or replay a finished one. A leaving node hands another member the
 /// batches that it cannot finish, and before it exits, all that remain.
 /// </remarks>
-public sealed class BatchReplayer : BackgroundLoop
+/// <param name="writeTimeout">A batch that has been stored for twice this long counts as interrupted.</param>
+public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeSpan writeTimeout, ILogger<BatchReplayer> logger) : BackgroundLoop
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
@@ -35,27 +36,14 @@ public sealed class BatchReplayer : BackgroundLoop
     // The maximum number of one batch's mutations in flight.
     private const int MutationsAtATime = 16;
 
-    private readonly ClusterContext _cluster;
-    private readonly HintStore _hints;
-    private readonly TimeSpan _age;
-    private readonly ILogger _logger;
-    private readonly TableIndex _tables;
-
-    /// <param name="writeTimeout">A batch that has been stored for twice this long counts as interrupted.</param>
-    public BatchReplayer(ClusterContext cluster, HintStore hints, TimeSpan writeTimeout, ILogger<BatchReplayer> logger)
-    {
-        _cluster = cluster;
-        _hints = hints;
-        _age = writeTimeout * 2;
-        _logger = logger;
-        _tables = new TableIndex(cluster.Metadata, alsoDropped: true);
-    }
+    private readonly TimeSpan _age = writeTimeout * 2;
+    private readonly TableIndex _tables = new TableIndex(cluster.Metadata, alsoDropped: true);
 
     /// <summary>Hands all batches to other members after this node has left. Gives up after some seconds without progress.</summary>
     public async Task HandOverAsync()
     {
-        var progressed = _cluster.Time.GetTimestamp();
-        while (_cluster.Time.GetElapsedTime(progressed) < ReplyTimeout && await ReadAsync(TimeSpan.Zero) is var kept and not { Count: 0 })
+        var progressed = cluster.Time.GetTimestamp();
+        while (cluster.Time.GetElapsedTime(progressed) < ReplyTimeout && await ReadAsync(TimeSpan.Zero) is var kept and not { Count: 0 })
         {
             var given = 0;
             foreach (var batch in kept ?? [])
@@ -66,12 +54,12 @@ public sealed class BatchReplayer : BackgroundLoop
                 }
 
                 given++;
-                progressed = _cluster.Time.GetTimestamp();
+                progressed = cluster.Time.GetTimestamp();
             }
 
             if (given != kept?.Count)
             {
-                await Task.Delay(HandOverPause, _cluster.Time);
+                await Task.Delay(HandOverPause, cluster.Time);
             }
         }
     }
@@ -81,7 +69,7 @@ public sealed class BatchReplayer : BackgroundLoop
         while (!Stopping.IsCancellationRequested)
         {
             await FinishDueAsync();
-            await WaitAsync(_cluster.Time.UntilNext(CheckInterval));
+            await WaitAsync(cluster.Time.UntilNext(CheckInterval));
         }
     }
 
@@ -101,7 +89,7 @@ public sealed class BatchReplayer : BackgroundLoop
     {
         var age = new byte[4];
         System.Buffers.Binary.BinaryPrimitives.WriteUInt32BigEndian(age, (uint)Math.Min(uint.MaxValue, keptFor.TotalMilliseconds));
-        var (_, status, body) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.BatchRead, age, ReplyTimeout, CancellationToken.None);
+        var (_, status, body) = await cluster.Messenger.AskAsync(cluster.Self, Verb.BatchRead, age, ReplyTimeout, CancellationToken.None);
         return status == ReplyStatus.Ok ? [.. HintChunk.Read(body).Hints.Select(stored => ReadOrDrop(stored.Record)).OfType<BatchRecord>()] : null;
     }
 
@@ -113,11 +101,11 @@ public sealed class BatchReplayer : BackgroundLoop
         }
         catch (MalformedDataException exception)
         {
-            CoordinatorLog.BatchDamaged(_logger, exception.Message);
-            _hints.Counters.BatchesDropped.Increment();
+            CoordinatorLog.BatchDamaged(logger, exception.Message);
+            hints.Counters.BatchesDropped.Increment();
             if (stored.Length >= 17)
             {
-                Forget(BatchRecord.IdOf(stored.Span), [_cluster.Self]);
+                Forget(BatchRecord.IdOf(stored.Span), [cluster.Self]);
             }
 
             return null;
@@ -130,9 +118,9 @@ public sealed class BatchReplayer : BackgroundLoop
         if (end.IsOver)
         {
             Count(batch, end);
-            Forget(batch.Id, batch.Holders.Contains(_cluster.Self) ? batch.Holders : [.. batch.Holders, _cluster.Self]);
+            Forget(batch.Id, batch.Holders.Contains(cluster.Self) ? batch.Holders : [.. batch.Holders, cluster.Self]);
         }
-        else if (_cluster.Metadata.Current.Ring.Leaving.Contains(_cluster.Self))
+        else if (cluster.Metadata.Current.Ring.Leaving.Contains(cluster.Self))
         {
             await TryHandOverAsync(batch);
         }
@@ -141,13 +129,13 @@ public sealed class BatchReplayer : BackgroundLoop
     /// <summary>Moves the batch to another member, preferably one without a copy. Returns false if this node still holds it.</summary>
     private async Task<bool> TryHandOverAsync(BatchRecord batch)
     {
-        foreach (var heir in BatchHolders.HandoverTargets(_cluster.Metadata.Current, _cluster.Self, _cluster.Liveness.IsAlive).OrderBy(batch.Holders.Contains))
+        foreach (var heir in BatchHolders.HandoverTargets(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive).OrderBy(batch.Holders.Contains))
         {
-            var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != _cluster.Self && holder != heir).Take(1), heir] };
-            if ((await _cluster.Messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
+            var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != cluster.Self && holder != heir).Take(1), heir] };
+            if ((await cluster.Messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
             {
-                return (await _cluster.Messenger.AskAsync(
-                    _cluster.Self, Verb.BatchForget, batch.Id.ToByteArray(bigEndian: true), ReplyTimeout, CancellationToken.None))
+                return (await cluster.Messenger.AskAsync(
+                    cluster.Self, Verb.BatchForget, batch.Id.ToByteArray(bigEndian: true), ReplyTimeout, CancellationToken.None))
                     .Status == ReplyStatus.Ok;
             }
         }
@@ -159,18 +147,18 @@ public sealed class BatchReplayer : BackgroundLoop
     {
         if (end.IsHopeless)
         {
-            CoordinatorLog.BatchGivenUp(_logger, batch.Id, batch.Mutations.Count);
-            _hints.Counters.BatchesDropped.Increment();
+            CoordinatorLog.BatchGivenUp(logger, batch.Id, batch.Mutations.Count);
+            hints.Counters.BatchesDropped.Increment();
         }
         else if (end.TooLate > 0)
         {
-            CoordinatorLog.BatchTooLate(_logger, batch.Id, end.TooLate, batch.Mutations.Count);
-            _hints.Counters.BatchesTooLate.Increment();
+            CoordinatorLog.BatchTooLate(logger, batch.Id, end.TooLate, batch.Mutations.Count);
+            hints.Counters.BatchesTooLate.Increment();
         }
         else
         {
-            CoordinatorLog.BatchReplayed(_logger, batch.Id, batch.Mutations.Count);
-            _hints.Counters.BatchesReplayed.Increment();
+            CoordinatorLog.BatchReplayed(logger, batch.Id, batch.Mutations.Count);
+            hints.Counters.BatchesReplayed.Increment();
         }
     }
 
@@ -202,7 +190,7 @@ public sealed class BatchReplayer : BackgroundLoop
             return BatchReplayOutcome.Empty;
         }
 
-        var replicas = _cluster.Maps.For(keyspace)?.LookupForWrite(token) ?? ReplicaSet.Empty;
+        var replicas = cluster.Maps.For(keyspace)?.LookupForWrite(token) ?? ReplicaSet.Empty;
         var under = new Task<ReplicaReplayResult>[replicas.Count];
         for (var slot = 0; slot < under.Length; slot++)
         {
@@ -215,7 +203,7 @@ public sealed class BatchReplayer : BackgroundLoop
             ends[slot] = await under[slot];
         }
 
-        return BatchReplayCore.EndOf(ends, _cluster.Time.GetUtcNow().ToUnixTimeMilliseconds() - formed > (long)GiveUpAge.TotalMilliseconds);
+        return BatchReplayCore.EndOf(ends, cluster.Time.GetUtcNow().ToUnixTimeMilliseconds() - formed > (long)GiveUpAge.TotalMilliseconds);
     }
 
     private (string? Keyspace, Token Token, long Created) HeadOf(ReadOnlySpan<byte> mutation)
@@ -227,16 +215,16 @@ public sealed class BatchReplayer : BackgroundLoop
     private async Task<ReplicaReplayResult> ReplayToAsync(NodeId replica, ReadOnlyMemory<byte> mutation)
     {
         var status = ReplyStatus.Unreachable;
-        if (_cluster.Liveness.IsAlive(replica))
+        if (cluster.Liveness.IsAlive(replica))
         {
-            (_, status, _) = await _cluster.Messenger.AskAsync(replica, Verb.Replay, mutation.Span, ReplyTimeout, CancellationToken.None);
+            (_, status, _) = await cluster.Messenger.AskAsync(replica, Verb.Replay, mutation.Span, ReplyTimeout, CancellationToken.None);
         }
 
         return status switch
         {
             ReplyStatus.Ok => ReplicaReplayResult.Applied,
             ReplyStatus.Stale => ReplicaReplayResult.Gone,
-            _ when await AwaitedHint.StoreAsync(_hints, replica, mutation) => ReplicaReplayResult.Hinted,
+            _ when await AwaitedHint.StoreAsync(hints, replica, mutation) => ReplicaReplayResult.Hinted,
             ReplyStatus.Failed => ReplicaReplayResult.Refused,
             _ => ReplicaReplayResult.Missed,
         };
@@ -248,7 +236,7 @@ public sealed class BatchReplayer : BackgroundLoop
         id.TryWriteBytes(body, bigEndian: true, out _);
         foreach (var holder in holders)
         {
-            _cluster.Messenger.Send(holder, Verb.BatchForget, body, ReplyTimeout, NoReply.Instance, 0);
+            cluster.Messenger.Send(holder, Verb.BatchForget, body, ReplyTimeout, NoReply.Instance, 0);
         }
     }
 }

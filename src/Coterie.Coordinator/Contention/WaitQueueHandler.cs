@@ -7,7 +7,7 @@ using Coterie.Model.Time;
 namespace Coterie.Coordinator.Contention;
 
 /// <summary>
-/// Serves the FIFO wait queues of contending conditional writes (<see cref="WaitQueues"/>). The reply to <see cref="Verb.LineJoin"/> grants
+/// Serves the FIFO wait queues of contending conditional writes (<see cref="WaitQueues"/>). The reply to <see cref="Verb.WaitQueueJoin"/> grants
 /// the permit to proceed. All state is in memory, and a permit that is never released expires.
 /// </summary>
 public sealed class WaitQueueHandler(TimeProvider time) : IRequestHandler
@@ -25,7 +25,7 @@ public sealed class WaitQueueHandler(TimeProvider time) : IRequestHandler
     public void Handle(in Request request)
     {
         var (from, ticket, now) = (request.From, WaitQueueTicket.Read(request.Body), time.GetTimestamp());
-        var joining = request.Verb == Verb.LineJoin ? new Waiter(from, ticket, request.Reply, request.Deadline) : null;
+        var joining = request.Verb == Verb.WaitQueueJoin ? new Waiter(from, ticket, request.Reply, request.Deadline) : null;
         Waiter? next;
         bool isFull;
         using (_lock.Enter())

@@ -46,7 +46,7 @@ public sealed class WaitQueues(ClusterContext cluster, CoordinatorOptions option
 
     private async Task<bool> JoinAsync(NodeId host, WaitQueueTicket ticket, TimeSpan maxWait)
     {
-        var (_, status, body) = await cluster.Messenger.AskAsync(host, Verb.LineJoin, ticket.ToBytes(), maxWait, CancellationToken.None);
+        var (_, status, body) = await cluster.Messenger.AskAsync(host, Verb.WaitQueueJoin, ticket.ToBytes(), maxWait, CancellationToken.None);
         if (body is [WaitQueueHandler.HasWaited])
         {
             Remember(ticket.Queue);
@@ -55,7 +55,7 @@ public sealed class WaitQueues(ClusterContext cluster, CoordinatorOptions option
         return status != ReplyStatus.Ok || body is [WaitQueueHandler.HasWaited];
     }
 
-    private void Leave(NodeId host, WaitQueueTicket ticket) => cluster.Messenger.Send(host, Verb.LineLeave, ticket.ToBytes(), LeaveTimeout, NoReply.Instance, slot: 0);
+    private void Leave(NodeId host, WaitQueueTicket ticket) => cluster.Messenger.Send(host, Verb.WaitQueueLeave, ticket.ToBytes(), LeaveTimeout, NoReply.Instance, slot: 0);
 
     private sealed record ContendedQueue(ulong Queue, long MetAt);
 

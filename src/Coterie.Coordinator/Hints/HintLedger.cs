@@ -150,8 +150,6 @@ internal sealed class HintLedger(HintOptions options)
         return count;
     }
 
-    public long CountOf(NodeId node) => _targets.TryGetValue(node, out var target) ? target.Count : 0;
-
     /// <summary>The targets that have hints, ordered by node id.</summary>
     public List<HintsWaiting> Waiting() =>
         [.. _targets.Where(static one => one.Value.Count > 0).Select(static one => new HintsWaiting(one.Key, one.Value.Count, one.Value.Bytes, one.Value.Oldest))];

@@ -181,7 +181,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         var body = proposal.ToBytes();
         foreach (var voter in voters.Nodes)
         {
-            cluster.Messenger.Send(voter, Verb.PartitionSettle, body, timeout, round, slot: 0);
+            cluster.Messenger.Send(voter, Verb.PartitionCommit, body, timeout, round, slot: 0);
         }
 
         return round.Ended;
@@ -193,7 +193,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         var body = proposal.ToBytes();
         foreach (var voter in voters.Nodes)
         {
-            cluster.Messenger.Send(voter, Verb.PartitionSettleAccepted, body, CommitTimeout, NoReply.Instance, slot: 0);
+            cluster.Messenger.Send(voter, Verb.PartitionCommitAccepted, body, CommitTimeout, NoReply.Instance, slot: 0);
         }
     }
 

@@ -10,7 +10,7 @@ using Coterie.Model.Time;
 namespace Coterie.Coordinator.Paxos;
 
 /// <summary>A background loop that finishes pending Paxos proposals which their proposers have abandoned.</summary>
-public sealed class ProposalFinisher : BackgroundLoop
+public sealed class ProposalFinisher(ClusterContext cluster, PaxosCoordinators paxos) : BackgroundLoop
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
@@ -19,34 +19,26 @@ public sealed class ProposalFinisher : BackgroundLoop
     /// <summary>The number of partitions that are finished concurrently.</summary>
     private const int Concurrency = 32;
 
-    private readonly ClusterContext _cluster;
-    private readonly PaxosReadCoordinator _paxos;
-    private readonly TableIndex _tables;
-
-    public ProposalFinisher(ClusterContext cluster, PaxosCoordinators paxos)
-    {
-        _cluster = cluster;
-        _paxos = paxos.Serial;
-        _tables = new TableIndex(cluster.Metadata);
-    }
+    private readonly PaxosReadCoordinator _paxos = paxos.Serial;
+    private readonly TableIndex _tables = new TableIndex(cluster.Metadata);
 
     protected override async Task RunAsync()
     {
         while (!Stopping.IsCancellationRequested)
         {
             await CheckPendingAsync();
-            await WaitAsync(_cluster.Time.UntilNext(CheckInterval));
+            await WaitAsync(cluster.Time.UntilNext(CheckInterval));
         }
     }
 
     private async Task CheckPendingAsync()
     {
-        if (_cluster.Maps.Metadata.FormatLevel < PartitionState.Since)
+        if (cluster.Maps.Metadata.FormatLevel < PartitionState.Since)
         {
             return;
         }
 
-        var (_, status, body) = await _cluster.Messenger.AskAsync(_cluster.Self, Verb.PartitionReview, [], ReplyTimeout, CancellationToken.None);
+        var (_, status, body) = await cluster.Messenger.AskAsync(cluster.Self, Verb.PartitionReview, [], ReplyTimeout, CancellationToken.None);
         if (status != ReplyStatus.Ok)
         {
             return;
@@ -71,20 +63,20 @@ public sealed class ProposalFinisher : BackgroundLoop
     /// <summary>The partition's replicas; null if this node is no longer one of them.</summary>
     private ReplicaSet? ReplicasOf(ReadOnlySpan<byte> key) =>
         _tables.KeyspaceOf(DataKey.TableOf(key)) is { } keyspace
-            && _cluster.Maps.For(keyspace.Name)?.Lookup(DataKey.TokenOf(key)) is { } replicas
-            && replicas.Contains(_cluster.Self) ? replicas : null;
+            && cluster.Maps.For(keyspace.Name)?.Lookup(DataKey.TokenOf(key)) is { } replicas
+            && replicas.Contains(cluster.Self) ? replicas : null;
 
     private int PlaceAmongAlive(ReplicaSet replicas)
     {
         var place = 0;
         foreach (var node in replicas.Nodes)
         {
-            if (node == _cluster.Self)
+            if (node == cluster.Self)
             {
                 break;
             }
 
-            place += _cluster.Liveness.IsAlive(node) ? 1 : 0;
+            place += cluster.Liveness.IsAlive(node) ? 1 : 0;
         }
 
         return place;

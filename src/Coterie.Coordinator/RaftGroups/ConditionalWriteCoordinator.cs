@@ -17,28 +17,13 @@ namespace Coterie.Coordinator.RaftGroups;
 /// the Raft leader to write if their hash is unchanged; otherwise it evaluates again on the new rows. If no rows are expected, as with IF
 /// NOT EXISTS, the first attempt assumes so and skips the read.
 /// </summary>
-internal sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
+internal sealed class ConditionalWriteCoordinator(
+    ClusterContext cluster, LeaderRequests requests, OwnWrites own, WaitQueues queues, CoordinatorCounters counters) : IConditionalWriteCoordinator
 {
-    private readonly ClusterContext _cluster;
-    private readonly LeaderRequests _requests;
-    private readonly OwnWrites _own;
-    private readonly WaitQueues _queues;
-    private readonly CoordinatorCounters _counters;
-
-    internal ConditionalWriteCoordinator(
-        ClusterContext cluster, LeaderRequests requests, OwnWrites own, WaitQueues queues, CoordinatorCounters counters)
-    {
-        _cluster = cluster;
-        _requests = requests;
-        _own = own;
-        _queues = queues;
-        _counters = counters;
-    }
-
     public async ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request)
     {
-        var placed = _cluster.Maps.Metadata.Epoch;
-        var members = _cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Read.Token) ?? ReplicaSet.Empty;
+        var placed = cluster.Maps.Metadata.Epoch;
+        var members = cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Read.Token) ?? ReplicaSet.Empty;
         try
         {
             return await WriteAsync(request, members, placed);
@@ -51,15 +36,15 @@ internal sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
 
     private async Task<ConditionalOutcome> WriteAsync(ConditionalRequest request, ReplicaSet members, Epoch placed)
     {
-        var began = _cluster.Time.GetTimestamp();
+        var began = cluster.Time.GetTimestamp();
         var seen = request.ExpectsNothing ? ObservedRows.Nothing : null;
         var wasOvertaken = false;
-        using var place = _queues.PlaceFor(request.Read, request.Read.Slices);
+        using var place = queues.PlaceFor(request.Read, request.Read.Slices);
         while (true)
         {
             if (seen is null)
             {
-                (var result, seen) = await ReadAsync(members, placed, request.Read, request.Timeout - _cluster.Time.GetElapsedTime(began));
+                (var result, seen) = await ReadAsync(members, placed, request.Read, request.Timeout - cluster.Time.GetElapsedTime(began));
                 if (seen is null)
                 {
                     return Ended(members, result);
@@ -85,14 +70,14 @@ internal sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                 place.NoteContention();
             }
 
-            if (place.MustWait && await place.WaitAsync(members.Nodes, request.Timeout - _cluster.Time.GetElapsedTime(began)))
+            if (place.MustWait && await place.WaitAsync(members.Nodes, request.Timeout - cluster.Time.GetElapsedTime(began)))
             {
                 seen = null;
                 continue;
             }
 
             await (request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
-            var answer = await CompareAsync(members, request.Read, seen.Hash, mutation, request.Timeout - _cluster.Time.GetElapsedTime(began));
+            var answer = await CompareAsync(members, request.Read, seen.Hash, mutation, request.Timeout - cluster.Time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
             {
                 return Ended(members, answer.Result);
@@ -100,7 +85,7 @@ internal sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
 
             if (answer.Reply.Verdict == LeaderVerdict.Done)
             {
-                _own.Acknowledged(members, request.Read.Token);
+                own.Acknowledged(members, request.Read.Token);
                 return Ended(members, RequestResult.Success) with { IsApplied = true };
             }
 
@@ -111,16 +96,16 @@ internal sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     /// <summary>Does a linearizable read of the rows at the Raft leader.</summary>
     private async Task<(RequestResult Result, ObservedRows? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, TimeSpan timeout)
     {
-        var began = _cluster.Time.GetTimestamp();
+        var began = cluster.Time.GetTimestamp();
         while (true)
         {
-            var answer = await _requests.BarrierAsync(members, timeout - _cluster.Time.GetElapsedTime(began));
+            var answer = await requests.BarrierAsync(members, timeout - cluster.Time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
             {
                 return (answer.Result, null);
             }
 
-            var (status, response) = await _requests.ReadAsync(answer.Leader, read, timeout - _cluster.Time.GetElapsedTime(began), placed);
+            var (status, response) = await requests.ReadAsync(answer.Leader, read, timeout - cluster.Time.GetElapsedTime(began), placed);
             switch (status)
             {
                 case ReplyStatus.Ok:
@@ -132,7 +117,7 @@ internal sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
                     return (RequestResult.Failure, null);
             }
 
-            await _requests.PauseAsync();
+            await requests.PauseAsync();
         }
     }
 
@@ -140,12 +125,12 @@ internal sealed class ConditionalWriteCoordinator : IConditionalWriteCoordinator
     {
         var body = new ArrayBufferWriter<byte>();
         CompareAndSet.Write(body, read, expected, DigestForm.Meaning, mutation.Span);
-        return _requests.WriteAsync(members, isConditional: true, body.WrittenSpan, timeout);
+        return requests.WriteAsync(members, isConditional: true, body.WrittenSpan, timeout);
     }
 
     private ConditionalOutcome Ended(ReplicaSet members, RequestResult result)
     {
-        _counters.WriteEnded(result);
+        counters.WriteEnded(result);
         return new ConditionalOutcome(members.OutcomeOf(result), IsApplied: false, []);
     }
 

@@ -9,41 +9,26 @@ namespace Coterie.Coordinator.RaftGroups;
 /// Coordinates writes to leader-based tables. A write goes to its Raft group's leader and succeeds once a majority has it on disk. Members
 /// apply it a moment later. Reads above ONE wait for that, and a write at ALL waits for it on every live member.
 /// </summary>
-internal sealed class LeaderWriteCoordinator : IWriteCoordinator
+internal sealed class LeaderWriteCoordinator(
+    ClusterContext cluster, LeaderRequests requests, OwnWrites own, MemberCatchUp catchUp, CoordinatorCounters counters) : IWriteCoordinator
 {
-    private readonly ClusterContext _cluster;
-    private readonly LeaderRequests _requests;
-    private readonly OwnWrites _own;
-    private readonly MemberCatchUp _catchUp;
-    private readonly CoordinatorCounters _counters;
-
-    internal LeaderWriteCoordinator(
-        ClusterContext cluster, LeaderRequests requests, OwnWrites own, MemberCatchUp catchUp, CoordinatorCounters counters)
-    {
-        _cluster = cluster;
-        _requests = requests;
-        _own = own;
-        _catchUp = catchUp;
-        _counters = counters;
-    }
-
     public async ValueTask<WriteOutcome> WriteAsync(WriteRequest request)
     {
-        var began = _cluster.Time.GetTimestamp();
-        var members = _cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
-        var answer = await _requests.WriteAsync(members, isConditional: false, request.Mutation.Span, request.Timeout);
+        var began = cluster.Time.GetTimestamp();
+        var members = cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
+        var answer = await requests.WriteAsync(members, isConditional: false, request.Mutation.Span, request.Timeout);
         if (answer.Result == RequestResult.Success)
         {
-            _own.Acknowledged(members, request.Token);
+            own.Acknowledged(members, request.Token);
             var wantsAll = request.Requirement.Scope == RequirementScope.Anywhere && request.Requirement.In(members.Count) >= members.Count;
-            if (wantsAll && !await _catchUp.WaitAsync(members, null, request.Timeout - _cluster.Time.GetElapsedTime(began)))
+            if (wantsAll && !await catchUp.WaitAsync(members, null, request.Timeout - cluster.Time.GetElapsedTime(began)))
             {
                 answer = answer with { Result = RequestResult.Timeout };
             }
         }
 
-        _counters.WriteEnded(answer.Result);
-        return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantReport ? BuildReport(members, answer, _cluster.Time.GetElapsedTime(began)) : null);
+        counters.WriteEnded(answer.Result);
+        return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantReport ? BuildReport(members, answer, cluster.Time.GetElapsedTime(began)) : null);
     }
 
     /// <summary>Builds the replica report. Only the leader's reply is known: Raft replication is invisible to the coordinator.</summary>

@@ -64,7 +64,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         _references = 2 + _outstanding;
         _mutation = request.Mutation;
         _newerStamp = null;
-        var (verb, body) = !request.Proposal.IsEmpty ? (Verb.PartitionSettle, request.Proposal)
+        var (verb, body) = !request.Proposal.IsEmpty ? (Verb.PartitionCommit, request.Proposal)
             : request.IsStampedByClock ? (Verb.MutateStamped, request.Mutation)
             : (Verb.Mutate, request.Mutation);
         var answer = new ValueTask<WriteOutcome>(this, _completion.Version);

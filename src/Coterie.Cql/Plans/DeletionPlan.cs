@@ -28,27 +28,8 @@ internal sealed class DeletionPlan : KeyedPlan
         return PartitionKeys(context).ConvertAll(key => PartitionRead.Of(Table, key, slices, nowSeconds, reversed: false, withStatic: false, int.MaxValue, int.MaxValue));
     }
 
-    public override void AppendTo(MutationSet mutations, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior)
-    {
-        CheckCount(values);
-        var context = new TermContext(values);
-        var cells = Stamps.Evaluate(context, stamp);
-        var next = 0;
-        if (Partitions.IsSingle)
-        {
-            mutations.PartitionKeyBuffer.ResetWrittenCount();
-            Partitions.Write(context, mutations.PartitionKeyBuffer);
-            AppendPartition(mutations, mutations.PartitionKeyBuffer.WrittenSpan, context, cells, Of(prior, mutations.PartitionKeyBuffer.WrittenSpan, ref next));
-            return;
-        }
-
-        foreach (var key in Partitions.WriteAll(context))
-        {
-            AppendPartition(mutations, key, context, cells, Of(prior, key, ref next));
-        }
-    }
-
-    private void AppendPartition(MutationSet mutations, ReadOnlySpan<byte> partitionKey, in TermContext context, in CellStamp cells, PartitionRows? prior)
+    private protected override void AppendPartition(
+        MutationSet mutations, ReadOnlySpan<byte> partitionKey, in TermContext context, in CellStamp cells, PartitionRows? prior)
     {
         if (FindsSpellings && Deleted.NeedsScan && prior is not null)
         {

@@ -22,6 +22,29 @@ internal abstract class KeyedPlan : ModificationPlan
     /// <summary>Whether the statement addresses rows by clustering columns. In a table without any, a partition is one row.</summary>
     public bool NamesRows => Table.Clustering.IsEmpty || Rows is { IsEmpty: false };
 
+    public sealed override void AppendTo(MutationSet mutations, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior)
+    {
+        CheckCount(values);
+        var context = new TermContext(values);
+        var cells = Stamps.Evaluate(context, stamp);
+        var next = 0;
+        if (Partitions.IsSingle)
+        {
+            mutations.PartitionKeyBuffer.ResetWrittenCount();
+            Partitions.Write(context, mutations.PartitionKeyBuffer);
+            AppendPartition(mutations, mutations.PartitionKeyBuffer.WrittenSpan, context, cells, Of(prior, mutations.PartitionKeyBuffer.WrittenSpan, ref next));
+            return;
+        }
+
+        foreach (var key in Partitions.WriteAll(context))
+        {
+            AppendPartition(mutations, key, context, cells, Of(prior, key, ref next));
+        }
+    }
+
+    private protected abstract void AppendPartition(
+        MutationSet mutations, ReadOnlySpan<byte> partitionKey, in TermContext context, in CellStamp cells, PartitionRows? prior);
+
     private protected List<byte[]> PartitionKeys(in TermContext context)
     {
         if (!Partitions.IsSingle)
@@ -37,7 +60,7 @@ internal abstract class KeyedPlan : ModificationPlan
     /// <summary>The rows that the prior read found in a partition; null if there are none.</summary>
     /// <param name="prior">The partitions read, in the statement's order, without those that have no rows.</param>
     /// <param name="next">The index of the first partition that has not been consumed.</param>
-    private protected static PartitionRows? Of(IReadOnlyList<PartitionRows> prior, ReadOnlySpan<byte> partitionKey, ref int next) =>
+    private static PartitionRows? Of(IReadOnlyList<PartitionRows> prior, ReadOnlySpan<byte> partitionKey, ref int next) =>
         next < prior.Count && prior[next].PartitionKey.Span.SequenceEqual(partitionKey) ? prior[next++] : null;
 
     public sealed override bool IsConditional => Condition is not null;

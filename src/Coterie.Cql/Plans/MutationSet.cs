@@ -16,7 +16,7 @@ namespace Coterie.Cql.Plans;
 /// buffers in which they build keys, rows and elements.
 /// </remarks>
 /// <param name="charge">Charges memory before the buffers grow large, and may throw. Null if memory is not tracked.</param>
-public sealed class MutationSet(Action<long>? charge = null)
+public sealed class MutationSet(Action<long> charge)
 {
     /// <summary>The bytes that the memory charge for the request frame already covers. IN can expand a request far beyond this.</summary>
     private const long UnchargedBytes = 1024 * 1024;
@@ -77,7 +77,7 @@ public sealed class MutationSet(Action<long>? charge = null)
         }
 
         // Each byte is held twice: in the mutation's entries and in its encoded form.
-        charge?.Invoke(2 * Math.Max(0, Bytes - charged));
+        charge(2 * Math.Max(0, Bytes - charged));
         var token = Partitioner.TokenOf(partitionKey);
         var found = Find(table, token, partitionKey, isIncrement);
         if (found < 0)

@@ -20,6 +20,10 @@ internal readonly record struct AdminAnswer(int Status, string ContentType, stri
     /// <summary>The response header that carries <see cref="By"/>.</summary>
     public const string ByHeader = "Coterie-Node";
 
+    public static AdminAnswer NotReady => Text(503, "not ready: this node is not yet a member of its cluster");
+
     /// <summary>The node that produced the response, or null for this node.</summary>
     public NodeId? By { get; init; }
+
+    public static AdminAnswer Text(int status, string line) => new(status, PlainText, $"{line}\n");
 }

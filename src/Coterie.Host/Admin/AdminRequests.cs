@@ -15,7 +15,7 @@ namespace Coterie.Host.Admin;
 /// <param name="peers">Forwards requests to other nodes' endpoints. Null if this address does not forward.</param>
 /// <param name="allowsAnyHost">Whether <c>Host</c> may be any name. Without a login, that lets web pages in through DNS rebinding.</param>
 /// <param name="audit">Records which role started which job. Null if this address starts no jobs.</param>
-internal sealed class AdminRequests(AdminEndpoints service, PeerAdminProxy? peers, AdminGate gate, bool allowsAnyHost, IAuditLog? audit = null)
+internal sealed class AdminRequests(AdminEndpoints service, PeerAdminProxy? peers, AdminGate gate, bool allowsAnyHost, IAuditLog? audit)
 {
     /// <summary>The timeout for a forwarded request, unless the client specifies one.</summary>
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(4);

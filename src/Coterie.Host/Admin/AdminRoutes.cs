@@ -95,7 +95,7 @@ internal static class AdminRoutes
     }
 
     private static AdminAnswer Healthy(CoterieNode node) =>
-        node.Watchdog.Problem is { } problem ? new(503, AdminAnswer.PlainText, $"stuck: {problem}\n") : new(200, AdminAnswer.PlainText, "ok\n");
+        node.Watchdog.Problem is { } problem ? AdminAnswer.Text(503, $"stuck: {problem}") : AdminAnswer.Text(200, "ok");
 
     private static AdminAnswer Ready(CoterieNode node)
     {
@@ -106,17 +106,17 @@ internal static class AdminRoutes
 
         if (!node.IsServing)
         {
-            return new AdminAnswer(503, AdminAnswer.PlainText, "not ready: clients are not served yet\n");
+            return AdminAnswer.Text(503, "not ready: clients are not served yet");
         }
 
         if (node.Incomplete is > 0 and var incomplete)
         {
-            return new AdminAnswer(503, AdminAnswer.PlainText, $"not ready: this node has not recovered all the data it lost, and refuses reads of {incomplete} tables and groups of replicas\n");
+            return AdminAnswer.Text(503, $"not ready: this node has not recovered all the data it lost, and refuses reads of {incomplete} tables and groups of replicas");
         }
 
         return ClusterReports.SeesMajority(node.Metadata, LivenessOf(node))
-            ? new AdminAnswer(200, AdminAnswer.PlainText, "ready\n")
-            : new AdminAnswer(503, AdminAnswer.PlainText, "not ready: fewer than a majority of the nodes are seen alive\n");
+            ? AdminAnswer.Text(200, "ready")
+            : AdminAnswer.Text(503, "not ready: fewer than a majority of the nodes are seen alive");
     }
 
     private static AdminAnswer Json(string body) => new(200, AdminAnswer.Json, body);

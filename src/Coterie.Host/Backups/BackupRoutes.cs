@@ -57,15 +57,13 @@ internal sealed class BackupRoutes : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    internal static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
-
     internal static AdminAnswer Json<T>(T answer, JsonTypeInfo<T> type) => new(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, type));
 
     private AdminAnswer BackUp(ReadOnlyMemory<byte> body)
     {
         if (AdminBody.Parse(body, BackupJson.Default.BackupRequest) is not { Keep: null or >= 1 } request || !SnapshotName.IsValid(request.Name))
         {
-            return Text(400, $"not a request for a backup: expected a JSON object with a directory (to), a name, and how many to keep; {SnapshotName.Rule}");
+            return AdminAnswer.Text(400, $"not a request for a backup: expected a JSON object with a directory (to), a name, and how many to keep; {SnapshotName.Rule}");
         }
 
         var run = new BackupRun(request, () => _node.Metadata, (node, path, part, maxWait) => _peers.AskAsync(node, path, part, maxWait, _stopping.Token), _time);
@@ -76,7 +74,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     {
         if (AdminBody.Parse(body, BackupJson.Default.RestoreRequest) is not { } request || (request.As is not null && request.Replace))
         {
-            return Text(400, "not a request to restore: expected a JSON object with a directory (from) and tables");
+            return AdminAnswer.Text(400, "not a request to restore: expected a JSON object with a directory (from) and tables");
         }
 
         var run = new RestoreRun(request, _node, _datacenter, _time, _logger);
@@ -90,12 +88,12 @@ internal sealed class BackupRoutes : IAsyncDisposable
         {
             if (!_node.IsServing || _stopping.IsCancellationRequested)
             {
-                return Text(503, "not ready: this node is not serving");
+                return AdminAnswer.Text(503, "not ready: this node is not serving");
             }
 
             if (_runs.Exists(static one => !one.Running.IsCompleted))
             {
-                return Text(409, "a backup or a restore is under way on this node: try again when it has finished");
+                return AdminAnswer.Text(409, "a backup or a restore is under way on this node: try again when it has finished");
             }
 
             if (_runs.Count == RememberedMax)
@@ -113,7 +111,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     {
         using (_lock.Enter())
         {
-            return _runs.Find(one => one.Id == id).Progress?.Invoke() ?? Text(404, "no such run: this node has restarted since, or it was too long ago");
+            return _runs.Find(one => one.Id == id).Progress?.Invoke() ?? AdminAnswer.Text(404, "no such run: this node has restarted since, or it was too long ago");
         }
     }
 }

@@ -5,21 +5,14 @@ using Coterie.Storage;
 namespace Coterie.Host.Backups;
 
 /// <summary>Merges the rows of several replicas into one sequence: each key appears once, with its versions merged.</summary>
-internal sealed class MergedRows : IDisposable
+/// <param name="replicas">One cursor per replica. This object disposes them.</param>
+internal sealed class MergedRows(IReadOnlyList<IStorageCursor> replicas) : IDisposable
 {
-    private readonly IReadOnlyList<IStorageCursor> _replicas;
-    private readonly bool[] _isAtRow;
+    private readonly bool[] _isAtRow = new bool[replicas.Count];
     private readonly PooledBuffer _key = new();
     private PooledBuffer _value = new();
     private PooledBuffer _joined = new();
     private bool _hasBegun;
-
-    /// <param name="replicas">One cursor per replica. This object disposes them.</param>
-    public MergedRows(IReadOnlyList<IStorageCursor> replicas)
-    {
-        _replicas = replicas;
-        _isAtRow = new bool[replicas.Count];
-    }
 
     public ReadOnlySpan<byte> Key => _key.Span;
 
@@ -29,14 +22,14 @@ internal sealed class MergedRows : IDisposable
     public bool MoveNext()
     {
         var least = -1;
-        for (var i = 0; i < _replicas.Count; i++)
+        for (var i = 0; i < replicas.Count; i++)
         {
-            if (!_hasBegun || (_isAtRow[i] && _replicas[i].Key.SequenceEqual(Key)))
+            if (!_hasBegun || (_isAtRow[i] && replicas[i].Key.SequenceEqual(Key)))
             {
-                _isAtRow[i] = _replicas[i].MoveNext();
+                _isAtRow[i] = replicas[i].MoveNext();
             }
 
-            if (_isAtRow[i] && (least < 0 || _replicas[i].Key.SequenceCompareTo(_replicas[least].Key) < 0))
+            if (_isAtRow[i] && (least < 0 || replicas[i].Key.SequenceCompareTo(replicas[least].Key) < 0))
             {
                 least = i;
             }
@@ -48,14 +41,14 @@ internal sealed class MergedRows : IDisposable
             return false;
         }
 
-        Set(_key, _replicas[least].Key);
-        Set(_value, _replicas[least].Value);
-        for (var i = least + 1; i < _replicas.Count; i++)
+        Set(_key, replicas[least].Key);
+        Set(_value, replicas[least].Value);
+        for (var i = least + 1; i < replicas.Count; i++)
         {
-            if (_isAtRow[i] && _replicas[i].Key.SequenceEqual(Key) && !_replicas[i].Value.SequenceEqual(Value))
+            if (_isAtRow[i] && replicas[i].Key.SequenceEqual(Key) && !replicas[i].Value.SequenceEqual(Value))
             {
                 _joined.Clear();
-                RowMerge.Merge(Value, _replicas[i].Value, _joined);
+                RowMerge.Merge(Value, replicas[i].Value, _joined);
                 (_value, _joined) = (_joined, _value);
             }
         }
@@ -65,7 +58,7 @@ internal sealed class MergedRows : IDisposable
 
     public void Dispose()
     {
-        foreach (var replica in _replicas)
+        foreach (var replica in replicas)
         {
             replica.Dispose();
         }

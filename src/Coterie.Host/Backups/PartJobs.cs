@@ -46,7 +46,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     {
         if (AdminBody.Parse(body, BackupJson.Default.BackupRequest) is not { } request || !SnapshotName.IsValid(request.Name))
         {
-            return BackupRoutes.Text(400, $"not a request for a backup: expected a JSON object with a directory (to) and a name; {SnapshotName.Rule}");
+            return AdminAnswer.Text(400, $"not a request for a backup: expected a JSON object with a directory (to) and a name; {SnapshotName.Rule}");
         }
 
         try
@@ -55,7 +55,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return BackupRoutes.Text(409, exception.Message);
+            return AdminAnswer.Text(409, exception.Message);
         }
     }
 
@@ -65,17 +65,17 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     {
         if (node.Sweeps is not { } sweeps || !node.IsServing)
         {
-            return BackupRoutes.Text(503, "not ready: this node is not serving yet");
+            return AdminAnswer.Text(503, "not ready: this node is not serving yet");
         }
 
         if (DirectoryOf(request).Problem(request.Name) is { } problem)
         {
-            return BackupRoutes.Text(409, problem);
+            return AdminAnswer.Text(409, problem);
         }
 
         if (!Running.IsCompleted)
         {
-            return BackupRoutes.Text(409, "this node is still writing its part of another backup");
+            return AdminAnswer.Text(409, "this node is still writing its part of another backup");
         }
 
         sweeps.Hold(HoldTimeout);
@@ -88,7 +88,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
         {
             if (!_running.IsCompleted)
             {
-                return BackupRoutes.Text(409, "this node is still writing its part of another backup");
+                return AdminAnswer.Text(409, "this node is still writing its part of another backup");
             }
 
             _last = new PartWriter(node, engine, datacenter, time, DirectoryOf(request), request.Name);
@@ -104,7 +104,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
         {
             return _last is { } part && id == _lastId
                 ? BackupRoutes.Json(part.Progress, BackupJson.Default.PartProgress)
-                : BackupRoutes.Text(404, "no such part: this node has restarted since");
+                : AdminAnswer.Text(404, "no such part: this node has restarted since");
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     {
         if (request.Keep is not >= 1)
         {
-            return BackupRoutes.Text(400, "at least one backup must be kept");
+            return AdminAnswer.Text(400, "at least one backup must be kept");
         }
 
         DirectoryOf(request).Keep(request.Keep.Value);

@@ -28,8 +28,8 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         {
             // Find the missing ranges before the checkpoint: a complete range may then be listed as missing, but never the reverse.
             var before = node.Metadata;
-            var (doubtful, behind) = (InDoubtAsync(node.Metadata, cancellationToken), BehindAsync(node.Metadata));
-            var lacks = Incomplete(node.Metadata).Concat(await doubtful).Concat(await behind).ToList();
+            var (undecided, behind) = (UndecidedAsync(node.Metadata, cancellationToken), BehindAsync(node.Metadata));
+            var lacks = Incomplete(node.Metadata).Concat(await undecided).Concat(await behind).ToList();
             using var lent = await engine.TemporarySnapshotAsync();
             var (taken, metadata) = (time.GetUtcNow(), node.Metadata);
             if (node.Sweeps is not { IsHeld: true } sweeps)
@@ -81,7 +81,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
     /// Waits for pending Paxos proposals to commit, and returns the ranges where some have not. A conditional write is acknowledged once
     /// all replicas have accepted it, a moment before it reaches their tables.
     /// </summary>
-    private async Task<IEnumerable<LackingRange>> InDoubtAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
+    private async Task<IEnumerable<LackingRange>> UndecidedAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
         var left = node.PendingProposals?.PendingSince(began) ?? [];
@@ -91,12 +91,12 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
             left = node.PendingProposals?.PendingSince(began) ?? [];
         }
 
-        return left.SelectMany(doubt =>
+        return left.SelectMany(pending =>
             from keyspace in metadata.Keyspaces.Values
             from table in keyspace.Tables.Values
-            where table.StorageId == doubt.Table
+            where table.StorageId == pending.Table
             from range in ReplicaMap.Create(metadata, keyspace, datacenter).Ranges
-            where doubt.Token.Value > range.Start.Value && doubt.Token.Value <= range.End.Value
+            where pending.Token.Value > range.Start.Value && pending.Token.Value <= range.End.Value
             select new LackingRange(keyspace.Name, table.Name, range.Start.Value, range.End.Value)).Distinct();
     }
 

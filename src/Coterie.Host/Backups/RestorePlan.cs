@@ -117,7 +117,8 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         // A partly restored replacement can safely be skipped, because the backup has the table it was to replace.
         bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
 
-        string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}" : RestoreMark.Of(table) is null ? table.Options.Comment : "";
+        string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"
+            : RestoreMark.Of(table) is null ? table.Options.Comment : "";
     }
 }
 

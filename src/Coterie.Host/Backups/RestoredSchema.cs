@@ -86,7 +86,8 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
     {
         if (!metadata().Keyspaces.ContainsKey(keyspace.Name))
         {
-            var created = new KeyspaceSchema(keyspace.Name, ReplicationFit.Of(keyspace.RequestedReplication, metadata())) { DurableWrites = keyspace.DurableWrites, Consistency = keyspace.Consistency };
+            var created = new KeyspaceSchema(keyspace.Name, ReplicationFit.Of(keyspace.RequestedReplication, metadata()))
+                { DurableWrites = keyspace.DurableWrites, Consistency = keyspace.Consistency };
             await ChangeAsync(new CreateKeyspace(created, IfNotExists: true), cancellationToken);
         }
 

@@ -14,14 +14,14 @@ internal static partial class InitialNames
     /// <returns>The options, updated with the addresses that the names currently resolve to.</returns>
     public static async Task<HostOptions> ResolvedAsync(HostOptions options, bool isMember, TimeProvider time, ILogger log, CancellationToken stop)
     {
-        var told = "";
+        var logged = "";
         while (!IsEnough(options, isMember))
         {
             var missing = string.Join(", ", options.InitialNames.Where(name => name.Resolve(options.LookUp) is null));
-            if (missing.Length > 0 && missing != told)
+            if (missing.Length > 0 && missing != logged)
             {
                 LogWaiting(log, options.Joins ? HostOptionsReader.JoinKey : "InitialNodes", missing);
-                told = missing;
+                logged = missing;
             }
 
             await Task.Delay(Pause, time, stop);

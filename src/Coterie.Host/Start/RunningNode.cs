@@ -137,7 +137,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         {
             // Without a token, the address is either loopback or the operator has explicitly allowed insecure access.
             var gate = Gate(isLocal: token is null);
-            _remote.Add(Remote(watched, new AdminRequests(service.ForMonitoring(), peers: null, gate, allowsAnyHost: token is not null || !IPAddress.IsLoopback(watched.Address))));
+            _remote.Add(Remote(watched, new AdminRequests(service.ForMonitoring(), peers: null, gate, allowsAnyHost: token is not null || !IPAddress.IsLoopback(watched.Address), audit: null)));
         }
 
         if (options.RemoteAdminAddress is { } remote)

@@ -16,4 +16,13 @@ public enum ChangeRefusal : byte
 /// The result of applying a metadata change. A refused change still advances the epoch, since its entry was decided, but changes nothing
 /// else. So does a no-op, such as IF NOT EXISTS on an existing table; <see cref="Changed"/> is then false.
 /// </summary>
-public sealed record ChangeOutcome(ClusterMetadata Metadata, bool Changed, ChangeRefusal Refusal, string Message);
+public sealed record ChangeOutcome(ClusterMetadata Metadata, bool Changed, ChangeRefusal Refusal, string Message)
+{
+    internal static ChangeOutcome Done(ClusterMetadata metadata) => new(metadata, true, ChangeRefusal.None, "");
+
+    internal static ChangeOutcome NothingToDo(ClusterMetadata metadata) => new(metadata, false, ChangeRefusal.None, "");
+
+    internal static ChangeOutcome Refused(ClusterMetadata metadata, ChangeRefusal why, string message) => new(metadata, false, why, message);
+
+    internal static ChangeOutcome Refused(ClusterMetadata metadata, string message) => Refused(metadata, ChangeRefusal.Invalid, message);
+}

@@ -5,6 +5,7 @@ using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
+using static Coterie.Model.Metadata.ChangeOutcome;
 
 namespace Coterie.Model.Metadata;
 
@@ -360,12 +361,6 @@ public static class MetadataTransition
 
     private static ClusterMetadata WithKeyspace(ClusterMetadata metadata, KeyspaceSchema keyspace) =>
         metadata with { Keyspaces = metadata.Keyspaces.SetItem(keyspace.Name, keyspace) };
-
-    private static ChangeOutcome Done(ClusterMetadata metadata) => new(metadata, true, ChangeRefusal.None, "");
-
-    private static ChangeOutcome NothingToDo(ClusterMetadata metadata) => new(metadata, false, ChangeRefusal.None, "");
-
-    private static ChangeOutcome Refused(ClusterMetadata metadata, ChangeRefusal why, string message) => new(metadata, false, why, message);
 
     private static ChangeOutcome UnknownKeyspace(ClusterMetadata metadata, string name) =>
         Refused(metadata, ChangeRefusal.KeyspaceUnknown, $"Keyspace '{name}' does not exist");

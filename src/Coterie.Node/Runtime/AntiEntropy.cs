@@ -16,7 +16,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
     private readonly NodeContext _node;
     private readonly ClusterRuntime _cluster;
     private readonly Random _random;
-    private readonly MerkleTreeBuilder _keeper;
+    private readonly MerkleTreeBuilder _builder;
     private readonly LeafSweep _sweep;
     private GroupSweeps? _groupSweeps;
 
@@ -35,7 +35,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
         messenger.Register(new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>()), Verb.TreeRepair);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
-        _keeper = new MerkleTreeBuilder(
+        _builder = new MerkleTreeBuilder(
             node.Engine, node.Writer, node.Leaves, tables, horizons, node.Time, node.Options.Trees, counters, node.CreateLogger<MerkleTreeBuilder>());
     }
 
@@ -48,7 +48,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
     /// <summary>Starts the background work. Call it once the node is a member.</summary>
     public void Start(GroupMembers groups)
     {
-        _node.Start(_keeper);
+        _node.Start(_builder);
         _groupSweeps = new GroupSweeps(groups, _sweep, GroupSweepsParts(), _node.CreateLogger<GroupSweeps>());
         _node.Start(_groupSweeps);
         Repair = new RepairService(new RepairParts
@@ -77,7 +77,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         }
 
         await Sweeps.DisposeAsync();
-        await _keeper.DisposeAsync();
+        await _builder.DisposeAsync();
     }
 
     private GroupSweepsParts GroupSweepsParts() => new()

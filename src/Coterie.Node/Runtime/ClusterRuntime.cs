@@ -48,7 +48,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Formats = new FormatLevelUpgrader(self, Metadata, Metadata, Messenger, node.Options.Formats, node.Time, node.CreateLogger<FormatLevelUpgrader>());
         Search = new MemberSearch(Identity(), Metadata, Messenger, Messenger.AnnouncedAddressOf, node.CreateLogger<MemberSearch>());
         _addresses = new AddressUpdater(Settings(), Metadata, Search, CatchUpAsync, node.Time, node.Fail, node.CreateLogger<AddressUpdater>());
-        _bootstrap = new Bootstrap(Settings(), Metadata, Search, Formats, Messenger, node.Time, node.NextRandom(), node.Parts.Ids, node.CreateLogger<Bootstrap>());
+        _bootstrap = new Bootstrap(Settings(), Metadata, Search, Formats, NewMetadataIo(), node.CreateLogger<Bootstrap>());
         _secondCluster = new SecondClusterWatch(Settings(), Metadata, CreateMessenger, node.Fail, node.CreateLogger<MemberSearch>());
         Liveness = CreateLiveness();
         lateLiveness.Set(Liveness);
@@ -190,7 +190,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     /// <summary>A member's latest known metadata epoch, from its own messages or from gossip; null if unknown.</summary>
     public Epoch? EpochOf(NodeId member) =>
-        Messenger.EpochOf(member) is { } said ? Liveness.EpochOf(member) is { } told && told > said ? told : said : Liveness.EpochOf(member);
+        Messenger.EpochOf(member) is { } direct ? Liveness.EpochOf(member) is { } gossiped && gossiped > direct ? gossiped : direct : Liveness.EpochOf(member);
 
     /// <summary>Waits for the first round of heartbeats. Until then all peers count as down, so clients would get Unavailable.</summary>
     public async Task FirstRoundAsync(CancellationToken cancellationToken)
@@ -267,17 +267,16 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         }
     }
 
+    private MetadataIo NewMetadataIo() => new(Messenger, _node.Time, _node.NextRandom(), _node.Parts.Ids);
+
     private MetadataService CreateMetadata(ILiveness liveness)
     {
         var metadata = new MetadataService(
             Identity(),
             Settings().InitialVoters,
             new EngineMetadataStore(_node.Engine, _node.Writer, RaiseStoreFormatAsync),
-            Messenger,
+            NewMetadataIo(),
             liveness,
-            _node.Time,
-            _node.NextRandom(),
-            _node.Parts.Ids,
             _node.CreateLogger<MetadataService>(),
             _node.Options.MetadataLog with { Program = _node.Options.Formats.Program });
         metadata.Broken += _node.Fail;

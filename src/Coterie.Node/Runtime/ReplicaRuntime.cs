@@ -44,7 +44,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         deletes.Exchanges.OldestPendingProposal = PendingProposals.OldestOf;
         Counting = new CountingIdentity(node.State, deletes.Index);
         cluster.Messenger.Register(Counts, Verb.Count);
-        cluster.Messenger.Register(new WaitQueueHandler(node.Time), Verb.LineJoin, Verb.LineLeave);
+        cluster.Messenger.Register(new WaitQueueHandler(node.Time), Verb.WaitQueueJoin, Verb.WaitQueueLeave);
         var writes = new IndexWrites(node.Engine, _tables);
         Indexes = new IndexMaintainer(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexMaintainer>());
         DroppedColumns = new DroppedColumns(node.Engine, node.Writer, _tables, node.Time, node.CreateLogger<DroppedColumns>());
@@ -176,7 +176,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             Logger = _node.CreateLogger<PaxosHandler>(),
         };
         var paxos = new PaxosHandler(parts);
-        _cluster.Messenger.Register(paxos, Verb.PartitionPrepare, Verb.PartitionAccept, Verb.PartitionSettle, Verb.PartitionSettleAccepted);
+        _cluster.Messenger.Register(paxos, Verb.PartitionPrepare, Verb.PartitionAccept, Verb.PartitionCommit, Verb.PartitionCommitAccepted);
         _cluster.Messenger.Register(new PendingProposalsHandler(paxos, parts), Verb.PartitionReview);
         _cluster.Messenger.Register(new PaxosRecoveryHandler(paxos, parts), Verb.PartitionRecall, Verb.PartitionNames);
         recall = new PaxosRecovery(

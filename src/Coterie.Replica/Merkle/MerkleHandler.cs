@@ -12,38 +12,21 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>Handles the Merkle tree requests by which replicas compare their data. Reads use the I/O pool and yield to clients.</summary>
-public sealed class MerkleHandler : IRequestHandler
+public sealed class MerkleHandler(
+    IStorageEngine engine, MerkleLeaves leaves, LiveTables tables, TimeProvider time, ClientsFirst clientsFirst, MerkleCounters counters, ILogger<MerkleHandler> logger) : IRequestHandler
 {
-    private readonly IStorageEngine _engine;
-    private readonly LiveTables _tables;
-    private readonly TimeProvider _time;
-    private readonly ClientsFirst _clientsFirst;
-    private readonly MerkleCounters _counters;
-    private readonly ILogger _logger;
-    private readonly MerkleAnswers _answers;
-
-    public MerkleHandler(
-        IStorageEngine engine, MerkleLeaves leaves, LiveTables tables, TimeProvider time, ClientsFirst clientsFirst, MerkleCounters counters, ILogger<MerkleHandler> logger)
-    {
-        _engine = engine;
-        _tables = tables;
-        _time = time;
-        _clientsFirst = clientsFirst;
-        _counters = counters;
-        _logger = logger;
-        _answers = new MerkleAnswers(engine, leaves);
-    }
+    private readonly MerkleAnswers _answers = new MerkleAnswers(engine, leaves);
 
     public void Handle(in Request request)
     {
         var head = new ByteReader(request.Body);
-        if (request.Body.Length < sizeof(uint) || !_tables.Keeps(new StorageId(head.ReadUInt32())))
+        if (request.Body.Length < sizeof(uint) || !tables.Keeps(new StorageId(head.ReadUInt32())))
         {
             request.Reply.Send(ReplyStatus.Stale, []);
             return;
         }
 
-        if (!_engine.TrySchedule(new TreeWork(this, request.From, request.Verb, request.Body.ToArray(), request.Deadline, request.Reply)))
+        if (!engine.TrySchedule(new TreeWork(this, request.From, request.Verb, request.Body.ToArray(), request.Deadline, request.Reply)))
         {
             request.Reply.Send(ReplyStatus.Overloaded, []);
         }
@@ -51,13 +34,13 @@ public sealed class MerkleHandler : IRequestHandler
 
     private void Answer(NodeId from, Verb verb, byte[] body, long deadline, ReplyTo reply)
     {
-        if (_time.GetTimestamp() > deadline)
+        if (time.GetTimestamp() > deadline)
         {
             reply.Send(ReplyStatus.Overloaded, []);
             return;
         }
 
-        var work = _clientsFirst.Begin();
+        var work = clientsFirst.Begin();
         var status = ReplyStatus.Ok;
         var destination = new ArrayBufferWriter<byte>();
         try
@@ -66,8 +49,8 @@ public sealed class MerkleHandler : IRequestHandler
         }
         catch (MalformedDataException exception)
         {
-            _counters.Malformed.Increment();
-            ReplicaLog.Malformed(_logger, "request about a tree", from, exception.Message);
+            counters.Malformed.Increment();
+            ReplicaLog.Malformed(logger, "request about a tree", from, exception.Message);
             status = ReplyStatus.Failed;
         }
         catch (Exception exception)
@@ -75,19 +58,19 @@ public sealed class MerkleHandler : IRequestHandler
             // No exception may escape into the I/O pool.
             if (exception is StorageCorruptException)
             {
-                _counters.Corrupt.Increment();
+                counters.Corrupt.Increment();
             }
 
-            ReplicaLog.TreeNotAnswered(_logger, verb, exception);
+            ReplicaLog.TreeNotAnswered(logger, verb, exception);
             status = ReplyStatus.Failed;
         }
 
-        _ = ReplyAsync(reply, status, status == ReplyStatus.Ok ? destination.WrittenMemory : default, _clientsFirst.End(work));
+        _ = ReplyAsync(reply, status, status == ReplyStatus.Ok ? destination.WrittenMemory : default, clientsFirst.End(work));
     }
 
     private async Task ReplyAsync(ReplyTo reply, ReplyStatus status, ReadOnlyMemory<byte> body, TimeSpan rest)
     {
-        await Task.Delay(rest, _time);
+        await Task.Delay(rest, time);
         reply.Send(status, body.Span);
     }
 
@@ -98,16 +81,16 @@ public sealed class MerkleHandler : IRequestHandler
             case Verb.TreeHash:
                 var hashed = TreeHashRequest.Read(body);
                 var hashes = _answers.Hash(hashed.Head, hashed.Ranges);
-                _counters.RowsRead.Add(hashes.RowsRead);
+                counters.RowsRead.Add(hashes.RowsRead);
                 hashes.Write(destination);
                 break;
             case Verb.TreeSplit:
                 new RangeBounds(_answers.Cut(TreeRangeRequest.Read(body).Range)).Write(destination);
                 break;
             case Verb.RowDigests:
-                var told = TreeRangeRequest.Read(body);
-                var digests = _answers.Digests(told.Head, told.Range);
-                _counters.RowsRead.Add(digests.RowsRead);
+                var digestsRequest = TreeRangeRequest.Read(body);
+                var digests = _answers.Digests(digestsRequest.Head, digestsRequest.Range);
+                counters.RowsRead.Add(digests.RowsRead);
                 digests.Write(destination);
                 break;
             case Verb.RowDifference:
@@ -128,7 +111,7 @@ public sealed class MerkleHandler : IRequestHandler
     {
         var entries = new ArrayBufferWriter<byte>();
         var count = _answers.Fetch(keys, entries, out _);
-        _counters.RowsRead.Add(count);
+        counters.RowsRead.Add(count);
         destination.WriteVariable((uint)count);
         destination.Write(entries.WrittenSpan);
     }
@@ -137,7 +120,7 @@ public sealed class MerkleHandler : IRequestHandler
     {
         var entries = new ArrayBufferWriter<byte>();
         var next = _answers.Scan(range, entries, out var rowsRead);
-        _counters.RowsRead.Add(rowsRead);
+        counters.RowsRead.Add(rowsRead);
         destination.WriteBlock(next ?? []);
         destination.WriteInt64(rowsRead);
         destination.Write(entries.WrittenSpan);

@@ -156,7 +156,7 @@ public sealed class PaxosHandler : IRequestHandler
             case Verb.PartitionAccept:
                 var accept = PartitionAccept.Decode(request.Body);
                 return KeyOf(accept.Proposal, request) is { } accepted ? new AcceptStep(this, accepted, accept, request.Reply, request.Epoch) : null;
-            case Verb.PartitionSettle:
+            case Verb.PartitionCommit:
                 var proposal = Proposal.Read(request.Body.ToArray());
                 return KeyOf(proposal, request) is { } settled ? new CommitStep(this, settled, proposal.Id, proposal, request.Reply) : null;
             default:
@@ -182,7 +182,7 @@ public sealed class PaxosHandler : IRequestHandler
     private bool IsRefused(in Request request, StorageId table, Token token)
     {
         // Apply a commit even if the table was just dropped: a client may have received an acknowledgement.
-        var isDecided = request.Verb is Verb.PartitionSettle or Verb.PartitionSettleAccepted;
+        var isDecided = request.Verb is Verb.PartitionCommit or Verb.PartitionCommitAccepted;
         var refusal = !(isDecided ? Parts.Tables.Keeps(table) : Parts.Tables.Contains(table)) ? ReplyStatus.Stale
             : Parts.Engine.Format < StorageAreas.PaxosSince ? ReplyStatus.Failed
             : Parts.Horizons.AnswersReads(table, token);

@@ -69,7 +69,8 @@ public sealed class PendingProposals : IDisposable
         List<Held> free;
         using (_lock.Enter())
         {
-            if (!_pendingProposals.TryGetValue(NameOf(partition.Span), out var pending) || pending.Partitions.RemoveAll(one => one.Key.Span.SequenceEqual(partition.Span)) == 0 || pending.Partitions.Count > 0)
+            if (!_pendingProposals.TryGetValue(NameOf(partition.Span), out var pending)
+                || pending.Partitions.RemoveAll(one => one.Key.Span.SequenceEqual(partition.Span)) == 0 || pending.Partitions.Count > 0)
             {
                 return;
             }

@@ -16,7 +16,7 @@ public sealed class PendingProposalsHandler(PaxosHandler handler, PaxosParts par
     {
         if (request.From != parts.Self)
         {
-            throw new MalformedDataException("what is in doubt is asked for by this node alone");
+            throw new MalformedDataException("only this node may ask for its pending proposals");
         }
 
         if (parts.PendingProposals.Forget((table, token) => parts.Tables.Keeps(table) && parts.Horizons.Keeps(table, token)) is { Count: > 0 } forgotten)

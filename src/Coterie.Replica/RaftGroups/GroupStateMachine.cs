@@ -110,7 +110,8 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     /// </summary>
     private void Divide(StorageBatch batch, Epoch epoch, long stamp)
     {
-        foreach (var part in member.Parts.GroupTables.PendingChildren(member.Store.Group).Where(part => part.Roster.Parent?.Since <= epoch && part.Roster.IsFounder(part.Roster.MemberIdOf(member.Parts.Self))))
+        foreach (var part in member.Parts.GroupTables.PendingChildren(member.Store.Group)
+            .Where(part => part.Roster.Parent?.Since <= epoch && part.Roster.IsFounder(part.Roster.MemberIdOf(member.Parts.Self))))
         {
             var store = new GroupStore(part.Id);
             if (!store.Exists(member.Parts.Engine))

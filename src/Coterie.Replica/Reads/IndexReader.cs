@@ -26,14 +26,14 @@ internal sealed class IndexReader
     private readonly SliceSet _slices;
     private readonly SliceSet _rows = new();
     private readonly PartitionReader _partitions;
-    private readonly IndexMaintainer _keeper;
+    private readonly IndexMaintainer _indexes;
     private readonly IndexSearch _search;
     private readonly PooledBuffer _key = new();
     private readonly PooledBuffer _partitionKey = new();
 
-    public IndexReader(IStorageEngine engine, RowCache rows, TombstoneCache notes, Page page, SliceSet slices, IndexMaintainer keeper)
+    public IndexReader(IStorageEngine engine, RowCache rows, TombstoneCache notes, Page page, SliceSet slices, IndexMaintainer indexes)
     {
-        (_page, _slices, _keeper) = (page, slices, keeper);
+        (_page, _slices, _indexes) = (page, slices, indexes);
         _partitions = new PartitionReader(engine, rows, notes, page, _rows);
         _search = new IndexSearch(engine);
     }
@@ -45,7 +45,7 @@ internal sealed class IndexReader
         {
             foreach (var index in indexes.Columns)
             {
-                if (index.Answers(test) && _keeper.IsBuilt(index.Id))
+                if (index.Answers(test) && _indexes.IsBuilt(index.Id))
                 {
                     var most = (int)Math.Clamp(4L * command.Limit, RowsMin, RowsMax);
                     if (_search.TryFind(command, index, test, most, out var isAll) is not { } found)
@@ -56,7 +56,7 @@ internal sealed class IndexReader
                     Read(command, found, isAll);
                     if (found.Count - tester.Found >= SuspectRowsMin && tester.Found < found.Count / 2)
                     {
-                        _keeper.Suspect(index.Id);
+                        _indexes.Suspect(index.Id);
                     }
 
                     return true;

@@ -5,8 +5,6 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;
 using Coterie.Protocol;
-using Coterie.Server.Cql.Connections;
-using Coterie.Server.Cql.SystemTables;
 
 namespace Coterie.Server.Access;
 
@@ -17,9 +15,9 @@ internal sealed class AccessControl(IMetadataView metadata)
     private static readonly string[] DriverTables = ["local", "peers", "peers_v2"];
 
     /// <exception cref="ClientErrorException">The role is not authorized.</exception>
-    public void Check(Session session, Plan plan)
+    public void Check(Login? login, Plan plan)
     {
-        if (session.Login is { } login && login.AuthorityIn(metadata.Current) is { IsSuperuser: false } authority)
+        if (login?.AuthorityIn(metadata.Current) is { IsSuperuser: false } authority)
         {
             Check(authority, plan);
         }
@@ -103,8 +101,8 @@ internal sealed class AccessControl(IMetadataView metadata)
     }
 
     /// <summary>Whether every logged-in role may read the table.</summary>
-    public static bool IsOpen(TableSchema table) => table.Keyspace is SystemTableDefinitions.Schema or SystemTableDefinitions.VirtualSchema
-        || (table.Keyspace == SystemTableDefinitions.System && DriverTables.Contains(table.Name));
+    public static bool IsOpen(TableSchema table) => table.Keyspace is SystemKeyspaces.Schema or SystemKeyspaces.VirtualSchema
+        || (table.Keyspace == SystemKeyspaces.System && DriverTables.Contains(table.Name));
 
     private static Resource IndexedTableResource(ClusterMetadata metadata, DropIndex drop) =>
         metadata.Keyspaces.GetValueOrDefault(drop.Keyspace)?.Tables.Values.FirstOrDefault(table => table.Indexes.ContainsKey(drop.Name)) is { } table

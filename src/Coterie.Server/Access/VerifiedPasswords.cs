@@ -13,24 +13,16 @@ namespace Coterie.Server.Access;
 /// Caches verified passwords, so that a thousand clients reconnecting at once cost one hash. It stores only an HMAC of each, with a key
 /// private to this process. Concurrent logins with the same password share one check.
 /// </summary>
-internal sealed class VerifiedPasswords
+/// <param name="throttledCheck">Runs a password check when the login throttle allows it.</param>
+internal sealed class VerifiedPasswords(IPasswordHasher hasher, IdSource ids, Func<IPAddress, Func<Task<bool>>, Task<bool>> throttledCheck)
 {
     /// <summary>The most distinct passwords in progress per address, so that one guesser cannot delay others for long.</summary>
     private const int AtOnceMax = 64;
 
-    private readonly byte[] _key;
-    private readonly IPasswordHasher _hasher;
-    private readonly Func<IPAddress, Func<Task<bool>>, Task<bool>> _throttledCheck;
+    private readonly byte[] _key = [.. ids.NextGuid().ToByteArray(), .. ids.NextGuid().ToByteArray()];
     private readonly ConcurrentDictionary<string, (string Hash, UInt128 Code)> _right = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string Hash, UInt128 Code), Lazy<Task<bool>>> _checking = new();
     private readonly ConcurrentDictionary<IPAddress, int> _checksByAddress = new();
-
-    /// <param name="throttledCheck">Runs a password check when the login throttle allows it.</param>
-    public VerifiedPasswords(IPasswordHasher hasher, IdSource ids, Func<IPAddress, Func<Task<bool>>, Task<bool>> throttledCheck)
-    {
-        (_hasher, _throttledCheck) = (hasher, throttledCheck);
-        _key = [.. ids.NextGuid().ToByteArray(), .. ids.NextGuid().ToByteArray()];
-    }
 
     /// <exception cref="ClientErrorException">Too many password checks are already waiting.</exception>
     public async ValueTask<bool> IsRightAsync(IPAddress from, Role role, string password)
@@ -52,7 +44,7 @@ internal sealed class VerifiedPasswords
                 throw new ClientErrorException(ErrorCode.Overloaded, $"{AtOnceMax} passwords from {from} are already being checked");
             }
 
-            var isRight = IsKnown(role, one) || await _throttledCheck(from, async () => await _hasher.VerifyAsync(password, one.Hash));
+            var isRight = IsKnown(role, one) || await throttledCheck(from, async () => await hasher.VerifyAsync(password, one.Hash));
             if (isRight && (_right.Count < Limits.RolesMax || _right.ContainsKey(role.Name)))
             {
                 _right[role.Name] = one;

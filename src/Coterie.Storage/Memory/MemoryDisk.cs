@@ -35,18 +35,6 @@ public sealed class MemoryDisk
     /// <summary>Decides if a cachedOnly read returns <see cref="GetResult.NotCached"/>, to exercise the cold path.</summary>
     public Func<bool>? IsCold { get; set; }
 
-    /// <summary>Batches written and not yet synced.</summary>
-    public int UnsyncedBatches
-    {
-        get
-        {
-            using (_lock.Enter())
-            {
-                return _unsynced.Count;
-            }
-        }
-    }
-
     /// <summary>The durable format level of the disk's contents.</summary>
     internal FormatLevel Format { get; private set; }
 

@@ -50,9 +50,6 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
     /// <summary>The last durable and visible batch. A leaf written by a later batch must not be hashed yet.</summary>
     public long CommittedBatch => Volatile.Read(ref _committed);
 
-    /// <summary>The number of the last batch whose writes are too old to count as recent.</summary>
-    public long SettledBatch => Volatile.Read(ref _settled);
-
     /// <summary>The number of leaf records that could not be decoded at startup. Their ranges are hashed again.</summary>
     public long DamagedRecords { get; private set; }
 

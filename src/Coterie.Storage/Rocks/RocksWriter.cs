@@ -11,7 +11,7 @@ namespace Coterie.Storage.Rocks;
 /// time, an empty record is appended and synced to prove that the last one was synced (<see cref="LogDamage"/>).
 /// Folding: a row with many merge operands is occasionally rewritten whole, so that reads need not merge them (<see cref="MergeChains"/>).
 /// </remarks>
-internal sealed class RocksWriter : IDisposable
+internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksCompactions compactions) : IDisposable
 {
     /// <summary>The maximum number of rows queued for folding with the next batch. One batch should not produce more.</summary>
     private const int HighMax = 256;
@@ -22,17 +22,12 @@ internal sealed class RocksWriter : IDisposable
 
     private static readonly TimeSpan StallPoll = TimeSpan.FromMilliseconds(1);
 
-    private readonly nint _db;
-    private readonly nint[] _families;
-    private readonly nint _data;
-    private readonly TimeSpan _stallMax;
-    private readonly SpaceGuard _space;
-    private readonly RocksCompactions _compactions;
+    private readonly nint _data = families[(int)StorageArea.Data];
     private readonly List<RemovedRange> _removed = [];
-    private readonly nint _writeBatch;
-    private readonly nint _syncedWrite;
-    private readonly nint _unsyncedWrite;
-    private readonly nint _read;
+    private readonly nint _writeBatch = rocksdb_writebatch_create();
+    private readonly nint _syncedWrite = WriteOptions(sync: true);
+    private readonly nint _unsyncedWrite = WriteOptions(sync: false);
+    private readonly nint _read = rocksdb_readoptions_create();
     private readonly MergeChains _chains = new();
     private readonly List<(byte[] Key, uint OperandBytes)> _high = [];
     private Exception? _failure;
@@ -40,20 +35,6 @@ internal sealed class RocksWriter : IDisposable
     private long _errorsSeen;
     private long _seals;
     private long _folds;
-
-    public RocksWriter(nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksCompactions compactions)
-    {
-        _compactions = compactions;
-        _db = db;
-        _families = families;
-        _data = families[(int)StorageArea.Data];
-        _stallMax = stallMax;
-        _space = space;
-        _writeBatch = rocksdb_writebatch_create();
-        _read = rocksdb_readoptions_create();
-        _syncedWrite = WriteOptions(sync: true);
-        _unsyncedWrite = WriteOptions(sync: false);
-    }
 
     /// <summary>True after a fatal error; nothing more is written.</summary>
     public bool HasFailed => _failure is not null;
@@ -77,8 +58,8 @@ internal sealed class RocksWriter : IDisposable
             return Sync();
         }
 
-        _compactions.LimitToSpace();
-        if (_space.Problem() is { } full && !(batch.MayUseReserve && _space.HasRoomInReserve()))
+        compactions.LimitToSpace();
+        if (space.Problem() is { } full && !(batch.MayUseReserve && space.HasRoomInReserve()))
         {
             return full;
         }
@@ -90,7 +71,7 @@ internal sealed class RocksWriter : IDisposable
         rocksdb_writebatch_clear(_writeBatch);
         if (status is null)
         {
-            _compactions.Reclaim(_removed);
+            compactions.Reclaim(_removed);
         }
 
         _removed.Clear();
@@ -100,7 +81,7 @@ internal sealed class RocksWriter : IDisposable
     /// <summary>Appends a synced empty record to the log, to prove that the last commit was synced. Called when idle.</summary>
     public unsafe void Seal()
     {
-        if (_failure is null && _isSealDue && _space.HasMinimalSpace)
+        if (_failure is null && _isSealDue && space.HasMinimalSpace)
         {
             _isSealDue = false;
             rocksdb_writebatch_put_log_data(_writeBatch, null, 0);
@@ -125,7 +106,7 @@ internal sealed class RocksWriter : IDisposable
     private unsafe Exception? Sync()
     {
         byte* error = null;
-        rocksdb_flush_wal(_db, 1, &error);
+        rocksdb_flush_wal(db, 1, &error);
         _isSealDue = true;
         return Outcome(TakeError(error));
     }
@@ -134,7 +115,7 @@ internal sealed class RocksWriter : IDisposable
     {
         if (status is null)
         {
-            _errorsSeen = IntProperty(_db, _data, "rocksdb.background-errors\0"u8);
+            _errorsSeen = IntProperty(db, _data, "rocksdb.background-errors\0"u8);
             return null;
         }
 
@@ -155,7 +136,7 @@ internal sealed class RocksWriter : IDisposable
         while (true)
         {
             var status = Write(options);
-            if (status is null || !RocksErrors.IsStall(status) || waited >= _stallMax || IntProperty(_db, _data, "rocksdb.background-errors\0"u8) != _errorsSeen)
+            if (status is null || !RocksErrors.IsStall(status) || waited >= stallMax || IntProperty(db, _data, "rocksdb.background-errors\0"u8) != _errorsSeen)
             {
                 return status;
             }
@@ -168,7 +149,7 @@ internal sealed class RocksWriter : IDisposable
     private unsafe string? Write(nint options)
     {
         byte* error = null;
-        rocksdb_write(_db, options, _writeBatch, &error);
+        rocksdb_write(db, options, _writeBatch, &error);
         return TakeError(error);
     }
 
@@ -181,7 +162,7 @@ internal sealed class RocksWriter : IDisposable
             byte* error = null;
             fixed (byte* key = row)
             {
-                var slice = rocksdb_get_pinned_cf(_db, _read, _data, key, (nuint)row.Length, &error);
+                var slice = rocksdb_get_pinned_cf(db, _read, _data, key, (nuint)row.Length, &error);
                 if (slice != 0)
                 {
                     Fold(row, key, slice, operandBytes);
@@ -224,7 +205,7 @@ internal sealed class RocksWriter : IDisposable
     {
         foreach (var item in batch)
         {
-            var family = _families[(int)item.Area];
+            var family = families[(int)item.Area];
             fixed (byte* key = item.Key, value = item.Value)
             {
                 switch (item.Operation)

@@ -65,7 +65,7 @@ public sealed class WaitQueueHandlerTests : IReplyChannel
     }
 
     private void Join(int number, ulong queue = 7, int patienceSeconds = 5) => _host.Handle(
-        new Request(Sender, Verb.LineJoin, new WaitQueueTicket(queue, number).ToBytes(), _time.GetTimestamp() + (patienceSeconds * _time.TimestampFrequency), new ReplyTo(this, (ulong)number)));
+        new Request(Sender, Verb.WaitQueueJoin, new WaitQueueTicket(queue, number).ToBytes(), _time.GetTimestamp() + (patienceSeconds * _time.TimestampFrequency), new ReplyTo(this, (ulong)number)));
 
-    private void Leave(int number) => _host.Handle(new Request(Sender, Verb.LineLeave, new WaitQueueTicket(7, number).ToBytes(), long.MaxValue, new ReplyTo(this, Leaving)));
+    private void Leave(int number) => _host.Handle(new Request(Sender, Verb.WaitQueueLeave, new WaitQueueTicket(7, number).ToBytes(), long.MaxValue, new ReplyTo(this, Leaving)));
 }

@@ -17,7 +17,7 @@ internal sealed class Database
 {
     private readonly MiniStore _store = new();
     private readonly TestIds _ids = new();
-    private readonly MutationSet _mutations = new();
+    private readonly MutationSet _mutations = new(static _ => { });
     private uint _nextStorageId = 1;
 
     public Database()

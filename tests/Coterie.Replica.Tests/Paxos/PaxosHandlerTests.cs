@@ -250,7 +250,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     {
         var partition = new ArrayBufferWriter<byte>();
         DataKey.WritePartition(ReplicaFixture.Table, Rows.Token, ReplicaFixture.Key("a"), partition);
-        return Ask(Verb.PartitionSettleAccepted, new AcceptedProposal(proposal.Id, partition.WrittenMemory).ToBytes());
+        return Ask(Verb.PartitionCommitAccepted, new AcceptedProposal(proposal.Id, partition.WrittenMemory).ToBytes());
     }
 
     private ulong Ask(Verb verb, byte[] body)

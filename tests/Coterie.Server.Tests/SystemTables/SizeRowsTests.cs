@@ -12,7 +12,7 @@ public sealed class SizeRowsTests
 {
     private const int Rows = 9_000;
 
-    private static readonly TableSchema Estimates = SystemTableDefinitions.Keyspaces[SystemTableDefinitions.System].Tables["size_estimates"];
+    private static readonly TableSchema Estimates = SystemTableDefinitions.Keyspaces[SystemKeyspaces.System].Tables["size_estimates"];
 
     /// <summary>Who cuts a table by them adds them up over all nodes.</summary>
     [Theory]
@@ -44,7 +44,7 @@ public sealed class SizeRowsTests
     {
         var metadata = Metadata(1);
         var source = new SystemSource(metadata, metadata.Nodes.Keys.First(), 0, null!, new NodeTables(static _ => Rows, static () => 900L << 20, static _ => false), static () => []);
-        var table = SystemTableDefinitions.Keyspaces[SystemTableDefinitions.Views].Tables["disk_usage"];
+        var table = SystemTableDefinitions.Keyspaces[SystemKeyspaces.Views].Tables["disk_usage"];
         var cells = new RowReader(Assert.Single(SizeRows.DiskUsage(source)).Encode(table).Row.Span);
         Assert.True(cells.MoveNext());
         Assert.InRange(BinaryPrimitives.ReadInt64BigEndian(cells.Cell.Value), 899, 900);

@@ -107,7 +107,8 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
                     return $"the target lacks the column {column.Name}: {refusal}";
                 }
             }
-            else if (other is null || other.Role != column.Role || other.Position != column.Position || other.Descending != column.Descending || NormalizeType(other.Type) != NormalizeType(column.Type))
+            else if (other is null || other.Role != column.Role || other.Position != column.Position
+                || other.Descending != column.Descending || NormalizeType(other.Type) != NormalizeType(column.Type))
             {
                 return $"the target table has a different column {column.Name}";
             }

@@ -23,8 +23,8 @@ public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<by
     public static int BytesMax => HeadBytes + Limits.MutationBytesMax;
 
     /// <summary>Creates a no-op proposal. Once it is decided, no other proposal can follow the same predecessor.</summary>
-    /// <param name="rival">A competing proposal that may be decided unless this one is.</param>
-    public static Proposal Nothing(long stamp, Guid id, Proposal rival) => rival.WithoutEntries() with { Stamp = stamp, Id = id };
+    /// <param name="competitor">A competing proposal that may be decided unless this one is.</param>
+    public static Proposal Nothing(long stamp, Guid id, Proposal competitor) => competitor.WithoutEntries() with { Stamp = stamp, Id = id };
 
     /// <summary>The serialized size.</summary>
     public int Bytes => HeadBytes + Mutation.Length;

@@ -55,7 +55,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
             var askedFor = isLocal && file is not null ? AskedFor.Read(context.Request, file) : null;
             var from = new IPEndPoint(askedFor ?? context.Connection.RemoteIpAddress ?? IPAddress.None, askedFor is null ? context.Connection.RemotePort : 0);
             var by = (await doors.LogInAsync(from, credentials.Token, withEachRequest: true)).AuthorityIn(metadata());
-            return (by, Problem(by, need, context.Request.Query) is { } problem ? Text(StatusCodes.Status403Forbidden, problem) : null);
+            return (by, Problem(by, need, context.Request.Query) is { } problem ? AdminAnswer.Text(StatusCodes.Status403Forbidden, problem) : null);
         }
         catch (ClientErrorException e)
         {
@@ -71,9 +71,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
         _ => null,
     };
 
-    private static (RoleAuthority? By, AdminAnswer? Refusal) Refused(int status, string reason) => (null, Text(status, reason));
-
-    private static AdminAnswer Text(int status, string reason) => new(status, AdminAnswer.PlainText, $"{reason}\n");
+    private static (RoleAuthority? By, AdminAnswer? Refusal) Refused(int status, string reason) => (null, AdminAnswer.Text(status, reason));
 
     /// <summary>
     /// Whether the caller may read metrics: it has the token or a client certificate (the connection accepts only user certificates). If no

@@ -37,8 +37,8 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
     {
         var request = AdminBody.Parse(body, AccessKeyJson.Default.AccessKeyRequest);
         return caller.By is null && !file.Matches(request?.Secret) ? new(Refuse(caller, "this requires a role's name and password, or the secret in this node's data directory"))
-            : request is null ? new(Text(400, "not a request about access keys: expected a JSON object with a role or an id"))
-            : !node.IsServing ? new(Text(503, "not ready: this node is not yet a member of its cluster"))
+            : request is null ? new(AdminAnswer.Text(400, "not a request about access keys: expected a JSON object with a role or an id"))
+            : !node.IsServing ? new(AdminAnswer.NotReady)
             : run(request, caller);
     });
 
@@ -47,7 +47,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
         var metadata = node.Metadata;
         if (request.Role is not { } name)
         {
-            return Text(400, "an access key needs a role");
+            return AdminAnswer.Text(400, "an access key needs a role");
         }
 
         if (RoleProblem(metadata, caller, name) is { } problem)
@@ -57,13 +57,13 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
 
         if (keyFile is null)
         {
-            return Text(409, $"this node has no {KeyFile.Setting} to seal the secret with: {KeyFile.HowToMake}");
+            return AdminAnswer.Text(409, $"this node has no {KeyFile.Setting} to seal the secret with: {KeyFile.HowToMake}");
         }
 
         var role = metadata.Roles[name];
         if (!role.CanLogin)
         {
-            return Text(409, $"{name} may not log in, so its key could sign nothing: ALTER ROLE … WITH LOGIN = true");
+            return AdminAnswer.Text(409, $"{name} may not log in, so its key could sign nothing: ALTER ROLE … WITH LOGIN = true");
         }
 
         var (id, secret) = (IdPrefix + RandomNumberGenerator.GetString(IdLetters, IdLength - IdPrefix.Length), RandomNumberGenerator.GetString(SecretLetters, SecretLength));
@@ -95,7 +95,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
         var metadata = node.Metadata;
         if (request.Id is not { } id || metadata.Roles.Values.FirstOrDefault(role => role.Keys.ContainsKey(id)) is not { } owner)
         {
-            return Text(404, "there is no access key with this id; 'coterie access-key list' shows them");
+            return AdminAnswer.Text(404, "there is no access key with this id; 'coterie access-key list' shows them");
         }
 
         return RoleProblem(metadata, caller, owner.Name) ?? await ChangeAsync(
@@ -110,7 +110,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
             var result = await node.MetadataChanger!.ChangeAsync(change, CancellationToken.None);
             if (result.Outcome.Refusal != ChangeRefusal.None)
             {
-                return Text(409, result.Outcome.Message);
+                return AdminAnswer.Text(409, result.Outcome.Message);
             }
 
             audit.Record(new AuditEvent(AuditKind.Changed, caller.By?.Name, caller.From, noted));
@@ -118,7 +118,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
         }
         catch (MetadataUnavailableException unavailable)
         {
-            return Text(503, unavailable.Message);
+            return AdminAnswer.Text(503, unavailable.Message);
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
     /// <summary>Checks the permission before the role's existence, so that callers cannot discover which roles exist.</summary>
     private AdminAnswer? RoleProblem(ClusterMetadata metadata, AdminCaller caller, string role) =>
         !MayAlter(caller, role) ? Refuse(caller, $"{caller.By!.Name} has no ALTER permission on {Resource.OfRole(Quoted.Of(role))} or any of its parents")
-        : !metadata.Roles.ContainsKey(role) ? Text(404, $"there is no role {Quoted.Of(role)}")
+        : !metadata.Roles.ContainsKey(role) ? AdminAnswer.Text(404, $"there is no role {Quoted.Of(role)}")
         : null;
 
     /// <summary>Whether the caller may alter the role. A caller without a login has already presented the secret.</summary>
@@ -140,10 +140,8 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
     private AdminAnswer Refuse(AdminCaller caller, string reason)
     {
         audit.Record(new AuditEvent(AuditKind.Refused, caller.By?.Name, caller.From, $"coterie access-key: {reason}"));
-        return Text(403, reason);
+        return AdminAnswer.Text(403, reason);
     }
 
     private static AdminAnswer Json<T>(T answer, JsonTypeInfo<T> type) => new(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, type));
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

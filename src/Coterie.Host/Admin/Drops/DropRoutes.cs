@@ -26,18 +26,18 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
     {
         if (AdminBody.Parse(body, DropJson.Default.UndropRequest) is not { } request || (request.Forget && request.As is not null))
         {
-            return Text(400, "not a request about what was dropped: expected a JSON object with a name, and optionally as or forget");
+            return AdminAnswer.Text(400, "not a request about what was dropped: expected a JSON object with a name, and optionally as or forget");
         }
 
         if (!node.IsServing || node.MetadataChanger is not { } changer)
         {
-            return Text(503, "not ready: this node is not yet a member of its cluster");
+            return AdminAnswer.NotReady;
         }
 
         var metadata = node.Metadata;
         if (DroppedThing.Find(metadata, request.Name) is not { } thing)
         {
-            return Text(404, metadata.FormatLevel < MembershipChange.Since
+            return AdminAnswer.Text(404, metadata.FormatLevel < MembershipChange.Since
                 ? $"undrop needs format level {MembershipChange.Since}, but the cluster uses {metadata.FormatLevel}: it rises when all nodes run {MembershipChange.Since.FirstVersion} or later"
                 : DroppedThing.Like(metadata, request.Name) is { Count: > 0 } like ? WhatToType(request, like)
                 : $"nothing named {request.Name} was dropped or truncated in the last {Duration.Format(keepFor)}; anything older is gone, and everything is gone on a node whose disk filled up");
@@ -49,7 +49,7 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         }
 
         var (change, name) = Undropping(metadata, thing.Name, request.As, Guid.NewGuid());
-        return change is null ? Text(400, "a keyspace needs a keyspace name, not a table name") : await ChangeAsync(changer, thing, change, name);
+        return change is null ? AdminAnswer.Text(400, "a keyspace needs a keyspace name, not a table name") : await ChangeAsync(changer, thing, change, name);
     }
 
     /// <param name="to">The new name (for a table, optionally with its keyspace), or null for the original name.</param>
@@ -83,15 +83,15 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
             return outcome.Refusal switch
             {
                 ChangeRefusal.None => new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new UndropAnswer(thing.Name.ToString(), name), DropJson.Default.UndropAnswer)),
-                ChangeRefusal.TableExists => Text(409, $"{outcome.Message}: give another name with --as"),
-                ChangeRefusal.KeyspaceExists => Text(409, $"{outcome.Message}: give another name with --as "
+                ChangeRefusal.TableExists => AdminAnswer.Text(409, $"{outcome.Message}: give another name with --as"),
+                ChangeRefusal.KeyspaceExists => AdminAnswer.Text(409, $"{outcome.Message}: give another name with --as "
                     + (thing.Name.Table is null ? "KEYSPACE" : "KEYSPACE.TABLE, since the table's own keyspace was dropped with it")),
-                _ => Text(409, outcome.Message),
+                _ => AdminAnswer.Text(409, outcome.Message),
             };
         }
         catch (MetadataUnavailableException unavailable)
         {
-            return Text(503, unavailable.Message);
+            return AdminAnswer.Text(503, unavailable.Message);
         }
     }
 
@@ -102,6 +102,4 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         thing.DroppedAt + keepFor,
         thing.Tables.Length,
         thing.Tables.Sum(table => KeyRange.Of(table.StorageId) is var range ? engine.ApproximateBytes(StorageArea.Data, range.Lower, range.Upper) : 0));
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

@@ -37,12 +37,12 @@ internal sealed class PeerAdminProxy(Func<ClusterMetadata> metadata, Func<IMesse
     {
         if (!PeerAdminHandler.Allows(path))
         {
-            return Text(StatusCodes.Status403Forbidden, $"other nodes can only be queried at {PeerAdminHandler.AllowedText}");
+            return AdminAnswer.Text(StatusCodes.Status403Forbidden, $"other nodes can only be queried at {PeerAdminHandler.AllowedText}");
         }
 
         if (!metadata().Nodes.TryGetValue(peer, out var known) || messenger() is not { } peers)
         {
-            return Text(StatusCodes.Status404NotFound, $"the cluster has no node {peer}");
+            return AdminAnswer.Text(StatusCodes.Status404NotFound, $"the cluster has no node {peer}");
         }
 
         var question = new ArrayBufferWriter<byte>();
@@ -51,13 +51,13 @@ internal sealed class PeerAdminProxy(Func<ClusterMetadata> metadata, Func<IMesse
         return reply.Status switch
         {
             ReplyStatus.Ok => Answer(peer, reply.Body),
-            ReplyStatus.Failed => Text(
+            ReplyStatus.Failed => AdminAnswer.Text(
                 StatusCodes.Status501NotImplemented,
                 $"{known.CqlAddress} runs an earlier version, which other nodes cannot query: "
                 + $"it answers at its admin address {known.AdminAddress} only"),
-            ReplyStatus.Overloaded => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} is too busy to answer"),
-            ReplyStatus.Unreachable or ReplyStatus.Lost => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} cannot be reached at {known.PeerAddress}"),
-            _ => Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} did not answer in time"),
+            ReplyStatus.Overloaded => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} is too busy to answer"),
+            ReplyStatus.Unreachable or ReplyStatus.Lost => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} cannot be reached at {known.PeerAddress}"),
+            _ => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} did not answer in time"),
         };
     }
 
@@ -70,9 +70,7 @@ internal sealed class PeerAdminProxy(Func<ClusterMetadata> metadata, Func<IMesse
         }
         catch (MalformedDataException malformed)
         {
-            return Text(StatusCodes.Status502BadGateway, $"the answer cannot be read: {malformed.Message}");
+            return AdminAnswer.Text(StatusCodes.Status502BadGateway, $"the answer cannot be read: {malformed.Message}");
         }
     }
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

@@ -21,7 +21,7 @@ internal sealed class SnapshotRoutes(RocksEngine engine)
 
         if (request is null)
         {
-            return Text(400, "not a request about a snapshot: expected a JSON object with a name");
+            return AdminAnswer.Text(400, "not a request about a snapshot: expected a JSON object with a name");
         }
 
         try
@@ -30,11 +30,11 @@ internal sealed class SnapshotRoutes(RocksEngine engine)
         }
         catch (StorageFullException full)
         {
-            return Text(507, $"no space: {full.Message}");
+            return AdminAnswer.Text(507, $"no space: {full.Message}");
         }
         catch (StorageFailedException failed)
         {
-            return Text(500, failed.Message);
+            return AdminAnswer.Text(500, failed.Message);
         }
     }
 
@@ -42,28 +42,26 @@ internal sealed class SnapshotRoutes(RocksEngine engine)
     {
         if (SnapshotName.IsOwn(name))
         {
-            return Text(400, $"names that begin with {SnapshotName.OwnPrefix} are reserved for the snapshots that a node takes before its format level rises");
+            return AdminAnswer.Text(400, $"names that begin with {SnapshotName.OwnPrefix} are reserved for the snapshots that a node takes before its format level rises");
         }
 
         return await engine.SnapshotAsync(name) switch
         {
-            SnapshotResult.BadName => Text(400, SnapshotName.Rule),
-            SnapshotResult.Exists => Text(409, $"snapshot {name} already exists"),
-            SnapshotResult.TooMany => Text(409, $"there are {Limits.SnapshotsMax} snapshots, which is the maximum: clear one first"),
+            SnapshotResult.BadName => AdminAnswer.Text(400, SnapshotName.Rule),
+            SnapshotResult.Exists => AdminAnswer.Text(409, $"snapshot {name} already exists"),
+            SnapshotResult.TooMany => AdminAnswer.Text(409, $"there are {Limits.SnapshotsMax} snapshots, which is the maximum: clear one first"),
             _ => Describe((await engine.ListSnapshotsAsync()).Where(one => one.Name == name)),
         };
     }
 
     private async Task<AdminAnswer> ClearAsync(string name) =>
-        !SnapshotName.IsValid(name) ? Text(400, SnapshotName.Rule)
+        !SnapshotName.IsValid(name) ? AdminAnswer.Text(400, SnapshotName.Rule)
         : await engine.ClearSnapshotAsync(name) ? Describe([])
-        : Text(404, $"there is no snapshot {name}");
+        : AdminAnswer.Text(404, $"there is no snapshot {name}");
 
     private static AdminAnswer Describe(IEnumerable<StoreSnapshot> snapshots)
     {
         var report = new SnapshotsReport([.. snapshots.Select(static one => new SnapshotReport(one.Name, one.Made, one.Bytes, one.HeldBytes))]);
         return new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(report, SnapshotJson.Default.SnapshotsReport));
     }
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

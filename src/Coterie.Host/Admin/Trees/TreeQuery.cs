@@ -26,17 +26,17 @@ internal sealed record TreeQuery(TableSchema Table, ImmutableArray<ReplicaGroup>
         var request = new RepairRequest(keyspace, table);
         if (keyspace.Length == 0 || table.Length == 0)
         {
-            return (null, Text(400, "the query string must have keyspace and table"));
+            return (null, AdminAnswer.Text(400, "the query string must have keyspace and table"));
         }
 
         if (RepairJobs.Unknown(request, metadata) is { } unknown)
         {
-            return (null, Text(404, unknown));
+            return (null, AdminAnswer.Text(404, unknown));
         }
 
         if (metadata.Keyspaces[keyspace].IsLeaderBased)
         {
-            return (null, Text(409, $"the keyspace {keyspace} is leader-based (consistency = 'global'): its replicas are kept in sync by their log, and have no trees"));
+            return (null, AdminAnswer.Text(409, $"the keyspace {keyspace} is leader-based (consistency = 'global'): its replicas are kept in sync by their log, and have no trees"));
         }
 
         var map = ReplicaMap.Create(metadata, metadata.Keyspaces[keyspace], datacenter);
@@ -99,8 +99,6 @@ internal sealed record TreeQuery(TableSchema Table, ImmutableArray<ReplicaGroup>
         EntryKey.BeginRow(destination);
         return destination.WrittenSpan.ToArray();
     }
-
-    public static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 
     private static byte[]? Bytes(string? hex)
     {

@@ -86,7 +86,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 
         if (node.Messenger is not { } messenger)
         {
-            return TreeQuery.Text(503, "not ready: this node is not yet a member of its cluster");
+            return AdminAnswer.NotReady;
         }
 
         try

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using static Coterie.Model.Metadata.ChangeOutcome;
 
 namespace Coterie.Model.Metadata.Access;
 
@@ -192,9 +193,5 @@ internal static class RoleTransition
 
     private static ChangeOutcome Done(ClusterMetadata metadata, Role role) => new(With(metadata, role), true, ChangeRefusal.None, "");
 
-    private static ChangeOutcome NothingToDo(ClusterMetadata metadata) => new(metadata, false, ChangeRefusal.None, "");
-
     private static ChangeOutcome Unknown(ClusterMetadata metadata, string name) => Refused(metadata, $"Role {name} doesn't exist");
-
-    private static ChangeOutcome Refused(ClusterMetadata metadata, string message) => new(metadata, false, ChangeRefusal.Invalid, message);
 }

@@ -1,5 +1,6 @@
 using Coterie.Model.Ids;
 using Coterie.Model.Schema;
+using static Coterie.Model.Metadata.ChangeOutcome;
 
 namespace Coterie.Model.Metadata.Drops;
 
@@ -108,9 +109,5 @@ internal static class UndropTransition
         ? Refused(metadata, ChangeRefusal.LimitReached, $"The cluster would have more than {Limits.TablesMax} tables, the most allowed")
         : null;
 
-    private static ChangeOutcome Done(ClusterMetadata metadata) => new(metadata, true, ChangeRefusal.None, "");
-
     private static ChangeOutcome Gone(ClusterMetadata metadata, string name) => Refused(metadata, ChangeRefusal.TableUnknown, $"'{name}' is gone and cannot be brought back");
-
-    private static ChangeOutcome Refused(ClusterMetadata metadata, ChangeRefusal why, string message) => new(metadata, false, why, message);
 }

@@ -38,7 +38,8 @@ public static class GroupCopies
 
         var layout = metadata.Ring.Leaders ?? LeaderLayout.Of(metadata);
         var keyspaces = layout.Keyspaces.Where(pair => pair.Value.Any(span => span.Group == move.Group)).Select(pair => metadata.Stored[pair.Key]);
-        return keyspaces.All(keyspace => Missing(metadata, keyspace.RequestedReplication, roster.In(roster.Wanted)).Exists(one => one.Place.Has(known) && (move.To is null ? one.Lacking < 0 : one.Lacking > 0)));
+        return keyspaces.All(keyspace => Missing(metadata, keyspace.RequestedReplication, roster.In(roster.Wanted))
+            .Exists(one => one.Place.Has(known) && (move.To is null ? one.Lacking < 0 : one.Lacking > 0)));
     }
 
     /// <summary>Makes the pending replication current for keyspaces whose Raft groups have reached the requested size.</summary>
@@ -47,12 +48,14 @@ public static class GroupCopies
         var settled = metadata.Stored.Values
             .Where(keyspace => keyspace is { IsLeaderBased: true, PendingReplication: not null } && IsSettled(metadata, keyspace))
             .Select(static keyspace => keyspace.Name).ToList();
-        return settled.Count == 0 ? metadata : metadata with { Keyspaces = WithRequestedReplication(metadata.Keyspaces, settled), DroppedKeyspaces = WithRequestedReplication(metadata.DroppedKeyspaces, settled) };
+        return settled.Count == 0 ? metadata
+            : metadata with { Keyspaces = WithRequestedReplication(metadata.Keyspaces, settled), DroppedKeyspaces = WithRequestedReplication(metadata.DroppedKeyspaces, settled) };
     }
 
     /// <summary>Makes the requested replication current for the named keyspaces.</summary>
     internal static ImmutableSortedDictionary<string, KeyspaceSchema> WithRequestedReplication(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces, IEnumerable<string> names) =>
-        keyspaces.SetItems(names.Where(keyspaces.ContainsKey).Select(name => KeyValuePair.Create(name, keyspaces[name] with { Replication = keyspaces[name].RequestedReplication, PendingReplication = null })));
+        keyspaces.SetItems(names.Where(keyspaces.ContainsKey)
+            .Select(name => KeyValuePair.Create(name, keyspaces[name] with { Replication = keyspaces[name].RequestedReplication, PendingReplication = null })));
 
     private static bool IsSettled(ClusterMetadata metadata, KeyspaceSchema keyspace)
     {

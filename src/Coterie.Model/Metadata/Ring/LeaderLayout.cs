@@ -35,7 +35,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster>
         foreach (var keyspace in metadata.Stored.Values.Where(keyspace => keyspace.IsLeaderBased && !layout.Keyspaces.ContainsKey(keyspace.Name)))
         {
             var nodes = metadata.Nodes.Values.Where(node => !metadata.Ring.Leaving.Contains(node.Id));
-            layout = layout.With(keyspace.Name, PlacedRange.AllOf(nodes, keyspace.Replication), (groups, keepers) => Existing(groups, keepers) ?? GroupId.Of(keepers, metadata.Epoch));
+            layout = layout.With(keyspace.Name, PlacedRange.AllOf(nodes, keyspace.Replication), (groups, replicas) => Existing(groups, replicas) ?? GroupId.Of(replicas, metadata.Epoch));
         }
 
         var kept = layout.Keyspaces.Values.SelectMany(static spans => spans).Select(static span => span.Group).ToHashSet();

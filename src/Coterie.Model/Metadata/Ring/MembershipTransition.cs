@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Model.Ids;
 using Coterie.Model.Schema;
+using static Coterie.Model.Metadata.ChangeOutcome;
 
 namespace Coterie.Model.Metadata.Ring;
 
@@ -261,7 +262,8 @@ internal static class MembershipTransition
     }
 
     private static ImmutableSortedSet<string> AlteredIn(ClusterMetadata metadata) =>
-        metadata.Stored.Values.Where(static keyspace => keyspace is { IsLeaderBased: false, PendingReplication: not null }).Select(static keyspace => keyspace.Name).ToImmutableSortedSet(StringComparer.Ordinal);
+        metadata.Stored.Values.Where(static keyspace => keyspace is { IsLeaderBased: false, PendingReplication: not null })
+            .Select(static keyspace => keyspace.Name).ToImmutableSortedSet(StringComparer.Ordinal);
 
     /// <summary>Removes the leaving nodes that own no data any more.</summary>
     private static ClusterMetadata WithoutIdle(ClusterMetadata metadata)
@@ -313,8 +315,4 @@ internal static class MembershipTransition
             : all.Distinct().Count() != all.Count || all.Contains(Token.Minimum) ? "A token is given twice, or is the start of the ring"
             : null;
     }
-
-    private static ChangeOutcome Done(ClusterMetadata metadata) => new(metadata, true, ChangeRefusal.None, "");
-
-    private static ChangeOutcome Refused(ClusterMetadata metadata, string message) => new(metadata, false, ChangeRefusal.Invalid, message);
 }

@@ -57,8 +57,8 @@ public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArra
         return new Tenure(NameOf(last.Name, epoch, after), epoch, nextStorageId, [last, .. Before.Take(BeforeMax - 1)], joined.ToImmutable()) { HeldBack = HeldBack };
     }
 
-    private static UInt128 NameOf(UInt128 last, Epoch epoch, RangeReplicas keepers) => BinaryPrimitives.ReadUInt128BigEndian(
-        XxHash128.Hash(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{last:x32} {epoch} {string.Join(' ', keepers.Present)} > {string.Join(' ', keepers.ToCome)}"))));
+    private static UInt128 NameOf(UInt128 last, Epoch epoch, RangeReplicas replicas) => BinaryPrimitives.ReadUInt128BigEndian(
+        XxHash128.Hash(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{last:x32} {epoch} {string.Join(' ', replicas.Present)} > {string.Join(' ', replicas.ToCome)}"))));
 }
 
 /// <summary>A <see cref="Tenure"/> that is over.</summary>

@@ -93,7 +93,8 @@ public sealed class RestoreHandler(GroupMembers members, GroupTables tables, Clo
 
     /// <summary>The rows' highest timestamp; null unless they are all here and the requester means the same ranges.</summary>
     private long? StampFor(in RowsRequest asked, Epoch placed) =>
-        tables.HasPartsAsOf(asked.Group, placed) && !tables.PendingChildren(asked.Group).Exists(part => closed.Contains(part.Id)) ? members.Find(asked.Group)?.Source.StampIfApplied(asked.Least) : null;
+        tables.HasPartsAsOf(asked.Group, placed) && !tables.PendingChildren(asked.Group).Exists(part => closed.Contains(part.Id))
+            ? members.Find(asked.Group)?.Source.StampIfApplied(asked.Least) : null;
 
     /// <summary>Reads a page of rows. Returns the key to continue from, or null after the last page.</summary>
     private byte[]? ReadPage(in RowsRequest asked, ArrayBufferWriter<byte> entries)

@@ -92,7 +92,7 @@ internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, 
                 throw new MalformedDataException("a row with a token that is not its key's");
             }
 
-            if (parts.GroupTables.GroupOf(table, token) is not { } keeper || !scope.Groups.Contains(keeper))
+            if (parts.GroupTables.GroupOf(table, token) is not { } owner || !scope.Groups.Contains(owner))
             {
                 // The table was dropped meanwhile or is not known here yet. The next attempt will tell.
                 throw new MalformedDataException($"a row of table {table}, which is none of the group's as far as is known here");

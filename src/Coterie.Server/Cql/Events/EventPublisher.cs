@@ -20,7 +20,9 @@ namespace Coterie.Server.Cql.Events;
 /// Nodes that join together are announced one at a time, as in Cassandra. If the Python driver finds a node while it is still connecting to
 /// another, it opens a second pool, closes the first and resends its requests in flight, so a counter increment is applied twice.
 /// </remarks>
-internal sealed class EventPublisher : IAsyncDisposable
+internal sealed class EventPublisher(
+    CqlListener listener, AnnouncedNodes announced, IMetadataView metadata, ILiveness liveness, INetwork network, TimeProvider time, NodeInfo self)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan ProbePause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
@@ -28,45 +30,28 @@ internal sealed class EventPublisher : IAsyncDisposable
     /// <summary>The Python driver takes up to two seconds to refresh its peers, then prepares statements and connects.</summary>
     private static readonly TimeSpan AnnouncementPause = TimeSpan.FromSeconds(5);
 
-    private readonly CqlListener _listener;
-    private readonly AnnouncedNodes _announced;
-    private readonly IMetadataView _metadata;
-    private readonly ILiveness _liveness;
-    private readonly INetwork _network;
-    private readonly TimeProvider _time;
-    private readonly NodeInfo _self;
+    private readonly IMetadataView _metadata = metadata;
     private readonly CancellationTokenSource _stopping = new();
     private readonly TrackedLock _gate = new();
     private readonly SortedDictionary<NodeId, Task> _probes = [];
     private Task _announcing = Task.CompletedTask;
     private bool _isAnnouncing;
 
-    public EventPublisher(CqlListener listener, AnnouncedNodes announced, IMetadataView metadata, ILiveness liveness, INetwork network, TimeProvider time, NodeInfo self)
-    {
-        _listener = listener;
-        _announced = announced;
-        _metadata = metadata;
-        _liveness = liveness;
-        _network = network;
-        _time = time;
-        _self = self;
-    }
-
     public void Start()
     {
         using (_gate.Enter())
         {
             _metadata.Changed += OnMetadata;
-            Unannounced().ForEach(node => _announced.Add(node.Id));
+            Unannounced().ForEach(node => announced.Add(node.Id));
         }
 
-        _liveness.Changed += OnLiveness;
+        liveness.Changed += OnLiveness;
     }
 
     public async ValueTask DisposeAsync()
     {
         _metadata.Changed -= OnMetadata;
-        _liveness.Changed -= OnLiveness;
+        liveness.Changed -= OnLiveness;
         _stopping.Cancel();
         Task[] probes;
         using (_gate.Enter())
@@ -89,7 +74,7 @@ internal sealed class EventPublisher : IAsyncDisposable
         {
             foreach (var node in after.Nodes.Values)
             {
-                if (_announced.Contains(node.Id) && !node.Tokens.IsEmpty && Serving(before, node.Id)?.CqlAddress is { } known && !node.CqlAddress.Equals(known))
+                if (announced.Contains(node.Id) && !node.Tokens.IsEmpty && Serving(before, node.Id)?.CqlAddress is { } known && !node.CqlAddress.Equals(known))
                 {
                     // Drivers treat a node with a new address as a new node, so report the old address as down.
                     Publish(EventTypes.StatusChange, frame => NodeEventMessage.WriteStatus(frame, isUp: false, known));
@@ -114,27 +99,27 @@ internal sealed class EventPublisher : IAsyncDisposable
     /// <summary>Returns the node, or null if it is not a member or has no tokens yet.</summary>
     private static NodeInfo? Serving(ClusterMetadata metadata, NodeId id) => metadata.Nodes.GetValueOrDefault(id) is { Tokens.IsEmpty: false } node ? node : null;
 
-    private List<NodeInfo> Unannounced() => [.. _metadata.Current.Nodes.Values.Where(node => node.Id != _self.Id && !node.Tokens.IsEmpty && !_announced.Contains(node.Id))];
+    private List<NodeInfo> Unannounced() => [.. _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id && !node.Tokens.IsEmpty && !announced.Contains(node.Id))];
 
     /// <summary>Announces a removal; hold the lock. If drivers would know no node in its data centre, announces new ones first.</summary>
     private void OnGone(NodeInfo gone, ClusterMetadata after)
     {
         var left = after.Nodes.Values.Where(node => !node.Tokens.IsEmpty && string.Equals(node.Datacenter, gone.Datacenter, StringComparison.Ordinal)).ToList();
-        if (!left.Exists(node => node.Id == _self.Id || _announced.Contains(node.Id)))
+        if (!left.Exists(node => node.Id == self.Id || announced.Contains(node.Id)))
         {
             left.ForEach(Announce);
         }
 
-        _announced.Remove(gone.Id);
+        announced.Remove(gone.Id);
         Publish(EventTypes.TopologyChange, frame => NodeEventMessage.WriteRemovedNode(frame, gone.CqlAddress));
     }
 
     /// <summary>Announces a new node. The caller must hold the lock.</summary>
     private void Announce(NodeInfo node)
     {
-        _announced.Add(node.Id);
+        announced.Add(node.Id);
         Publish(EventTypes.TopologyChange, frame => NodeEventMessage.WriteNewNode(frame, node.CqlAddress));
-        if (_liveness.IsAlive(node.Id))
+        if (liveness.IsAlive(node.Id))
         {
             OnLiveness(node.Id, isAlive: true);
         }
@@ -149,10 +134,10 @@ internal sealed class EventPublisher : IAsyncDisposable
             await Task.Yield();
             while (NextToAnnounce() is { } next)
             {
-                var began = _time.GetTimestamp();
-                while (_liveness.IsAlive(next.Id) && _time.GetElapsedTime(began) < ProbeTimeout && !await AcceptsAsync(next.CqlAddress))
+                var began = time.GetTimestamp();
+                while (liveness.IsAlive(next.Id) && time.GetElapsedTime(began) < ProbeTimeout && !await AcceptsAsync(next.CqlAddress))
                 {
-                    await Task.Delay(ProbePause, _time, _stopping.Token);
+                    await Task.Delay(ProbePause, time, _stopping.Token);
                 }
 
                 using (_gate.Enter())
@@ -163,7 +148,7 @@ internal sealed class EventPublisher : IAsyncDisposable
                     }
                 }
 
-                await Task.Delay(AnnouncementPause, _time, _stopping.Token);
+                await Task.Delay(AnnouncementPause, time, _stopping.Token);
             }
         }
         catch (OperationCanceledException)
@@ -185,7 +170,7 @@ internal sealed class EventPublisher : IAsyncDisposable
 
     private void OnLiveness(NodeId id, bool isAlive)
     {
-        if (Serving(_metadata.Current, id) is not { } node || !_announced.Contains(id))
+        if (Serving(_metadata.Current, id) is not { } node || !announced.Contains(id))
         {
             return;
         }
@@ -213,11 +198,11 @@ internal sealed class EventPublisher : IAsyncDisposable
             // Leave the failure detector's callback and the lock first.
             await Task.Yield();
             // A peer that changed its address answers heartbeats before the metadata has the new address.
-            while (Serving(_metadata.Current, node) is { CqlAddress: var address } && _liveness.IsAlive(node))
+            while (Serving(_metadata.Current, node) is { CqlAddress: var address } && liveness.IsAlive(node))
             {
                 if (await AcceptsAsync(address))
                 {
-                    if (_liveness.IsAlive(node))
+                    if (liveness.IsAlive(node))
                     {
                         Publish(EventTypes.StatusChange, frame => NodeEventMessage.WriteStatus(frame, isUp: true, address));
                     }
@@ -225,7 +210,7 @@ internal sealed class EventPublisher : IAsyncDisposable
                     return;
                 }
 
-                await Task.Delay(ProbePause, _time, _stopping.Token);
+                await Task.Delay(ProbePause, time, _stopping.Token);
             }
         }
         catch (OperationCanceledException)
@@ -236,12 +221,12 @@ internal sealed class EventPublisher : IAsyncDisposable
 
     private async Task<bool> AcceptsAsync(IPEndPoint address)
     {
-        using var end = new CancellationTokenSource(ProbeTimeout, _time);
+        using var end = new CancellationTokenSource(ProbeTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(end.Token, _stopping.Token);
         try
         {
-            var local = new IPEndPoint(_self.CqlAddress.Address, 0);
-            await using var connection = await _network.ConnectAsync(local, address, either.Token);
+            var local = new IPEndPoint(self.CqlAddress.Address, 0);
+            await using var connection = await network.ConnectAsync(local, address, either.Token);
             return true;
         }
         catch (Exception e) when (e is IOException || (e is OperationCanceledException && !_stopping.IsCancellationRequested))
@@ -256,7 +241,7 @@ internal sealed class EventPublisher : IAsyncDisposable
         frame.BeginFrame(FrameFlags.None);
         body(frame);
         frame.EndFrame(Opcode.Event, FrameHeader.EventStream);
-        _listener.Publish(type, frame.Written);
+        listener.Publish(type, frame.Written);
         frame.Clear();
     }
 }

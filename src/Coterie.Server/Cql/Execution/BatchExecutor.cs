@@ -110,7 +110,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
         var compiled = statement.Text is { } text
             ? services.Compiler.Compile(text, request.Keyspace, request)
             : services.Prepared.Find(statement.PreparedId.Span)?.ForExecution(services.Compiler) ?? throw new UnpreparedException(statement.PreparedId);
-        services.Access.Control.Check(request.Session, compiled.Plan);
+        services.Access.Control.Check(request.Session.Login, compiled.Plan);
         return compiled;
     }
 

@@ -180,7 +180,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             TraceSubject.Of(statement),
             TraceParameters.Of(request, statement));
         request.Statement = statement;
-        _services.Access.Control.Check(request.Session, statement.Compiled.Plan);
+        _services.Access.Control.Check(request.Session.Login, statement.Compiled.Plan);
         return _services.Access.Shares.Of(request.Session.Login) is { } turns && RoleLimiters.IsLimited(statement.Compiled.Plan)
             ? RunLimitedAsync(turns, request, statement)
             : RunPlanAsync(request, statement);

@@ -196,7 +196,8 @@ internal sealed class ResultPage
         }
         else if (_filtered >= Limits.FilteredRowsWithoutMatchMax)
         {
-            throw ClientErrorException.Invalid($"Over {Limits.FilteredRowsWithoutMatchMax} rows were scanned for this page, and none matched: query a part of the table with token(), or create an index");
+            throw ClientErrorException.Invalid(
+                $"Over {Limits.FilteredRowsWithoutMatchMax} rows were scanned for this page, and none matched: query a part of the table with token(), or create an index");
         }
     }
 

@@ -132,7 +132,7 @@ internal static class RoleLists
         var specs = new List<ResultColumn>();
         foreach (var (name, type) in columns)
         {
-            specs.Add(new ResultColumn(SystemTableDefinitions.Auth, "roles", name, type));
+            specs.Add(new ResultColumn(SystemKeyspaces.Auth, "roles", name, type));
         }
 
         return ColumnSpecs.Of(specs);

@@ -105,7 +105,7 @@ internal sealed class SelectExecutor(CqlServices services)
             return services.Coordinators.Reads.ReadAsync(RequestOf(request, statement, command, requirement));
         }
 
-        return table.Keyspace == SystemTableDefinitions.Traces
+        return table.Keyspace == SystemKeyspaces.Traces
             ? services.Traces.ReadAsync(table, command, services.Stopping)
             : new ValueTask<ReadOutcome>(services.SystemTables.Read(table, command, services.Metadata.Current));
     }

@@ -54,7 +54,7 @@ internal static class CqlErrors
                 frame.WriteString(exists.Table);
                 break;
             case CqlFunctionException failure:
-                frame.WriteString(Server.Cql.SystemTables.SystemTableDefinitions.System);
+                frame.WriteString(Server.SystemKeyspaces.System);
                 frame.WriteString(failure.Function);
                 frame.WriteShort(failure.ArgumentTypes.Count);
                 foreach (var type in failure.ArgumentTypes)

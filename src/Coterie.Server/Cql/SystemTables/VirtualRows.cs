@@ -7,7 +7,7 @@ namespace Coterie.Server.Cql.SystemTables;
 /// <summary>The rows of the virtual (unstored) keyspaces: <c>system_virtual_schema</c>, and <c>system_views</c> for tools.</summary>
 internal static class VirtualRows
 {
-    public static bool IsVirtual(string keyspace) => keyspace is SystemTableDefinitions.VirtualSchema or SystemTableDefinitions.Views;
+    public static bool IsVirtual(string keyspace) => keyspace is SystemKeyspaces.VirtualSchema or SystemKeyspaces.Views;
 
     public static IEnumerable<SystemRow> Keyspaces(SystemSource source) => All.Select(static keyspace => new SystemRow { ["keyspace_name"] = SystemValue.Text(keyspace.Name) });
 

@@ -48,7 +48,7 @@ internal sealed class TraceReader(TraceLog log, IMetadataView metadata, IMesseng
             throw new MalformedDataException("A read of traces names no table of them");
         }
 
-        var table = SystemTableDefinitions.Keyspaces[SystemTableDefinitions.Traces].Tables[Tables[request.Body[0]]];
+        var table = SystemTableDefinitions.Keyspaces[SystemKeyspaces.Traces].Tables[Tables[request.Body[0]]];
         var found = Read(table, ReadCommand.Decode(request.Body[1..]));
         var answer = new ArrayBufferWriter<byte>();
         var writer = new ReadResponseWriter(answer);

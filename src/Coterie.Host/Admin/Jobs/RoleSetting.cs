@@ -19,17 +19,17 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
 
         if (request is not { Name: { } name, Password: { } password })
         {
-            return Text(400, "not a request to set a role: expected a JSON object with secret, name and password");
+            return AdminAnswer.Text(400, "not a request to set a role: expected a JSON object with secret, name and password");
         }
 
         if (!file.Matches(request.Secret))
         {
-            return Text(403, "the secret is not the one in this node's data directory");
+            return AdminAnswer.Text(403, "the secret is not the one in this node's data directory");
         }
 
         if (!node.IsServing || node.MetadataChanger is not { } changer)
         {
-            return Text(503, "not ready: this node is not yet a member of its cluster");
+            return AdminAnswer.NotReady;
         }
 
         return Problem(node.Metadata, request) is { } problem ? problem : await SetAsync(changer, request, name, password);
@@ -49,10 +49,10 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
     }
 
     private static AdminAnswer? Problem(ClusterMetadata metadata, SetRoleRequest request) =>
-        metadata.FormatLevel < RoleChange.Since ? Text(409, $"the cluster uses format level {metadata.FormatLevel}, but roles need {RoleChange.Since}: see 'coterie format'")
-        : request.Create && metadata.Roles.ContainsKey(request.Name!) ? Text(409, $"role {request.Name} already exists; 'coterie role password' resets its password")
-        : !request.Create && !metadata.Roles.ContainsKey(request.Name!) ? Text(404, $"there is no role {request.Name}; 'coterie role create' creates one")
-        : PasswordRules.Problem(request.Password!) is { } problem ? Text(400, problem)
+        metadata.FormatLevel < RoleChange.Since ? AdminAnswer.Text(409, $"the cluster uses format level {metadata.FormatLevel}, but roles need {RoleChange.Since}: see 'coterie format'")
+        : request.Create && metadata.Roles.ContainsKey(request.Name!) ? AdminAnswer.Text(409, $"role {request.Name} already exists; 'coterie role password' resets its password")
+        : !request.Create && !metadata.Roles.ContainsKey(request.Name!) ? AdminAnswer.Text(404, $"there is no role {request.Name}; 'coterie role create' creates one")
+        : PasswordRules.Problem(request.Password!) is { } problem ? AdminAnswer.Text(400, problem)
         : null;
 
     private async ValueTask<AdminAnswer> SetAsync(IMetadataChanger changer, SetRoleRequest request, string name, string password)
@@ -65,7 +65,7 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
                 request.Create ? new CreateRole(name, Guid.NewGuid(), settings, IfNotExists: false) : new AlterRole(name, settings, IfExists: false), CancellationToken.None);
             if (result.Outcome.Refusal != ChangeRefusal.None)
             {
-                return Text(409, result.Outcome.Message);
+                return AdminAnswer.Text(409, result.Outcome.Message);
             }
 
             audit.Record(new AuditEvent(AuditKind.Changed, null, new IPEndPoint(IPAddress.Loopback, 0), $"coterie role {(request.Create ? "create" : "password")} {name}"));
@@ -74,9 +74,7 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
         }
         catch (Exception e) when (e is MetadataUnavailableException or ClientErrorException)
         {
-            return Text(503, e.Message);
+            return AdminAnswer.Text(503, e.Message);
         }
     }
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

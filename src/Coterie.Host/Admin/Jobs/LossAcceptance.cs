@@ -18,13 +18,13 @@ internal sealed class LossAcceptance(CoterieNode node)
 
         if (request?.Node is null || !Guid.TryParse(request.Node, out var id))
         {
-            return Text(400, "not a request to accept a loss: expected a JSON object with the id of a node as node");
+            return AdminAnswer.Text(400, "not a request to accept a loss: expected a JSON object with the id of a node as node");
         }
 
         var gone = new NodeId(id);
         if (!node.IsServing || node.Deletes is not { } deletes || node.Liveness is not { } liveness)
         {
-            return Text(503, "not ready: this node is not yet a member of its cluster");
+            return AdminAnswer.NotReady;
         }
 
         if (Problem(gone, node.Id, node.Metadata, liveness) is { } problem)
@@ -40,15 +40,15 @@ internal sealed class LossAcceptance(CoterieNode node)
         }
         catch (IOException exception)
         {
-            return Text(503, $"it could not be made durable on this node: {exception.Message}");
+            return AdminAnswer.Text(503, $"it could not be made durable on this node: {exception.Message}");
         }
     }
 
     /// <summary>Returns the error response if the node's loss must not be accepted; otherwise null.</summary>
     internal static AdminAnswer? Problem(NodeId gone, NodeId self, ClusterMetadata metadata, ILiveness liveness) =>
-        !metadata.Nodes.ContainsKey(gone) ? Text(404, $"the cluster has no node {gone}")
-        : gone == self ? Text(409, $"{gone} is this node, and it is running")
-        : liveness.IsAlive(gone) ? Text(409, $"{gone} is alive as far as this node can see: its data is not lost")
+        !metadata.Nodes.ContainsKey(gone) ? AdminAnswer.Text(404, $"the cluster has no node {gone}")
+        : gone == self ? AdminAnswer.Text(409, $"{gone} is this node, and it is running")
+        : liveness.IsAlive(gone) ? AdminAnswer.Text(409, $"{gone} is alive as far as this node can see: its data is not lost")
         : null;
 
     internal static IReadOnlyList<AcceptedLoss> Describe(IReadOnlyList<StorageId> waited, ClusterMetadata metadata)
@@ -62,6 +62,4 @@ internal sealed class LossAcceptance(CoterieNode node)
                select new AcceptedLoss(table.Keyspace, table.Name, groups[table.StorageId.Value]),
         ];
     }
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

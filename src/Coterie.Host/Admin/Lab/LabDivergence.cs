@@ -25,24 +25,24 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
     {
         if (!enabled)
         {
-            return Text(403, "this node is not part of a lab (Lab:Enabled): a write reaches all of its replicas here, or leaves a hint");
+            return AdminAnswer.Text(403, "this node is not part of a lab (Lab:Enabled): a write reaches all of its replicas here, or leaves a hint");
         }
 
         var request = AdminBody.Parse(body, RepairJson.Default.DivergeRequest);
 
         if (request is not { Keyspace: { } keyspace, Table: { } name, Key.Length: > 0, Column: { } cell, Value: not null })
         {
-            return Text(400, "not a request to diverge: expected a JSON object with keyspace, table, key, column and value");
+            return AdminAnswer.Text(400, "not a request to diverge: expected a JSON object with keyspace, table, key, column and value");
         }
 
         var metadata = node.Metadata;
         if (RepairJobs.Unknown(new RepairRequest(keyspace, name), metadata) is { } unknown)
         {
-            return Text(404, unknown);
+            return AdminAnswer.Text(404, unknown);
         }
 
-        return UnsupportedReason(metadata, metadata.Table(keyspace, name)!, cell) is { } unfit ? Text(409, unfit)
-            : node.Messenger is not { } messenger ? Text(503, "not ready: this node is not yet a member of its cluster")
+        return UnsupportedReason(metadata, metadata.Table(keyspace, name)!, cell) is { } unfit ? AdminAnswer.Text(409, unfit)
+            : node.Messenger is not { } messenger ? AdminAnswer.NotReady
             : await WriteAsync(messenger, metadata.Table(keyspace, name)!, request);
     }
 
@@ -61,7 +61,7 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
         var reply = await messenger.AskAsync(node.Id, Verb.Mutate, mutation, MaxWait, CancellationToken.None);
         return reply.Status == ReplyStatus.Ok
             ? new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new DivergeAnswer(timestamp.Microseconds.ToString(CultureInfo.InvariantCulture)), RepairJson.Default.DivergeAnswer))
-            : Text(503, $"it was not written: {reply.Status}");
+            : AdminAnswer.Text(503, $"it was not written: {reply.Status}");
     }
 
     private static byte[] Mutation(TableSchema table, DivergeRequest request, WriteTimestamp timestamp, CreationTime created)
@@ -79,8 +79,6 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
         mutation.Finish();
         return destination.WrittenSpan.ToArray();
     }
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }
 
 /// <summary>The body of a POST to <c>/lab/diverge</c>: one cell for this replica only. The table's key must be one text column.</summary>

@@ -12,7 +12,7 @@ internal sealed class FormatJobs(CoterieNode node, IStorageEngine engine)
     {
         if (node.Formats is not { } formats)
         {
-            return NotReady;
+            return AdminAnswer.NotReady;
         }
 
         var outlook = formats.Outlook();
@@ -43,26 +43,22 @@ internal sealed class FormatJobs(CoterieNode node, IStorageEngine engine)
 
         if (request is null)
         {
-            return Text(400, "not a request to raise the format level: expected a JSON object, optionally with without_absent to skip waiting for absent members");
+            return AdminAnswer.Text(400, "not a request to raise the format level: expected a JSON object, optionally with without_absent to skip waiting for absent members");
         }
 
         if (!node.IsServing || node.Formats is not { } formats)
         {
-            return NotReady;
+            return AdminAnswer.NotReady;
         }
 
         if (await formats.RaiseAsync(request.WithoutAbsent, CancellationToken.None) is { } problem)
         {
-            return Text(409, problem);
+            return AdminAnswer.Text(409, problem);
         }
 
         var answer = new RaiseFormatAnswer(node.Metadata.FormatLevel.Number);
         return new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, RepairJson.Default.RaiseFormatAnswer));
     }
 
-    private static AdminAnswer NotReady => Text(503, "not ready: this node is not yet a member of its cluster");
-
     private string AddressOf(NodeId member) => node.Metadata.Nodes.GetValueOrDefault(member)?.CqlAddress.ToString() ?? "";
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

@@ -21,7 +21,7 @@ internal sealed class MembershipJobs(CoterieNode node)
         var request = AdminBody.Parse(body, RepairJson.Default.LeaveRequest);
         if (request is null or { Cancel: false, Node: not null } || !Guid.TryParse(request.Node ?? node.Id.ToString(), out var id))
         {
-            return Text(400, "not a request to leave the cluster: expected an empty JSON object; or, to cancel a departure, one with cancel, and with the id as node if it is a different node");
+            return AdminAnswer.Text(400, "not a request to leave the cluster: expected an empty JSON object; or, to cancel a departure, one with cancel, and with the id as node if it is a different node");
         }
 
         var member = new NodeId(id);
@@ -34,12 +34,12 @@ internal sealed class MembershipJobs(CoterieNode node)
         var request = AdminBody.Parse(body, RepairJson.Default.RemoveNodeRequest);
         if (request?.Node is null || !Guid.TryParse(request.Node, out var id))
         {
-            return Text(400, "not a request to remove a node: expected a JSON object with the id of a node as node, and confirmed to give up data that only it has");
+            return AdminAnswer.Text(400, "not a request to remove a node: expected a JSON object with the id of a node as node, and confirmed to give up data that only it has");
         }
 
         if (!node.IsServing || node.Search is not { } search)
         {
-            return NotReady;
+            return AdminAnswer.NotReady;
         }
 
         var (gone, metadata) = (new NodeId(id), node.Metadata);
@@ -59,12 +59,12 @@ internal sealed class MembershipJobs(CoterieNode node)
 
     /// <summary>Returns the error response if the node must not be removed; otherwise null.</summary>
     private static async Task<AdminAnswer?> ProblemAsync(NodeId gone, ClusterMetadata metadata, MemberSearch search) =>
-        !metadata.Nodes.TryGetValue(gone, out var known) ? Text(404, $"the cluster has no node {gone}")
+        !metadata.Nodes.TryGetValue(gone, out var known) ? AdminAnswer.Text(404, $"the cluster has no node {gone}")
         : await search.AnswersAnyoneAsync(gone, CancellationToken.None)
-            ? Text(409, $"{known.CqlAddress} is alive" + (metadata.Ring.Leaving.Contains(gone)
+            ? AdminAnswer.Text(409, $"{known.CqlAddress} is alive" + (metadata.Ring.Leaving.Contains(gone)
                 ? ", and is leaving"
                 : $": make it leave instead, with: coterie leave --contact {known.AdminAddress}"))
-        : MetadataTransition.Apply(metadata, new RemoveNode(gone, IsGone: true)) is { Refusal: not ChangeRefusal.None, Message: var refusal } ? Text(409, refusal)
+        : MetadataTransition.Apply(metadata, new RemoveNode(gone, IsGone: true)) is { Refusal: not ChangeRefusal.None, Message: var refusal } ? AdminAnswer.Text(409, refusal)
         : null;
 
     /// <summary>Returns the tables that have a range with no surviving replica or, if leader-based, no surviving majority.</summary>
@@ -106,21 +106,17 @@ internal sealed class MembershipJobs(CoterieNode node)
     {
         if (node.MetadataChanger is not { } changer || !node.Metadata.IsBootstrapped)
         {
-            return (NotReady, false);
+            return (AdminAnswer.NotReady, false);
         }
 
         try
         {
             var result = await changer.ChangeAsync(change, CancellationToken.None);
-            return (result.Outcome.Refusal == ChangeRefusal.None ? null : Text(409, result.Outcome.Message), result.Outcome.Changed);
+            return (result.Outcome.Refusal == ChangeRefusal.None ? null : AdminAnswer.Text(409, result.Outcome.Message), result.Outcome.Changed);
         }
         catch (MetadataUnavailableException unavailable)
         {
-            return (Text(503, unavailable.Message), false);
+            return (AdminAnswer.Text(503, unavailable.Message), false);
         }
     }
-
-    private static AdminAnswer NotReady => Text(503, "not ready: this node is not yet a member of its cluster");
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

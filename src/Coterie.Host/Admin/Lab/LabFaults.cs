@@ -11,21 +11,19 @@ internal sealed class LabFaults(PeerCable? faults)
     {
         if (faults is null)
         {
-            return new(Text(403, "this node is not part of a lab (Lab:Enabled): it cannot be cut off from the others"));
+            return new(AdminAnswer.Text(403, "this node is not part of a lab (Lab:Enabled): it cannot be cut off from the others"));
         }
 
         var wanted = AdminBody.Parse(body, RepairJson.Default.CableState);
 
         if (wanted is not { Out: { } isOut })
         {
-            return new(Text(400, "not a state of the cable: expected a JSON object with out, true or false"));
+            return new(AdminAnswer.Text(400, "not a state of the cable: expected a JSON object with out, true or false"));
         }
 
         faults.Set(isOut);
         return new(new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new CableState(faults.IsOut), RepairJson.Default.CableState)));
     }
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }
 
 /// <summary>The request and response body of a POST to <c>/lab/cable</c>.</summary>

@@ -27,22 +27,22 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
         }
         catch (JsonException)
         {
-            return Text(400, "not a request for a repair: expected a JSON object with keyspace, table and dry_run, each of them optional");
+            return AdminAnswer.Text(400, "not a request for a repair: expected a JSON object with keyspace, table and dry_run, each of them optional");
         }
 
         if (request is null || (request.Keyspace is null && request.Table is not null))
         {
-            return Text(400, "not a request for a repair: a table needs a keyspace");
+            return AdminAnswer.Text(400, "not a request for a repair: a table needs a keyspace");
         }
 
         if (service() is not { } repair)
         {
-            return Text(503, "not ready: this node is not yet a member of its cluster");
+            return AdminAnswer.NotReady;
         }
 
         var current = metadata();
-        return Unknown(request, current) is { } unknown ? Text(404, unknown)
-            : Needless(request, current) is { } needless ? Text(409, needless)
+        return Unknown(request, current) is { } unknown ? AdminAnswer.Text(404, unknown)
+            : Needless(request, current) is { } needless ? AdminAnswer.Text(409, needless)
             : Begin(repair, request);
     }
 
@@ -55,7 +55,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
         }
 
         return run is null
-            ? Text(404, "no such repair: this node has restarted since, or it was too long ago")
+            ? AdminAnswer.Text(404, "no such repair: this node has restarted since, or it was too long ago")
             : new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(Describe(id, run), RepairJson.Default.RepairProgress));
     }
 
@@ -102,7 +102,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
         {
             if (_runs.Count(static one => !one.Run.IsDone) >= RunsMax)
             {
-                return Text(429, $"{RunsMax} repairs are under way on this node; try again when one has finished");
+                return AdminAnswer.Text(429, $"{RunsMax} repairs are under way on this node; try again when one has finished");
             }
 
             if (_runs.Count == RememberedMax)
@@ -112,7 +112,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
 
             if (!repair.Begin(run))
             {
-                return Text(503, "this node is stopping");
+                return AdminAnswer.Text(503, "this node is stopping");
             }
 
             _runs.Add((id, run));
@@ -120,6 +120,4 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
 
         return new AdminAnswer(202, AdminAnswer.Json, JsonSerializer.Serialize(new RepairBegun(id), RepairJson.Default.RepairBegun));
     }
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }

@@ -15,31 +15,31 @@ internal sealed class TakeOverJob(CoterieNode node)
         var request = AdminBody.Parse(body, RepairJson.Default.TakeOverRequest);
         if (request?.Gone is not { Count: > 0 } named || !named.All(static id => Guid.TryParse(id, out _)))
         {
-            return Text(400, "not a request to take over: expected a JSON object with the ids of all nodes that are gone for good as gone, and confirmed to give up data that only they have");
+            return AdminAnswer.Text(400, "not a request to take over: expected a JSON object with the ids of all nodes that are gone for good as gone, and confirmed to give up data that only they have");
         }
 
         if (!node.IsServing || node.Liveness is not { } liveness || node.MetadataChanger is not { } changer)
         {
-            return Text(503, "not ready: this node is not yet a member of its cluster");
+            return AdminAnswer.NotReady;
         }
 
         var metadata = node.Metadata;
         var taking = new TakeOver([.. named.Select(static id => new NodeId(Guid.Parse(id)))], []);
         if (Problem(taking, metadata, liveness.IsAlive) is { } problem)
         {
-            return Text(409, problem);
+            return AdminAnswer.Text(409, problem);
         }
 
         try
         {
             if (request.Confirmed && await changer.ChangeAsync(taking, CancellationToken.None) is { Outcome: { Refusal: not ChangeRefusal.None, Message: var refusal } })
             {
-                return Text(409, refusal);
+                return AdminAnswer.Text(409, refusal);
             }
         }
         catch (MetadataUnavailableException unavailable)
         {
-            return Text(503, unavailable.Message);
+            return AdminAnswer.Text(503, unavailable.Message);
         }
 
         var answer = new TakeOverAnswer(request.Confirmed, MembershipJobs.LostTables(metadata, [.. taking.Gone]));
@@ -58,6 +58,4 @@ internal sealed class TakeOverJob(CoterieNode node)
     }
 
     private static string Named(IEnumerable<NodeInfo> nodes) => string.Join(", ", nodes.Select(static member => member.CqlAddress));
-
-    private static AdminAnswer Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }
